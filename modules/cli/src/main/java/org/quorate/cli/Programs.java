@@ -29,8 +29,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * The programs an administrator types, run in quorate-api. Exit codes: 0 done, 255 refused or
- * failed (as Proxmox VE's commands give; scripts test for non-zero).
+ * The command-line programs, which run inside quorate-api. Exit codes: 0 success, 255 refused or
+ * failed, as in Proxmox VE.
  */
 public final class Programs implements CommandLines {
   private static final int FAILED = 255;
@@ -50,7 +50,7 @@ public final class Programs implements CommandLines {
           Map.entry("qmrestore", new Qmrestore()),
           Map.entry("vzdump", new Vzdump()));
 
-  /** Made by {@link java.util.ServiceLoader}. */
+  /** Instantiated by {@link java.util.ServiceLoader}. */
   public Programs() {}
 
   /** The program of this name. */
@@ -58,7 +58,7 @@ public final class Programs implements CommandLines {
     return Optional.ofNullable(PROGRAMS.get(name));
   }
 
-  /** What can be typed, in the alphabet's order. */
+  /** The program names, sorted. */
   public static Set<String> names() {
     return new TreeSet<>(PROGRAMS.keySet());
   }

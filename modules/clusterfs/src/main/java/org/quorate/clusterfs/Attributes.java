@@ -9,7 +9,7 @@ package org.quorate.clusterfs;
  * @param mtimeSeconds seconds since 1970; 0 for virtual files and links
  */
 public record Attributes(Kind kind, long inode, int mode, long size, long mtimeSeconds) {
-  /** What the path is. */
+  /** The file type. */
   public enum Kind {
     FILE,
     DIRECTORY,

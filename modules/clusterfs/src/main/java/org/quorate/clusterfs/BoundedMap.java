@@ -3,9 +3,7 @@ package org.quorate.clusterfs;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * A map that forgets its eldest entry when it has more than a limit. Not for two threads at once.
- */
+/** A map that evicts its eldest entry when it exceeds a size limit. Not thread-safe. */
 public final class BoundedMap<K, V> extends LinkedHashMap<K, V> {
   private static final long serialVersionUID = 1L;
 

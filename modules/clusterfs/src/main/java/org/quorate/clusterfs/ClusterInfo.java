@@ -6,11 +6,11 @@ import java.util.Optional;
 /**
  * The state of the cluster as this node sees it.
  *
- * @param clustered false on a node without corosync.conf, which always is quorate
- * @param synced both groups are joined and their data is the cluster's
+ * @param clustered false on a node without corosync.conf, which is always quorate
+ * @param synced both groups are joined and their data is in sync with the cluster
  * @param foreign a node is online whose cluster file system is not Quorate's
- * @param clusterName empty when not clustered
- * @param version counts changes; of this process only
+ * @param clusterName empty if not clustered
+ * @param version a change counter, local to this process
  */
 public record ClusterInfo(
     String node,

@@ -3,18 +3,22 @@ package org.quorate.clusterfs;
 import java.util.List;
 
 /**
- * A command of the machine to the daemon around it. Commands are carried out in the order given: a
- * change is stored before its caller is answered.
+ * A command from the state machine to its daemon. Commands are executed in order: a change is
+ * stored before its caller is answered.
  */
 public sealed interface Command {
   /** Connect to CPG and join; failure is reported as {@link Input.GroupLost}. */
   record Join(Group group) implements Command {}
 
-  /** Leave the group and drop its connection; nothing of the old connection may be input after. */
+  /**
+   * Leave the group and drop its connection; no event of the old connection may be input
+   * afterwards.
+   */
   record Leave(Group group) implements Command {}
 
   /**
-   * Read how corosync counts from now on, and tell it by {@link Input.VotesTold} with its number.
+   * Read corosync's current votes, and report them as {@link Input.VotesTold} with this request's
+   * number.
    */
   record ReadVotes(long asked) implements Command {}
 
@@ -22,15 +26,15 @@ public sealed interface Command {
   record Multicast(Group group, byte[] message) implements Command {}
 
   /**
-   * Send in this order, but after whatever else is to be sent, and not so many at once that others
-   * would have to wait: what a joining member lacks. Each message is made when it is asked for, so
-   * it is to be asked for when it is sent.
+   * Send the data that a joining member lacks: in this order, after all other messages, and
+   * throttled so that those do not wait. Each message is encoded on access, so access it only when
+   * sending it.
    */
   record MulticastBulk(Group group, List<byte[]> messages) implements Command {}
 
   /**
-   * Store these changes with the next ones, before or together: they are lost at a crash until
-   * then, and nobody minds.
+   * Store these changes before or together with the next ones. Until then a crash loses them, which
+   * is harmless.
    */
   record PersistLater(List<RowChange> changes) implements Command {}
 
@@ -41,9 +45,9 @@ public sealed interface Command {
   record Complete(long id, Outcome outcome) implements Command {}
 
   /**
-   * The tree's corosync.conf is now this. To be written to /etc/corosync (atomically, 0644) unless
-   * the local file is equal or has a higher config_version; with {@code reload} and a local file
-   * before, corosync then reads it again ({@link CorosyncConfRule}).
+   * The tree's corosync.conf has changed. Write it to /etc/corosync (atomically, 0644) unless the
+   * local file is equal or has a higher config_version. With {@code reload}, and if a local file
+   * existed, corosync then reloads it ({@link CorosyncConfRule}).
    */
   record WriteCorosyncConf(byte[] text, long configVersion, boolean reload) implements Command {
     public WriteCorosyncConf withoutReload() {
@@ -55,8 +59,8 @@ public sealed interface Command {
   record Changed(FileChange change) implements Command {}
 
   /**
-   * The {@link Persist} that follows overwrites this node's tree by the cluster's: a copy of the
-   * database as it is now is to be kept.
+   * The following {@link Persist} overwrites this node's tree with the cluster's: keep a copy of
+   * the current database.
    */
   record KeepCopy() implements Command {}
 
@@ -72,10 +76,13 @@ public sealed interface Command {
 
   record LogLine(Level level, String text) implements Command {}
 
-  /** The machine gave up; only a restart of the daemon helps. Reads go on, writes fail. */
+  /**
+   * The state machine has failed permanently and needs a daemon restart. Reads continue, writes
+   * fail.
+   */
   record Fatal(String reason) implements Command {}
 
-  /** How loud a {@link LogLine} is. */
+  /** The severity of a {@link LogLine}. */
   enum Level {
     DEBUG,
     INFO,

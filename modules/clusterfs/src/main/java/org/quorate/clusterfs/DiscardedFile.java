@@ -3,13 +3,13 @@ package org.quorate.clusterfs;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file or directory of this node that was replaced when it took over the cluster's tree.
+ * A local file or directory that was replaced when this node adopted the cluster's tree.
  *
- * @param version this node's tree version when it was last changed here, unsigned
- * @param writer node id of who changed it, 0 when not known
- * @param mtime of that change by the writer's clock, seconds since 1970; 0 when not known
- * @param own this node's content, to be kept aside; null for a directory or a removal
- * @param kept the cluster's content at the path; null when it has no file there
+ * @param version this node's tree version at the last local change, unsigned
+ * @param writer node id of the last writer, 0 if unknown
+ * @param mtime of that change by the writer's clock, seconds since 1970; 0 if unknown
+ * @param own this node's content, to be saved; null for a directory or a removal
+ * @param kept the cluster's content at the path; null if it has no file there
  */
 public record DiscardedFile(
     String path,
@@ -19,11 +19,11 @@ public record DiscardedFile(
     long mtime,
     byte @Nullable [] own,
     byte @Nullable [] kept) {
-  /** What is undone. */
+  /** The kind of local change that is discarded. */
   public enum Kind {
     /** A file or directory that the cluster does not have. */
     ADDED,
-    /** A file that the cluster has otherwise. */
+    /** A file whose content differs in the cluster. */
     CHANGED,
     /** The cluster still has what was removed here. */
     REMOVED

@@ -4,15 +4,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The promise that this node can make for a change now: whether it is accepted, and on whose disks
- * it is when it is acknowledged.
+ * This node's current durability guarantee: whether a change is accepted, and on which disks it is
+ * when acknowledged.
  *
- * @param writable changes are accepted now, or as soon as the members have found together
+ * @param writable changes are accepted now, or as soon as the members have synchronized
  * @param majority an acknowledged change is on the disks of a majority
- * @param epoch the number of the open epoch, 0 when there is none
- * @param foreign node ids of members that know no epochs: beside them this node acknowledges as
- *     pmxcfs does
- * @param because why changes are refused or promised less, one sentence with the remedy; else empty
+ * @param epoch the number of the open epoch, 0 if there is none
+ * @param foreign node ids of members without epoch support; with any of them this node acknowledges
+ *     as pmxcfs does
+ * @param because why changes are refused or the guarantee is weaker, one sentence with the remedy;
+ *     otherwise empty
  */
 public record Durability(
     boolean writable, boolean majority, long epoch, SortedSet<Integer> foreign, String because) {
@@ -20,10 +21,10 @@ public record Durability(
     foreign = new TreeSet<>(foreign);
   }
 
-  /** Of a node without a cluster: what is acknowledged is on its disk. */
+  /** For a standalone node: an acknowledged change is on its disk. */
   public static final Durability STANDALONE = new Durability(true, true, 0, new TreeSet<>(), "");
 
-  /** Of a node whose disk did not take a change. */
+  /** For a node that failed to write a change to its disk. */
   public static Durability unwritable(String reason) {
     return new Durability(
         false,

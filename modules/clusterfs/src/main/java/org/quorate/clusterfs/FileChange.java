@@ -3,14 +3,14 @@ package org.quorate.clusterfs;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one applied change did at one path; a rename is two of them, with the same version.
+ * The effect of one applied change on one path; a rename yields two, with the same version.
  *
  * @param path without leading slash; "" is the root
- * @param version the tree's after the change, unsigned: the same number on every node
- * @param writer node id of who made it; 0 on a standalone node
+ * @param version the tree's version after the change, unsigned; the same on every node
+ * @param writer node id of the writer; 0 on a standalone node
  * @param mtime the message's time by the writer's clock, seconds since 1970
- * @param before what was there; null when nothing was
- * @param after what is there now; null when it was removed
+ * @param before the previous entry; null if there was none
+ * @param after the new entry; null if it was removed
  */
 public record FileChange(
     String path,
@@ -20,7 +20,7 @@ public record FileChange(
     @Nullable FileState before,
     @Nullable FileState after,
     Cause cause) {
-  /** Why the entry is another now. */
+  /** Why the entry changed. */
   public sealed interface Cause {}
 
   /** An operation, ordered by the cluster. */
@@ -29,7 +29,9 @@ public record FileChange(
   /** A rename from or to the other path. */
   public record Renamed(String other) implements Cause {}
 
-  /** Taken over from the leader of a sync round; a removal's writer and time are not known then. */
+  /**
+   * Received from the leader of a sync round; the writer and time of a removal are then unknown.
+   */
   public record Synced() implements Cause {}
 
   /** The first copy of the cluster's tree on a node that had none. */

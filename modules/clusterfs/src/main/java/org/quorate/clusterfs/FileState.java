@@ -6,13 +6,13 @@ public interface FileState {
 
   boolean isDirectory();
 
-  /** Never to be changed; empty for directories. */
+  /** Must not be modified; empty for directories. */
   byte[] data();
 
   /** The tree's version after the change, unsigned. */
   long version();
 
-  /** Node id of who made it; 0 on a standalone node. */
+  /** Node id of the writer; 0 on a standalone node. */
   int writer();
 
   /** Seconds since 1970, by the writer's clock. */

@@ -1,6 +1,9 @@
 package org.quorate.clusterfs;
 
-/** An operation on the tree that surely had no effect, unless the errno is EBUSY (may have). */
+/**
+ * A failed operation on the tree. It definitely had no effect, unless the errno is EBUSY (outcome
+ * unknown).
+ */
 public final class FsException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -8,9 +8,9 @@ import java.nio.charset.StandardCharsets;
 public enum Group {
   /** The configuration files. */
   DCDB("pve_dcdb_v1", 1),
-  /** Status values, cluster log and who is online. */
+  /** Status values, cluster log and online state. */
   KVSTORE("pve_kvstore_v1", 0),
-  /** What Quorate's members have on disk; pmxcfs is not in it. */
+  /** Acknowledgements of what Quorate's members have on disk; pmxcfs does not join it. */
   ACK("quorate_ack_v1", 0);
 
   private final String groupName;
@@ -25,7 +25,9 @@ public enum Group {
     return groupName;
   }
 
-  /** The name as CPG wants it: the terminating NUL counts, or it is another group. */
+  /**
+   * The CPG group name, including the terminating NUL; without it the name is a different group.
+   */
   public byte[] cpgName() {
     return (groupName + '\0').getBytes(StandardCharsets.US_ASCII);
   }

@@ -3,7 +3,7 @@ package org.quorate.clusterfs;
 import java.util.List;
 import java.util.Set;
 
-/** Everything that can happen to the machine. Byte arrays belong to the machine once given. */
+/** An input event of the state machine. The machine takes ownership of the byte arrays. */
 public sealed interface Input {
   /** CPG reported a new membership of a group this node joined (or is leaving). */
   record GroupChange(Group group, List<Member> members, List<Member> joined, List<Member> left)
@@ -15,10 +15,10 @@ public sealed interface Input {
   /** The group's connection is gone, or a {@link Command.Join} could not be carried out. */
   record GroupLost(Group group) implements Input {}
 
-  /** A {@link Command.Multicast} could not be sent for 10 s: it was surely not sent. */
+  /** A {@link Command.Multicast} could not be sent for 10 s, and was definitely not sent. */
   record MulticastFailed(Group group, byte[] message) implements Input {}
 
-  /** Someone on this node wants to change the tree; answered by {@link Command.Complete}. */
+  /** A local client requests a change of the tree; answered by {@link Command.Complete}. */
   record LocalRequest(long id, Operation operation) implements Input {}
 
   /** Set or (empty value) delete a status value; answered by {@link Command.Complete}. */
@@ -34,17 +34,17 @@ public sealed interface Input {
   record LockBreak(long id, String path, Digest digest) implements Input {}
 
   /**
-   * Quorum and the nodes in corosync's quorum membership (what is reachable now). When a membership
-   * change costs quorum, this is to be given before the {@link GroupChange}s of the same change:
-   * else a minority could still accept changes in between.
+   * Quorum and the nodes in corosync's quorum membership (those reachable now). If a membership
+   * change loses quorum, this must be input before the {@link GroupChange}s of the same change;
+   * otherwise a minority could still accept changes in between.
    */
   record QuorumChanged(boolean quorate, Set<Integer> members) implements Input {}
 
   /**
-   * How corosync counts now. To be given again after every {@link QuorumChanged} with other
-   * members: until then the votes are unknown.
+   * Corosync's current votes. Must be input again after every {@link QuorumChanged} with different
+   * members; until then the votes are unknown.
    *
-   * @param asked the last {@link Command.ReadVotes} given before they were read; 0 for none
+   * @param asked the last {@link Command.ReadVotes} issued before they were read; 0 for none
    */
   record VotesTold(Votes votes, long asked) implements Input {}
 
@@ -52,12 +52,12 @@ public sealed interface Input {
   record NodeList(String clusterName, long configVersion, List<ClusterNode> nodes)
       implements Input {}
 
-  /** Time passes; wanted once a second. */
+  /** A timer tick; expected once a second. */
   record Tick() implements Input {}
 
   /**
-   * Every {@link Command.Persist} given so far is on the disk. To be given after each batch of
-   * steps, also when there was nothing to store.
+   * Every {@link Command.Persist} issued so far is on disk. Must be input after each batch of
+   * steps, even if there was nothing to store.
    */
   record Stored() implements Input {}
 

@@ -1,7 +1,7 @@
 package org.quorate.clusterfs;
 
 /**
- * An entry of the cluster log as people see it.
+ * An entry of the cluster log, decoded for display.
  *
  * @param uid counter of the process that wrote it
  * @param time seconds since 1970

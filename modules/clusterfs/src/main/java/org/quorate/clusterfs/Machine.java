@@ -3,8 +3,8 @@ package org.quorate.clusterfs;
 import java.util.List;
 
 /**
- * A pure machine: one thread gives it inputs and carries out its commands in order. After the
- * commands of a step are carried out the thread publishes {@link #view()} to the readers.
+ * A pure state machine: one thread feeds it inputs and executes its commands in order. After
+ * executing the commands of a step, the thread publishes {@link #view()} to the readers.
  */
 public interface Machine {
   List<Command> step(Input input, Now now);

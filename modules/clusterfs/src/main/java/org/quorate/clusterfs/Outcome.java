@@ -1,17 +1,18 @@
 package org.quorate.clusterfs;
 
-/** How a request of this node ended. */
+/** The result of a local request. */
 public sealed interface Outcome {
   /**
-   * It happened.
+   * The request succeeded.
    *
    * @param value bytes written by a write; 1 or 0 for a lock break that did or did not remove the
-   *     lock; else 0
+   *     lock; otherwise 0
    */
   record Done(int value) implements Outcome {}
 
   /**
-   * It did not happen; with EIO it may have. (Beside members that know no epochs EBUSY may, too.)
+   * The request had no effect, except that the outcome is unknown with EIO. With members that lack
+   * epoch support, it is also unknown with EBUSY.
    */
   record Failed(Errno errno) implements Outcome {}
 }

@@ -5,23 +5,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The database's changes that wait for the next transaction, of each row the latest. What may wait
- * ({@link Command.PersistLater}) asks for no transaction of its own.
+ * The database changes that wait for the next transaction, keeping only the latest for each row.
+ * Deferrable changes ({@link Command.PersistLater}) do not trigger a transaction.
  */
 public final class PendingRows {
   private final Map<Object, RowChange> changes = new LinkedHashMap<>();
   private boolean wanted;
 
-  /** To be stored with the next transaction, which there must be. */
+  /** Queues changes that require a transaction. */
   public void now(List<RowChange> rows) {
     later(rows);
     wanted = true;
   }
 
-  /** To be stored with the next transaction, whenever there is one. */
+  /** Queues changes for whenever the next transaction occurs. */
   public void later(List<RowChange> rows) {
     for (RowChange change : rows) {
-      changes.remove(row(change)); // the latest goes last: an epoch record is about the root row
+      changes.remove(row(change)); // keep the latest last: an epoch record refers to the root row
       changes.put(row(change), change);
     }
   }
@@ -31,7 +31,7 @@ public final class PendingRows {
     return wanted;
   }
 
-  /** The next transaction's changes; nothing is left here. */
+  /** Removes and returns the changes for the next transaction. */
   public List<RowChange> take() {
     List<RowChange> all = List.copyOf(changes.values());
     changes.clear();

@@ -41,12 +41,15 @@ public interface PveTree {
   int write(String path, int offset, byte[] bytes, boolean truncate) throws FsException;
 
   /**
-   * Writes bytes at the end of a file, wherever that is when it is this node's turn.
+   * Appends bytes at the end of a file, as of this node's turn to append.
    *
    * @return the number of bytes written
    */
   int append(String path, byte[] bytes) throws FsException;
 
-  /** Sets the modification time; 0 on a directory in priv/lock asks for an expired lock's end. */
+  /**
+   * Sets the modification time; 0 on a directory in priv/lock requests the removal of an expired
+   * lock.
+   */
   void setTimes(String path, long mtimeSeconds) throws FsException;
 }

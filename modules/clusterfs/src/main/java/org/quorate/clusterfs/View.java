@@ -3,7 +3,7 @@ package org.quorate.clusterfs;
 import java.util.List;
 import java.util.Optional;
 
-/** Everything readers may ask, at one moment; immutable. Paths as in {@link PveTree}. */
+/** An immutable point-in-time view for readers. Paths as in {@link PveTree}. */
 public interface View {
   Attributes attributes(String path) throws FsException;
 
@@ -39,7 +39,7 @@ public interface View {
   /** Bytes and entries in use, for statfs. */
   Usage usage();
 
-  /** What the tree holds against its limits (128 MiB, 256 Ki entries). */
+  /** The tree's usage against its limits (128 MiB, 256 Ki entries). */
   record Usage(long bytes, long entries) {
     public static final long BYTES_MAX = 128L << 20;
     public static final long ENTRIES_MAX = 256L << 10;

@@ -6,12 +6,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The votes as corosync counts them now (votequorum(5)).
+ * The votes as corosync currently counts them (votequorum(5)).
  *
  * @param expected votes of all nodes and the quorum device; {@code pvecm expected} may lower it
- * @param quorum votes needed to act
- * @param witness votes the quorum device casts for this side now, 0 without one
- * @param configured votes of all nodes and the quorum device by the configuration
+ * @param quorum the votes required for quorum
+ * @param witness votes that the quorum device currently casts for this partition, 0 without one
+ * @param configured the configured votes of all nodes and the quorum device
  * @param nodes votes of each member node
  */
 public record Votes(
@@ -36,17 +36,20 @@ public record Votes(
     return votes;
   }
 
-  /** Whether these nodes, each of which keeps what it is given, are more than half of all votes. */
+  /** Whether these nodes, which all store data, hold more than half of all votes. */
   public boolean isMajority(Collection<Integer> nodeids) {
     return 2 * of(nodeids) > expected;
   }
 
-  /** The same with all votes that the configuration gives, whatever is expected now. */
+  /**
+   * Like {@link #isMajority}, but against the configured votes, even if the expected votes were
+   * lowered.
+   */
   public boolean isMajorityOfConfigured(Collection<Integer> nodeids) {
     return 2 * of(nodeids) > Math.max(configured, expected);
   }
 
-  /** Whether these nodes may act, with the quorum device's help. */
+  /** Whether these nodes have quorum, counting the quorum device. */
   public boolean suffice(Collection<Integer> nodeids) {
     return of(nodeids) + witness >= quorum;
   }

@@ -1,9 +1,9 @@
 package org.quorate.corosync;
 
 /**
- * Corosync could not answer: it is not running, not installed, stopped while it was asked, or
- * refused. The message is one sentence for the administrator, with the remedy where there is one.
- * What was asked for surely did not happen, except where the method that throws says otherwise.
+ * Corosync could not answer: it is not running or not installed, stopped during the request, or
+ * refused it. The message is one sentence for the administrator, with the remedy if there is one.
+ * The request definitely had no effect, unless the throwing method says otherwise.
  */
 public final class CorosyncUnavailable extends Exception {
   private static final long serialVersionUID = 1L;

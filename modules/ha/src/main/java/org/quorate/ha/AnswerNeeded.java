@@ -1,9 +1,9 @@
 package org.quorate.ha;
 
 /**
- * Leaves a machine's round when it needs an answer it does not have; the machine turns it into
- * {@link Step.Ask} and never lets it out. A round has no effects before it is done, so leaving it
- * anywhere is safe.
+ * Unwinds a state machine's round when a required answer is missing. The machine converts it to
+ * {@link Step.Ask} and never propagates it. A round has no side effects until it is done, so
+ * unwinding is safe at any point.
  */
 public final class AnswerNeeded extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
 
 /**
- * What was answered so far to the questions of one round.
+ * The answers collected so far to the questions of one round.
  *
- * @param locks for those asked for
- * @param commands taken from {@code ha/crm_commands}; null = not asked
- * @param jobs the jobs done within this round, in the order they were asked for
+ * @param locks the results of the locks requested so far
+ * @param commands taken from {@code ha/crm_commands}; null = not requested
+ * @param jobs the jobs completed within this round, in request order
  */
 public record Answers(
     Map<LockName, LockAnswer> locks, @Nullable CommandBatch commands, List<JobAnswer> jobs) {
@@ -32,7 +32,7 @@ public record Answers(
     return new Answers(more, commands, jobs);
   }
 
-  /** For a caller that cannot tell taking from refreshing. */
+  /** Adds a lock result, for a caller that cannot distinguish acquiring from refreshing. */
   public Answers with(LockName lock, boolean held) {
     return with(lock, held ? LockAnswer.KEPT : LockAnswer.REFUSED);
   }
@@ -41,7 +41,7 @@ public record Answers(
     return new Answers(locks, batch, jobs);
   }
 
-  /** For a caller whose round cannot end half done. */
+  /** Adds command lines without a batch id, for a caller whose round cannot be interrupted. */
   public Answers withCommandLines(List<String> lines) {
     return with(new CommandBatch("", lines));
   }

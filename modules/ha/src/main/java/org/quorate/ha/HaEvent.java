@@ -5,10 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Something an observer may want to know: a state change, a decision, a problem. Adapters log it.
+ * A state change, decision or problem of the HA manager. Adapters log it.
  *
  * @param event name, such as {@code service_state}, {@code node_state}, {@code problem}
- * @param fields what it is about, in the order to show
+ * @param fields the event's attributes, in display order
  */
 public record HaEvent(String event, Map<String, Object> fields) {
   public HaEvent {

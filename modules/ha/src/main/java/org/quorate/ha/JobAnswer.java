@@ -3,10 +3,10 @@ package org.quorate.ha;
 import java.util.List;
 
 /**
- * How a job ended that was done within the round.
+ * The result of a job that was executed within the round.
  *
- * @param ok the guest is as the job wanted it
- * @param story what happened while it was done, in order
+ * @param ok the guest is in the job's target state
+ * @param story the events that occurred during the job, in order
  */
 public record JobAnswer(boolean ok, List<HaEvent> story) {
   public JobAnswer {

@@ -1,12 +1,12 @@
 package org.quorate.ha;
 
-/** How asking for a cluster lock ended. */
+/** The result of a request for a cluster lock. */
 public enum LockAnswer {
-  /** This node holds it and did not before, or its own hold had run out. */
+  /** This node has acquired the lock: it did not hold it before, or its hold had expired. */
   TAKEN,
-  /** This node held it and has refreshed it. */
+  /** This node already held the lock and has refreshed it. */
   KEPT,
-  /** This node does not hold it, or that is not known. */
+  /** This node does not hold the lock, or the outcome is unknown. */
   REFUSED;
 
   public boolean held() {

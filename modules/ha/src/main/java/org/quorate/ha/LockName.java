@@ -3,8 +3,8 @@ package org.quorate.ha;
 import org.quorate.model.NodeName;
 
 /**
- * A cluster lock of the HA manager: a directory in {@code /etc/pve/priv/lock}. It may be taken when
- * nobody holds it, or 120 s after its holder last touched it, or when its holder is proven off.
+ * A cluster lock of the HA manager: a directory in {@code /etc/pve/priv/lock}. It may be acquired
+ * when it is free, 120 s after its holder last refreshed it, or when its holder is proven off.
  *
  * @param directory name inside {@code priv/lock}
  */

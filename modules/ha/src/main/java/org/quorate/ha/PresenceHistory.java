@@ -5,12 +5,13 @@ import java.util.Set;
 import org.quorate.model.NodeName;
 
 /**
- * What a node has observed of the others over time, whether or not it was the master then.
+ * A node's observations of the other nodes over time, including periods in which it was not the
+ * master.
  *
  * @param absentSinceMs since when each node that is not up has been missing, on this node's
  *     monotonic clock
- * @param unresponsive nodes whose LRM has work and does not keep its lock, although they were
- *     members; they stay so until it does
+ * @param unresponsive nodes whose LRM has work but did not keep its lock while the node was a
+ *     member; they stay unresponsive until the LRM keeps it again
  */
 public record PresenceHistory(Map<NodeName, Long> absentSinceMs, Set<NodeName> unresponsive) {
   /** Nothing was observed. */

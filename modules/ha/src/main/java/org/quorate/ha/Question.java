@@ -4,18 +4,19 @@ import java.util.Set;
 import org.quorate.ha.lrm.LrmCommand;
 import org.quorate.model.NodeName;
 
-/** What a machine must know from the world before it can decide. */
+/** An external input that a state machine needs before it can decide. */
 public sealed interface Question {
   /**
-   * Take the lock, or refresh it when this node holds it. The answer is whether this node holds it
-   * now; when that is not known, the answer is no.
+   * Acquires the lock, or refreshes it if this node holds it. The answer is whether this node holds
+   * it now; an unknown outcome counts as no.
    *
-   * <p>A lock of a node proven off is broken so: read the holder and its digest <em>before</em>
-   * looking whether the ledger still holds the proof, then break by that digest. A node that
-   * returned since has touched its lock before it started anything, so the digest no longer fits.
+   * <p>To break the lock of a node that is proven off, read the holder and its digest
+   * <em>before</em> checking that the ledger still holds the proof, then break the lock by that
+   * digest. A node that has since returned refreshes its lock before it starts anything, so the
+   * digest no longer matches.
    *
-   * @param breakIfHeldBy nodes proven off: a lock one of them holds is broken first, atomically
-   *     with the check of its holder. Nobody else's lock may be broken.
+   * @param breakIfHeldBy nodes proven off: a lock held by one of them is broken first, atomically
+   *     with the check of its holder. No other node's lock may be broken.
    */
   record TakeLock(LockName lock, Set<NodeName> breakIfHeldBy) implements Question {
     public TakeLock {
@@ -24,14 +25,14 @@ public sealed interface Question {
   }
 
   /**
-   * Take all lines of {@code ha/crm_commands} out of the file, or what an earlier round took and
-   * did not forget. They are forgotten when the round is done.
+   * Takes all lines out of {@code ha/crm_commands}, or returns the batch that an earlier round took
+   * but did not discard. The batch is discarded when the round completes.
    */
   record TakeCommandLines() implements Question {}
 
   /**
-   * Do the work now and tell how it ended; asked only by an LRM whose reading says that jobs are
-   * done within the round.
+   * Executes the job synchronously and returns its result. Only an LRM whose reading specifies that
+   * jobs run within the round asks this.
    */
   record DoJob(LrmCommand.Work work) implements Question {}
 }

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * What one call of a machine gives. While it asks, nothing has happened: the caller answers the
- * question and calls again with the same memory and reading and one answer more, until it is done.
+ * The result of one call of a state machine. A question has no side effects: the caller answers it
+ * and calls again with the same memory and reading plus the new answer, until the machine is done.
  *
  * @param <M> the machine's memory
- * @param <C> its commands, carried out in order
+ * @param <C> its commands, executed in order
  */
 public sealed interface Step<M, C> {
   record Ask<M, C>(Question question) implements Step<M, C> {}
@@ -20,17 +20,17 @@ public sealed interface Step<M, C> {
   }
 
   /**
-   * The world as a machine asks it.
+   * The environment that answers a state machine's questions.
    *
-   * @param <X> ends the round early, with nothing carried out
+   * @param <X> aborts the round before any command is executed
    */
   interface World<X extends Exception> {
-    /** Everything answered so far, and the answer to this question. */
+    /** Returns the previous answers plus the answer to this question. */
     Answers answer(Answers answers, Question question) throws X;
   }
 
   /**
-   * Asks and answers until the machine is done; its commands are left to the caller.
+   * Answers questions until the machine is done; the caller executes the resulting commands.
    *
    * @param machine calls the machine, each time with the same memory and reading
    */

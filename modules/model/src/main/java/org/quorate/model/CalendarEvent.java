@@ -61,9 +61,9 @@ public final class CalendarEvent {
   }
 
   /**
-   * Reads what stands in a job.
+   * Parses a job's schedule.
    *
-   * @throws InvalidInput when it names no time
+   * @throws InvalidInput if it is not a calendar event
    */
   public static CalendarEvent parse(String text) {
     String plain = text.strip().toLowerCase(Locale.ROOT);

@@ -1,8 +1,8 @@
 package org.quorate.model;
 
 /**
- * Outside data that was refused before anything was done with it. The message is one sentence for
- * the administrator: what is wrong, where, and what would be right.
+ * Input that was rejected before it had any effect. The message is one sentence for the
+ * administrator: what is wrong, where, and what is expected.
  */
 public final class InvalidInput extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;

@@ -20,12 +20,15 @@ public record NodeName(String value) implements Comparable<NodeName> {
     }
   }
 
-  /** The node of that name; empty when it cannot be one, as a directory's below nodes/. */
+  /**
+   * The node of that name; empty if the name is invalid, as that of a directory below nodes/ can
+   * be.
+   */
   public static Optional<NodeName> of(String text) {
     return isLabel(text) ? Optional.of(new NodeName(text)) : Optional.empty();
   }
 
-  // By hand: a manager reads ten thousand of them every ten seconds.
+  // No regular expression: a manager parses ten thousand names every ten seconds.
   private static boolean isLabel(String text) {
     int last = text.length() - 1;
     for (int i = 0; i <= last; i++) {

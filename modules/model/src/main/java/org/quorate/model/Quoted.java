@@ -3,7 +3,10 @@ package org.quorate.model;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Outside text made fit for a message: control characters become '?', long text is cut. */
+/**
+ * Sanitizes untrusted text for a message: control characters become '?', and long text is
+ * truncated.
+ */
 public final class Quoted {
   private static final int MAX = 80;
 

@@ -20,7 +20,7 @@ public record ServiceId(String type, String name) implements Comparable<ServiceI
     }
   }
 
-  // By hand: a manager reads ten thousand of them every ten seconds.
+  // No regular expression: a manager parses ten thousand ids every ten seconds.
   private static boolean isType(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) < 'a' || text.charAt(i) > 'z') {

@@ -6,10 +6,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Who acts: a user with its realm, {@code root@pam}, or one of the user's API tokens, {@code
+ * A user with its realm, {@code root@pam}, or one of the user's API tokens, {@code
  * root@pam!monitor}.
  *
- * @param token the token's name; empty for the user himself
+ * @param token the token's name; empty for a user
  * @throws InvalidInput when built from anything else
  */
 public record UserId(String name, String realm, String token) {
@@ -32,7 +32,7 @@ public record UserId(String name, String realm, String token) {
   private static final Pattern REALM = Pattern.compile("[A-Za-z][A-Za-z0-9._-]{1,31}");
   private static final Pattern TOKEN = Pattern.compile("([A-Za-z][A-Za-z0-9._-]{0,31})?");
 
-  /** The administrator. After the patterns: it is checked like every user. */
+  /** The administrator. Declared after the patterns, which its constructor needs. */
   public static final UserId ROOT = new UserId("root", "pam");
 
   public UserId {
@@ -43,7 +43,7 @@ public record UserId(String name, String realm, String token) {
     }
   }
 
-  /** A user himself. */
+  /** A user, not a token. */
   public UserId(String name, String realm) {
     this(name, realm, "");
   }
@@ -124,7 +124,7 @@ public record UserId(String name, String realm, String token) {
     return !token.isEmpty();
   }
 
-  /** The user that a token belongs to; a user himself. */
+  /** The user that a token belongs to, or this user. */
   public UserId owner() {
     return isToken() ? new UserId(name, realm) : this;
   }

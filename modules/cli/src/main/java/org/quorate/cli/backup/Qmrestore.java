@@ -7,7 +7,7 @@ import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Program;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code qmrestore}: a VM is made from its backup. */
+/** {@code qmrestore}: restores a VM from a backup. */
 public final class Qmrestore implements Program {
   @Override
   public CommandSpec spec(CommandSession session, List<String> arguments) {
@@ -21,7 +21,7 @@ public final class Qmrestore implements Program {
         .spec(session, arguments);
   }
 
-  /** A file is looked for where the command was typed. */
+  /** A relative path is resolved against the caller's working directory. */
   private static String archive(CommandSession session, String typed) {
     return typed.contains(":") ? typed : session.cwd().resolve(typed).normalize().toString();
   }

@@ -7,7 +7,7 @@ import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Program;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code vzdump}: guests are saved, also while they run. */
+/** {@code vzdump}: backs up running or stopped guests. */
 public final class Vzdump implements Program {
   @Override
   public CommandSpec spec(CommandSession session, List<String> arguments) {

@@ -27,7 +27,7 @@ public final class BesideCommands implements Program {
     this.host = host;
   }
 
-  /** The program of this host, which is asked for nothing before a command runs. */
+  /** The program for this host. The host is not queried until a command runs. */
   public static Program ofThisHost() {
     return new BesideCommands(BesideProxmoxVe.ofThisHost(System.err::println));
   }
@@ -152,7 +152,7 @@ public final class BesideCommands implements Program {
         && !host.node().value().equals(parsed.<String>matchedPositionalValue(0, ""));
   }
 
-  /** The cluster's nodes let each other's root in. */
+  /** Cluster nodes accept each other's root logins. */
   private int elsewhere(ParseResult parsed, String... command)
       throws IOException, InterruptedException {
     String name = parsed.matchedPositionalValue(0, "");

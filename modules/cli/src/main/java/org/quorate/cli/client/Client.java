@@ -8,9 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Runs one command line in quorate-api over its Unix socket. Uses java.base only and few classes of
- * it: what is loaded here is what an administrator waits for. When the daemon is not there, the
- * commands that repair a cluster run in a process of their own (see {@link Offline}).
+ * Runs one command line in quorate-api over its Unix socket. Uses only a few classes of java.base,
+ * because class loading dominates the startup time. If the daemon is down, the cluster repair
+ * commands run in their own process (see {@link Offline}).
  */
 public final class Client {
   private static final int CANNOT_RUN = 255;
@@ -21,7 +21,7 @@ public final class Client {
     System.exit(run(meant(Arrays.asList(args))));
   }
 
-  /** Every program tells its version, also where nothing answers it. */
+  /** Every program reports its version, even without the daemon. */
   static List<String> meant(List<String> argv) {
     boolean version = argv.size() == 2 && argv.getLast().equals("--version");
     return version ? List.of("pveversion") : argv;
@@ -46,7 +46,7 @@ public final class Client {
     return SocketChannel.open(UnixDomainSocketAddress.of(path));
   }
 
-  /** What breaks once the command was sent is no reason to send it again. */
+  /** A failure after the command was sent must not cause a retry. */
   static int converse(SocketChannel channel, List<String> argv) {
     try {
       return new ClientSession(channel).run(argv);

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.local.LocalFrame;
 import org.quorate.model.local.LocalFrame.Kind;
 
-/** One command line's session: sends it, then carries output here and, when asked, input there. */
+/**
+ * The session of one command line: sends the command, receives its output, and forwards input on
+ * request.
+ */
 final class ClientSession {
   static final String CUT_SHORT =
       "quorate-api exited before the command finished; the operation may still be running"
@@ -27,7 +30,7 @@ final class ClientSession {
   private final TerminalMode keys = new TerminalMode();
   private boolean reading;
 
-  /** Whether the pump's next line is a secret, which the terminal does not show. */
+  /** Whether the next input line is a secret, which the terminal must not echo. */
   private volatile boolean hidden;
 
   ClientSession(SocketChannel channel) {
@@ -35,7 +38,7 @@ final class ClientSession {
     out = new DataOutputStream(Channels.newOutputStream(channel));
   }
 
-  /** Returns the command's exit code; 255 when the daemon went away before it told one. */
+  /** Returns the command's exit code, or 255 if the daemon disconnected before sending one. */
   int run(List<String> argv) throws IOException {
     send(Kind.COMMAND, CommandText.of(argv));
     LocalFrame frame;
@@ -65,7 +68,9 @@ final class ClientSession {
       keys.open();
     }
     Console console = how.equals("secret") ? System.console() : null;
-    if (console != null && console.isTerminal() && reading) { // two readers would share its lines
+    if (console != null
+        && console.isTerminal()
+        && reading) { // two readers would split the input between them
       keys.hide();
       hidden = true;
     } else if (console != null && console.isTerminal()) {
@@ -94,7 +99,7 @@ final class ClientSession {
       }
       send(Kind.STDIN_END, new byte[0]);
     } catch (IOException gone) {
-      // The session is over or its terminal closed: the reader of the socket tells the user.
+      // The session has ended or its terminal was closed; the socket reader reports that.
     }
   }
 

@@ -15,7 +15,10 @@ import java.util.List;
 import org.quorate.model.local.LocalFrame;
 import org.quorate.model.local.LocalFrame.Kind;
 
-/** A session against a daemon of three lines: what it loads goes into the client's AOT cache. */
+/**
+ * A training session against a minimal mock daemon. The classes that it loads go into the client's
+ * AOT cache.
+ */
 final class ClientTraining {
   private ClientTraining() {}
 

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The two JSON texts a client needs, written by hand: a parser would double its start-up time. */
+/** Handles the client's two JSON messages without a parser, which would double its startup time. */
 final class CommandText {
   private static final int DEFAULT_COLUMNS = 80;
   private static final int DEFAULT_ROWS = 24;
@@ -19,7 +19,7 @@ final class CommandText {
     }
     json.append("],\"cwd\":");
     quote(json, Path.of("").toAbsolutePath().toString());
-    // The launcher asks the terminal: a shell does that without a native call of ours.
+    // The launcher queries the terminal, because a shell can do so without a native call.
     json.append(",\"columns\":").append(columns());
     json.append(",\"rows\":").append(DEFAULT_ROWS);
     json.append(",\"tty\":").append(Boolean.getBoolean("quorate.tty"));

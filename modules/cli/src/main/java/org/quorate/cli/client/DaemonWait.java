@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.quorate.model.process.Program;
 
-/** A command that was typed while quorate-api starts waits for it; one without a daemon ends. */
+/**
+ * Lets a command wait while quorate-api is starting. If the daemon is stopped, the command fails.
+ */
 final class DaemonWait {
-  /**
-   * A busy host takes some seconds to start it; a daemon that dies again and again never answers.
-   */
+  /** A busy host takes some seconds to start the daemon, but one in a crash loop never responds. */
   private static final long LIMIT_NANOS = 60_000_000_000L;
 
   private static final long POLL_MS = 100;
@@ -23,7 +23,7 @@ final class DaemonWait {
   private final PrintStream err;
 
   /**
-   * @param underWay whether the service manager is starting the daemon, or says that it runs
+   * @param underWay whether systemd reports the daemon as starting or running
    */
   DaemonWait(Path socket, BooleanSupplier underWay, PrintStream err) {
     this.socket = socket;
@@ -60,7 +60,7 @@ final class DaemonWait {
     }
   }
 
-  /** While the host boots, the daemon's turn may be still to come. */
+  /** During boot, the daemon's start job may still be queued. */
   static boolean isUnderWay() {
     return Set.of("active", "activating", "reloading").contains(said("is-active", "quorate-api"))
         || Set.of("initializing", "starting").contains(said("is-system-running"));

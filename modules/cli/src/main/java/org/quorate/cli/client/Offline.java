@@ -9,8 +9,8 @@ import java.util.Set;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * Without the daemon, the commands that look at or repair a cluster's quorum run in a JVM of their
- * own, straight on Corosync; so do those that tell the version and check guests.
+ * Runs commands in their own JVM when the daemon is down: those that inspect or repair quorum
+ * through Corosync, show the version, or check guests.
  */
 final class Offline {
   private static final Map<String, Set<String>> COMMANDS =
@@ -45,7 +45,7 @@ final class Offline {
     }
   }
 
-  /** The file has names below lib/ only, so that an installation can be moved. */
+  /** The file's paths are relative to lib/, so that the installation is relocatable. */
   private static String libraries(Path home) throws IOException {
     String lib = home.resolve("lib") + "/";
     return lib

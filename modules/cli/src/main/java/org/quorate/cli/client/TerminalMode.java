@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.io.ReadLimit;
 
-/** The caller's terminal, when a command wants each key as it is pressed, or a line unseen. */
+/** Switches the caller's terminal to raw or no-echo mode. */
 final class TerminalMode {
   private String before = "";
 
@@ -17,7 +17,7 @@ final class TerminalMode {
     change("raw", "-echo");
   }
 
-  /** What is typed is not shown until {@link #close}. */
+  /** Disables echo until {@link #close}. */
   void hide() throws IOException {
     change("-echo");
   }
@@ -31,7 +31,7 @@ final class TerminalMode {
     }
   }
 
-  /** The terminal is as it was. */
+  /** Restores the terminal's mode. */
   synchronized void close() {
     if (!before.isEmpty()) {
       try {

@@ -7,11 +7,14 @@ import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 import org.quorate.model.ServiceId;
 
-/** Warns whoever wants a guest to run that it cannot fail over, or breaks the promised capacity. */
+/**
+ * Warns if a guest that is requested to run cannot fail over, or exceeds the reserved failover
+ * capacity.
+ */
 final class CapacityWarning {
   private CapacityWarning() {}
 
-  /** Does the call, then looks; the call's own outcome is the command's. */
+  /** Makes the call, then checks the capacity. The call alone determines the exit code. */
   static int after(CommandSession session, Verb verb, String path, Map<String, String> given)
       throws Exception {
     session.calls().call(verb, path, given);
@@ -29,7 +32,7 @@ final class CapacityWarning {
         session.err().println("warning: " + capacity.get("text"));
       }
     } catch (ApiException unknown) {
-      return 0; // the guest is taken up all the same
+      return 0; // the guest was added regardless
     }
     return 0;
   }
@@ -52,7 +55,7 @@ final class CapacityWarning {
     }
   }
 
-  /** Whether the guest is wanted running, which is also the default. */
+  /** Whether the requested state is "started", which is the default. */
   private static boolean starts(Verb verb, Map<String, String> given) {
     boolean isDefault =
         verb == Verb.POST

@@ -10,7 +10,7 @@ import org.quorate.cli.schema.Commands;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code ha-manager crm-command}: orders for the master. */
+/** {@code ha-manager crm-command}: commands for the master. */
 final class CrmCommands {
   private static final String OWN = "/cluster/ha/quorate";
   private static final String STATUS = "/cluster/ha/status";
@@ -61,7 +61,9 @@ final class CrmCommands {
     return crm;
   }
 
-  /** Who will not leave the node, before somebody relies on its being empty. */
+  /**
+   * Lists the guests that will stay on the node, before the administrator assumes that it is empty.
+   */
   private static int staying(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof Map<?, ?> order && order.get("staying") instanceof List<?> guests) {
       for (Object guest : guests) {

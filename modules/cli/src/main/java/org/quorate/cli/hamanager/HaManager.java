@@ -8,7 +8,7 @@ import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code ha-manager}: what is highly available, and how it stands. */
+/** {@code ha-manager}: HA resources and their status. */
 public final class HaManager implements Program {
   private static final String RESOURCES = "/cluster/ha/resources";
   private static final String RESOURCE = RESOURCES + "/{sid}";
@@ -61,7 +61,7 @@ public final class HaManager implements Program {
     return program;
   }
 
-  /** What Proxmox VE's own {@code ha-manager} does not know, and the status with it. */
+  /** Adds the commands that Proxmox VE's {@code ha-manager} lacks, and the status. */
   public static void addOwn(CommandSpec group, CommandSession session, List<String> arguments) {
     Commands.add(group, session, arguments, why(), forecast());
     group.addSubcommand("status", StatusCommand.spec(session));

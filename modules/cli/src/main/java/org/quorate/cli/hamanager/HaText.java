@@ -18,9 +18,9 @@ final class HaText {
   private HaText() {}
 
   /**
-   * The lines of the status.
+   * Prints the status lines.
    *
-   * @param all those of probes, too, that are answered
+   * @param all whether to include probes that succeed
    */
   static void status(CommandSession session, @Nullable Object answer, boolean all) {
     for (Map<?, ?> row : Rows.of(answer)) {

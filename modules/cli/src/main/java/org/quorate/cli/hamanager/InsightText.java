@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.CommandSession;
 import picocli.CommandLine.ParseResult;
 
-/** Explanations and forecasts for people. */
+/** Explanations and forecasts as text. */
 final class InsightText {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);

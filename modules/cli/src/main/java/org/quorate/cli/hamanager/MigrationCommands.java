@@ -25,7 +25,7 @@ final class MigrationCommands {
         .show(MigrationCommands::show);
   }
 
-  /** Nothing for a lone guest; otherwise who comes along, or who is in the way. */
+  /** Prints the guests that migrate with this one or block it, if any. */
   private static int show(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (!(answer instanceof Map<?, ?> motion)) {
       return 0;

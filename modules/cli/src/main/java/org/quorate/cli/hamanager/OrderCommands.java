@@ -42,7 +42,7 @@ final class OrderCommands {
     return order;
   }
 
-  /** One line a rule. */
+  /** One line per rule. */
   private static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof List<?> rows) {
       for (Object one : rows) {

@@ -46,7 +46,7 @@ final class ProbeCommands {
     return probes;
   }
 
-  /** One line a guest, and beneath it why its probe has no effect. */
+  /** One line per guest, followed by the reason if its probe has no effect. */
   private static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     for (var row : Rows.of(answer)) {
       Object health = row.get("health");

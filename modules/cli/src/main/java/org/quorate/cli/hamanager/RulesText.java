@@ -9,14 +9,14 @@ import org.quorate.cli.output.Rows;
 import org.quorate.model.config.Flag;
 import picocli.CommandLine.ParseResult;
 
-/** HA rules as a table of what they say, or as in their file. */
+/** HA rules as a table, or in their file format. */
 final class RulesText {
   /** Members of a row that the file does not have. */
   private static final Set<String> NOT_PROPERTIES = Set.of("rule", "type", "digest", "problem");
 
   private RulesText() {}
 
-  /** One line a rule, and beneath it why it has no effect. */
+  /** One line per rule, followed by the reason if it has no effect. */
   static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     for (Map<?, ?> row : Rows.of(answer)) {
       session.out().println(row.get("rule") + ": " + sentence(row));

@@ -43,7 +43,7 @@ final class SiteCommands {
     return site;
   }
 
-  /** One line a site. */
+  /** One line per site. */
   private static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof List<?> rows) {
       for (Object one : rows) {

@@ -12,7 +12,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code ha-manager status}: one line a fact, and with {@code --verbose} the records behind. */
+/**
+ * {@code ha-manager status}: one line per item, and with {@code --verbose} the underlying records.
+ */
 final class StatusCommand {
   private static final String VERBOSE = "--verbose";
   private static final String STATUS = "/cluster/ha/status/";

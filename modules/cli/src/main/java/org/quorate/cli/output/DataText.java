@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Any API answer as text for people: rows as a table, an object as a table of keys and values. */
+/** Formats any API response as text: rows as a table, an object as a table of keys and values. */
 public final class DataText {
   private final int columns;
   private final TextStyle style;

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A table with borders, no wider than the terminal as far as its last column can give way.
+ * A table with borders. Its last column shrinks to fit the terminal where possible.
  *
- * @param header the columns' names
+ * @param header the column names
  * @param rows cells in the header's order
  */
 record Table(List<String> header, List<List<String>> rows) {

@@ -1,11 +1,11 @@
 package org.quorate.cli.output;
 
 /**
- * How text for people looks.
+ * The style of text output.
  *
- * @param units sizes, times and shares as people read them, else the numbers of the API
+ * @param units whether sizes, times and fractions are human-readable instead of raw numbers
  * @param border lines around the cells
- * @param header a row with the columns' names
+ * @param header a row with the column names
  */
 public record TextStyle(boolean units, boolean border, boolean header) {
   public static final TextStyle USUAL = new TextStyle(true, true, true);

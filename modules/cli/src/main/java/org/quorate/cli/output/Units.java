@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** Numbers of the API as people read them, by the name of what they tell. */
+/** Formats the API's numbers with units, chosen by their key. */
 public final class Units {
   private static final Set<String> BYTES =
       Set.of(
@@ -45,14 +45,14 @@ public final class Units {
     if (SHARES.contains(name)) {
       return String.format(Locale.ROOT, "%.2f%%", value.doubleValue() * 100);
     }
-    // 0 is no moment but "never".
+    // A time of 0 means "never".
     if (MOMENTS.contains(name) && value.longValue() > 0) {
       return MOMENT.format(Instant.ofEpochSecond(value.longValue()).atZone(ZoneId.systemDefault()));
     }
     return name.equals("uptime") ? duration(value.longValue()) : value.toString();
   }
 
-  /** {@code rootfs: {free, total, used}} and its like: the same within an object. */
+  /** Also applies to nested objects such as {@code rootfs: {free, total, used}}. */
   static boolean hasUnits(Map<?, ?> object) {
     return object.entrySet().stream()
         .allMatch(

@@ -9,7 +9,7 @@ import org.quorate.cli.output.DataText;
 import org.quorate.cli.output.Units;
 import picocli.CommandLine.ParseResult;
 
-/** Ceph's state as text, in the order in which {@code ceph -s} tells it. */
+/** Ceph's status as text, in the order of {@code ceph -s}. */
 final class CephText {
   private CephText() {}
 

@@ -13,15 +13,18 @@ import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.TaskFollower;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code pveceph mon create} and its like: the name, part of the API's path, has a default. */
+/**
+ * {@code pveceph mon create} and similar commands, whose name argument is part of the API path and
+ * has a default.
+ */
 final class CreateCommand {
   private static final Type NAME = Type.matching("[A-Za-z0-9_-]{1,63}");
 
   private CreateCommand() {}
 
   /**
-   * @param variable the path's, and the option that gives it
-   * @param usual what it is otherwise; empty for the node's name
+   * @param variable the path variable, which is also the option's name
+   * @param usual the default; empty for the node's name
    */
   static CommandSpec spec(CommandSession session, String kind, String variable, String usual) {
     String template = "/nodes/{node}/ceph/" + kind + "/{" + variable + "}";

@@ -21,12 +21,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * {@code pvecm add}: takes a member's address, or the text that {@code pvecm join-token} or a
- * cluster's page gives. Asks for the password and for consent to the peer's fingerprint where that
- * text does not have them; none of it need stand in a command line.
+ * {@code pvecm add}: takes a member's address, or the join information from {@code pvecm
+ * join-token} or the console. Prompts for the password and for confirmation of the peer's
+ * fingerprint if they are not included, so that neither has to be on the command line.
  */
 final class AddCommand {
-  /** As the host: the join information comes by standard input. */
+  /** The host argument that reads the join information from standard input. */
   private static final String PIPED = "-";
 
   /** Join information has a few hundred characters. */
@@ -82,7 +82,7 @@ final class AddCommand {
     return TaskFollower.show(session, session.calls().call(Verb.POST, path, parameters));
   }
 
-  /** Said before anyone types a password for nothing. */
+  /** Checked before the password prompt. */
   private static void requireAlone(CommandSession session) {
     var unused = session.calls().call(Verb.GET, "/cluster/quorate/join", Map.of());
   }

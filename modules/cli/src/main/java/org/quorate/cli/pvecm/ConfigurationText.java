@@ -12,8 +12,8 @@ import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 
 /**
- * What quorate-clusterfs says of itself at the end of {@code pvecm status}: what it can promise for
- * a change, and what merges threw away on this node.
+ * The status of quorate-clusterfs at the end of {@code pvecm status}: the durability of changes,
+ * and the changes that merges discarded on this node.
  */
 public final class ConfigurationText {
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss");
@@ -62,7 +62,7 @@ public final class ConfigurationText {
     }
   }
 
-  /** Clocks that are wrong. */
+  /** Clock problems. */
   private static String clocks(CommandSession session) {
     try {
       String path = "/nodes/" + session.node() + "/quorate/clock";
@@ -111,7 +111,9 @@ public final class ConfigurationText {
     return out.toString();
   }
 
-  /** What a change made now is worth, from the answer of {@code /nodes/NODE/quorate/clusterfs}. */
+  /**
+   * The current durability guarantee, from the response of {@code /nodes/NODE/quorate/clusterfs}.
+   */
   public static String promise(Map<?, ?> status) {
     String because = String.valueOf(status.get("because"));
     if (!isTrue(status, "writable")) {
@@ -129,7 +131,7 @@ public final class ConfigurationText {
     return status.get(key) instanceof Number number && number.intValue() == 1;
   }
 
-  /** One line a merge, from the answer of {@code /nodes/NODE/quorate/clusterfs}. */
+  /** One line per merge, from the response of {@code /nodes/NODE/quorate/clusterfs}. */
   public static List<String> discarded(Map<?, ?> status) {
     return status.get("discarded") instanceof List<?> merges
         ? merges.stream().map(merge -> line((Map<?, ?>) merge)).toList()

@@ -23,7 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code pvecm apiver|keygen|updatecerts|mtunnel}: keys, and what scripts and old nodes ask. */
+/** {@code pvecm apiver|keygen|updatecerts|mtunnel}: keys, and compatibility commands. */
 final class KeyCommands {
   private KeyCommands() {}
 

@@ -9,7 +9,7 @@ import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code pvecm link}: the networks of a running cluster. */
+/** {@code pvecm link}: the Corosync links of a running cluster. */
 final class LinkCommands {
   private static final String PATH = "/cluster/quorate/links";
 

@@ -11,7 +11,7 @@ import org.quorate.cli.schema.Program;
 import org.quorate.cli.schema.TaskFollower;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code pvecm}: makes a cluster, joins one, and tells how it stands. */
+/** {@code pvecm}: creates and joins a cluster, and shows its status. */
 public final class Pvecm implements Program {
   @Override
   public CommandSpec spec(CommandSession session, List<String> arguments) {
@@ -58,7 +58,7 @@ public final class Pvecm implements Program {
     return code;
   }
 
-  /** What a pipe carries on goes to standard output, what a person reads beside it does not. */
+  /** The token goes to standard output for use in a pipe; the explanation does not. */
   private static int token(CommandSession session, @Nullable Object answer) {
     if (answer instanceof Map<?, ?> told) {
       if (session.tty()) {

@@ -16,11 +16,11 @@ import org.quorate.model.Quoted;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * The commands that ask Corosync itself: they work where the rest of the cluster does not, in the
- * daemon or in a process of their own.
+ * The commands that query Corosync directly. They work when the rest of the cluster does not, in
+ * the daemon or in their own process.
  */
 public final class QuorumCommands {
-  /** corosync-quorumtool(8) exits so when the cluster is not quorate. */
+  /** The exit code of corosync-quorumtool(8) when the cluster is not quorate. */
   private static final int NOT_QUORATE = 2;
 
   private QuorumCommands() {}
@@ -28,7 +28,7 @@ public final class QuorumCommands {
   /**
    * Adds status, nodes and expected to {@code pvecm}.
    *
-   * @param more what stands below the status
+   * @param more additional text below the status
    */
   public static void add(CommandSpec pvecm, PrintStream out, Supplier<String> more) {
     pvecm.addSubcommand(

@@ -11,7 +11,7 @@ import org.quorate.cli.schema.TaskFollower;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code pvecm qdevice}: the cluster's witness. */
+/** {@code pvecm qdevice}: the cluster's QDevice. */
 final class WitnessCommands {
   private static final String PATH = "/cluster/config/qdevice";
 
@@ -48,7 +48,8 @@ final class WitnessCommands {
   }
 
   /**
-   * Without ssh there is a next step: a command for the witness, and what to do with its answer.
+   * Without SSH, prints the next step: a command for the QDevice host, and where to enter its
+   * output.
    */
   private static int next(CommandSession session, @Nullable Object answer, ParseResult parsed)
       throws Exception {

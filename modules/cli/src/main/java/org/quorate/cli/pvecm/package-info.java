@@ -1,3 +1,3 @@
-/** The cluster's own command. */
+/** {@code pvecm}: cluster management. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.cli.pvecm;

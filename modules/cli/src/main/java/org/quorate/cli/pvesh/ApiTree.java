@@ -16,7 +16,7 @@ import org.quorate.api.local.CommandSession;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
-/** The paths of the API as a tree of directories: what is there can be listed. */
+/** The API's paths as a directory tree that can be listed. */
 final class ApiTree {
   /** The key of a listed object that names it, where that is not the path's variable. */
   private static final Map<String, String> NAMED_BY =
@@ -29,9 +29,9 @@ final class ApiTree {
   }
 
   /**
-   * One thing below a path.
+   * One child of a path.
    *
-   * @param marks {@code Dr-w-}: whether more lies below it, then the verbs that it understands
+   * @param marks {@code Dr-w-}: whether it has children, then the verbs that it supports
    */
   record Child(String name, String marks) {
     boolean directory() {
@@ -40,7 +40,7 @@ final class ApiTree {
   }
 
   /**
-   * What lies directly below a path: nodes, guests and their like by their names.
+   * The children of a path, with nodes, guests and other objects by name.
    *
    * @throws InvalidInput when there is no such path
    */
@@ -70,7 +70,7 @@ final class ApiTree {
     return List.copyOf(children.values());
   }
 
-  /** The name itself, or what stands for the variable {@code {node}} now. */
+  /** The name itself, or the current values of a variable such as {@code {node}}. */
   private Collection<String> names(String path, String name) {
     if (!name.startsWith("{")) {
       return List.of(name);

@@ -13,17 +13,14 @@ import org.quorate.cli.schema.Commands;
 import org.quorate.model.InvalidInput;
 import picocli.CommandLine.Model.CommandSpec;
 
-/**
- * What a shell offers at a tab: commands, then paths as they are now, then parameters and their
- * words.
- */
+/** Tab completion: commands, then existing paths, then parameters and their values. */
 final class Completion {
-  /** The command that the shell calls; nobody types it. */
+  /** The hidden command that the shell calls. */
   static final String COMMAND = "complete-words";
 
   /**
-   * Readline cuts words at colons, which UPIDs and HA resources have: what stands before the last
-   * one is on the line already.
+   * Readline splits words at colons, which occur in UPIDs and HA resource ids. The part before the
+   * last colon is already on the line.
    */
   static final String SCRIPT =
       """

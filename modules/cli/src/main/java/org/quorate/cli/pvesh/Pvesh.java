@@ -33,7 +33,7 @@ public final class Pvesh implements Program {
   /** The commands that call a method, in the order of the help. */
   static final Map<String, Verb> VERBS = verbs();
 
-  /** Options of these commands that are no parameters. */
+  /** Options of these commands that are not API parameters. */
   static final List<String> OWN =
       List.of("output-format", "quiet", "noproxy", "human-readable", "noborder", "noheader");
 
@@ -182,7 +182,7 @@ public final class Pvesh implements Program {
     parameters.merge(OWN.contains(own) ? own : name, value, (one, next) -> one + "\0" + next);
   }
 
-  /** Parameters may be shortened; the method decides on those that it does not have. */
+  /** Expands abbreviated parameters. Unknown ones are left for the method to reject. */
   private static Map<String, String> writtenOut(
       CommandSession session, Verb verb, String path, Map<String, String> given) {
     List<String> names = new ArrayList<>(OWN);
@@ -191,7 +191,7 @@ public final class Pvesh implements Program {
           .map(Parameters.Declared::name)
           .forEach(names::add);
     } catch (ApiException unknownPath) {
-      return given; // the call itself says so
+      return given; // the call reports the error
     }
     Map<String, String> out = new LinkedHashMap<>();
     given.forEach(

@@ -26,8 +26,8 @@ import org.quorate.model.Quoted;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * {@code pvesm export} and {@code import}: a disk as a stream, its length in eight bytes (lowest
- * first) and then its content.
+ * {@code pvesm export} and {@code import}: a disk as a stream of its length (eight bytes,
+ * little-endian) and its content.
  */
 final class CopyCommands {
   private static final String STDIO = "-";
@@ -107,7 +107,7 @@ final class CopyCommands {
     void to(Path path) throws IOException;
   }
 
-  /** On shared LVM a volume has a device, and a current one, only while it is active. */
+  /** On shared LVM, a volume has an up-to-date device only while it is active. */
   private static void whileActive(CommandSession session, String volume, Access access)
       throws IOException {
     String path = VolumeCommands.path(session, volume);
@@ -206,8 +206,8 @@ final class CopyCommands {
   }
 
   /**
-   * What is empty stays so, unless something else lies there: a new volume of LVM has what its
-   * blocks held before.
+   * Skips zero blocks unless the target has other data there: a new LVM volume still contains its
+   * blocks' old data.
    */
   private static void copy(InputStream from, Path path, long size, boolean truncate)
       throws IOException {
@@ -242,7 +242,7 @@ final class CopyCommands {
     return Arrays.equals(chunk, 0, chunk.length, EMPTY, 0, chunk.length);
   }
 
-  /** What the volume has there; beyond its end it is empty. */
+  /** The volume's content at that offset; zeros beyond its end. */
   private static byte[] present(FileChannel volume, long at, int length) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(length);
     int count;

@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code pvesm prune-backups}: what stays is said by options of their own. */
+/** {@code pvesm prune-backups}: the retention rules are separate options. */
 final class PruneCommand {
   private static final List<String> KEEP =
       List.of(

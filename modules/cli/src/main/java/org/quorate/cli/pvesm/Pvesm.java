@@ -9,7 +9,7 @@ import org.quorate.cli.schema.KeyFile;
 import org.quorate.cli.schema.Program;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code pvesm}: storages and what lies on them. */
+/** {@code pvesm}: storages and their content. */
 public final class Pvesm implements Program {
   private static final String STORAGES = "/nodes/{node}/storage";
   private static final String CONTENT = STORAGES + "/{storage}/content";
@@ -69,7 +69,8 @@ public final class Pvesm implements Program {
   }
 
   /**
-   * @param ending of the older names right below {@code pvesm}, {@code nfsscan}
+   * @param ending the suffix of the legacy command names directly below {@code pvesm}, such as
+   *     {@code nfsscan}
    */
   private static void scan(
       CommandSpec group, String ending, CommandSession session, List<String> arguments) {

@@ -9,7 +9,7 @@ import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.ApiCommand;
 import picocli.CommandLine.ParseResult;
 
-/** Storages and volumes as text: the columns that administrators' scripts cut by awk. */
+/** Storages and volumes as text, in the columns that scripts parse. */
 final class StorageText {
   private static final long KIB = 1024;
 
@@ -78,12 +78,12 @@ final class StorageText {
     return 0;
   }
 
-  /** The answer says what was asked for. */
+  /** Prints nothing: the response only repeats the request. */
   static int quiet(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     return 0;
   }
 
-  /** Rows as words side by side, without a head. */
+  /** Rows as space-separated columns, without a header. */
   static ApiCommand.Renderer columns(String... keys) {
     return (session, answer, parsed) -> {
       List<Map<?, ?>> rows = Rows.by(keys[0], answer);

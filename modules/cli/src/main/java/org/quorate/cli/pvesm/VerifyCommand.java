@@ -14,7 +14,10 @@ import org.quorate.model.Upid;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code pvesm verify-backup}: the exit code tells a verified backup from an unverifiable one. */
+/**
+ * {@code pvesm verify-backup}: the exit code distinguishes a verified backup from an unverifiable
+ * one.
+ */
 final class VerifyCommand {
   /** Wrong arguments are reported as every command reports them. */
   private static final int BAD_REQUEST = 400;

@@ -1,3 +1,3 @@
-/** {@code pvesm}: storages and what lies on them. */
+/** {@code pvesm}: storages and their content. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.cli.pvesm;

@@ -11,7 +11,7 @@ import org.quorate.cli.output.Rows;
 import org.quorate.model.replication.ReplicationJob;
 import picocli.CommandLine.ParseResult;
 
-/** Replication jobs as text: the columns that administrators' scripts cut by awk. */
+/** Replication jobs as text, in the columns that scripts parse. */
 final class JobText {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd_HH:mm:ss", Locale.ROOT);

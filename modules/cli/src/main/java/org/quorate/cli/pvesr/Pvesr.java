@@ -8,7 +8,7 @@ import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code pvesr}: copies of guests' disks on other nodes, kept up to date. */
+/** {@code pvesr}: storage replication. */
 public final class Pvesr implements Program {
   private static final String JOBS = "/cluster/replication";
   private static final String JOB = JOBS + "/{id}";

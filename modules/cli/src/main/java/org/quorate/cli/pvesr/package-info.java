@@ -1,3 +1,3 @@
-/** {@code pvesr}: copies of guests' disks on other nodes. */
+/** {@code pvesr}: storage replication. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.cli.pvesr;

@@ -12,7 +12,10 @@ import org.quorate.cli.schema.Program;
 import org.quorate.model.InvalidInput;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code pveum}: who may do what. Each change has two spellings: {@code user add}, useradd. */
+/**
+ * {@code pveum}: users and permissions. Each change has two spellings, such as {@code user add} and
+ * {@code useradd}.
+ */
 public final class Pveum implements Program {
   private static final String GROUPS = "/access/groups";
   private static final String GROUP = GROUPS + "/{groupid}";
@@ -158,7 +161,7 @@ public final class Pveum implements Program {
     return 0;
   }
 
-  /** A password that was typed into the command line would stand in the shell's history. */
+  /** A password on the command line would be saved in the shell's history. */
   private static int changePassword(CommandSession session, String path, Map<String, String> given)
       throws Exception {
     Map<String, String> parameters = new LinkedHashMap<>(given);

@@ -8,7 +8,7 @@ import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.OutputFormat;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code pveum realm}: who knows users and their passwords. */
+/** {@code pveum realm}: authentication realms. */
 final class RealmCommands {
   private static final String REALMS = "/access/domains";
   private static final String REALM = REALMS + "/{realm}";

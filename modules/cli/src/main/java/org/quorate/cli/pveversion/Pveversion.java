@@ -13,9 +13,7 @@ import org.quorate.model.io.ReadLimit;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/**
- * {@code pveversion}: one line that scripts cut, or with {@code --verbose} one for each package.
- */
+/** {@code pveversion}: one line that scripts parse, or with {@code --verbose} one per package. */
 public final class Pveversion implements Program {
   private static final Duration QUERY_LIMIT = Duration.ofMinutes(1);
 
@@ -27,7 +25,7 @@ public final class Pveversion implements Program {
     return spec(session.out());
   }
 
-  /** Needs no daemon: what is installed is asked of dpkg. */
+  /** Needs no daemon: it queries dpkg. */
   public static CommandSpec spec(PrintStream out) {
     CommandSpec spec =
         Commands.command(

@@ -10,7 +10,7 @@ import org.quorate.api.host.ProductVersion;
  * The lines of {@code pveversion}: Proxmox VE's first two, then Debian's packages by their names.
  */
 final class VersionText {
-  /** What a report of trouble should name, in the order in which it is shown. */
+  /** The packages that a bug report should list, in display order. */
   private static final List<String> PACKAGES =
       List.of(
           "quorate",

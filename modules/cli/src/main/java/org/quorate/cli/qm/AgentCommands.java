@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code qm guest}: what the agent in a guest does. */
+/** {@code qm guest}: guest agent commands. */
 final class AgentCommands {
   private static final String AGENT = "/nodes/{node}/qemu/{vmid}/agent";
   private static final int LIMIT_SECONDS = 30;

@@ -6,7 +6,7 @@ import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.OutputFormat;
 import picocli.CommandLine.ParseResult;
 
-/** What a guest's agent answered. */
+/** Guest agent responses as text. */
 final class AgentText {
   private AgentText() {}
 

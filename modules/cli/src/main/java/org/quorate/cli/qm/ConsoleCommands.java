@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code qm terminal} and {@code qm vncproxy}: a guest's console where the command was called. */
+/** {@code qm terminal} and {@code qm vncproxy}: connect the caller to a guest's console. */
 final class ConsoleCommands {
   /** Ctrl+O, which few programs use. */
   private static final int LEAVE = 0x0f;
@@ -99,9 +99,9 @@ final class ConsoleCommands {
   }
 
   /**
-   * Joins the caller with a socket until one of them ends.
+   * Connects the caller to a socket until either side closes.
    *
-   * @param leave the key that ends it; below 0 for none
+   * @param leave the escape key; negative for none
    */
   private static int join(CommandSession session, Path socket, InputStream typed, int leave)
       throws IOException {
@@ -138,7 +138,7 @@ final class ConsoleCommands {
         session.out().write(buffer.array(), 0, buffer.position());
         session.out().flush();
       }
-      typing.interrupt(); // the guest ended, and nobody may press a key any more
+      typing.interrupt(); // the guest has stopped, so do not wait for a key press
     } catch (IOException left) {
       // The caller left.
     }

@@ -7,7 +7,7 @@ import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code qm disk}, and the older names of its commands right below {@code qm}. */
+/** {@code qm disk}, and its commands' legacy names directly below {@code qm}. */
 final class DiskCommands {
   private static final String GUEST = "/nodes/{node}/qemu/{vmid}";
 
@@ -42,7 +42,7 @@ final class DiskCommands {
         rescan("qm rescan"));
   }
 
-  /** The path as the daemon finds it. */
+  /** The absolute path, for the daemon. */
   private static String whole(CommandSession session, String file) {
     return session.cwd().resolve(file).normalize().toString();
   }

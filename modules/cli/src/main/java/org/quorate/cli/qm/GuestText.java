@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** Guests as text: the columns and lines that administrators' scripts cut by awk. */
+/** Guests as text, in the columns and lines that scripts parse. */
 final class GuestText {
   private static final String VERBOSE = "--verbose";
   private static final String REASON = "status-reason";
@@ -24,7 +24,7 @@ final class GuestText {
   private GuestText() {}
 
   static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    // Written at once: each piece that is printed goes to the caller by itself.
+    // Written in one piece, because each print is a separate frame.
     StringBuilder lines = new StringBuilder();
     row(lines, "VMID", "NAME", "STATUS", "MEM(MB)", "BOOTDISK(GB)", "PID", "");
     if (answer instanceof List<?> guests) {
@@ -57,14 +57,16 @@ final class GuestText {
       Map<String, String> sorted = new TreeMap<>();
       config.forEach((key, value) -> sorted.put(text(key), text(value)));
       sorted.remove("digest");
-      // One line a key, as scripts read it: line ends of a description are shown encoded.
+      // One line per key, for scripts: line breaks in a description are encoded.
       sorted.forEach(
           (key, value) -> session.out().println(key + ": " + value.replace("\n", "%0A")));
     }
     return 0;
   }
 
-  /** A line for each value in force, to come, and to go: {@code cur}, {@code new}, {@code del}. */
+  /**
+   * One line for each current, pending and deleted value: {@code cur}, {@code new}, {@code del}.
+   */
   static int pending(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof List<?> rows) {
       for (Object one : rows) {
@@ -126,7 +128,7 @@ final class GuestText {
     return 0;
   }
 
-  /** A value a line, by name; what a value consists of stands below it. */
+  /** One value per line, sorted by name, with nested values indented. */
   private static void values(CommandSession session, String indent, Map<?, ?> values) {
     SortedMap<String, Object> sorted = new TreeMap<>();
     values.forEach((key, value) -> sorted.put(text(key), value == null ? "" : value));
@@ -141,7 +143,9 @@ final class GuestText {
         });
   }
 
-  /** One that does not execute, or whose configuration is elsewhere, is not simply running. */
+  /**
+   * A guest that is paused, or whose configuration is on another node, is not reported as running.
+   */
   private static String status(Map<?, ?> guest) {
     if (guest.get("misplaced") != null) {
       return "misplaced";

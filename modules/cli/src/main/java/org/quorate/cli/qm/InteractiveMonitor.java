@@ -13,14 +13,14 @@ import org.quorate.cli.schema.Options;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code qm monitor 100} without a command: QEMU's monitor carries out line after line. */
+/** {@code qm monitor 100} without a command: an interactive QEMU monitor. */
 final class InteractiveMonitor {
   private static final String NAME = "monitor";
   private static final String PROMPT = "qm> ";
 
   private InteractiveMonitor() {}
 
-  /** Takes the place of the command that carries out one line, when none was typed. */
+  /** Replaces the single-command form if no command was given. */
   static void offer(CommandSpec qm, CommandSession session, List<String> arguments) {
     boolean bare =
         arguments.size() == 2
@@ -40,7 +40,7 @@ final class InteractiveMonitor {
     String vmid = parsed.matchedPositionalValue(0, "");
     String path = "/nodes/" + session.node() + "/qemu/" + vmid + "/monitor";
     session.out().println("QEMU monitor of VM " + vmid + ": type 'help' for a list of commands");
-    // One that does not run is told at once, not after the first line.
+    // Reports a stopped VM immediately, not after the first line.
     var running = session.calls().call(Verb.POST, path, Map.of("command", "info status"));
     BufferedReader typed =
         new BufferedReader(new InputStreamReader(session.in(), StandardCharsets.UTF_8));

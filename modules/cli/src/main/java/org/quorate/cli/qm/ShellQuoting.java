@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** A program's command line as text that a shell takes back. */
+/** Quotes a command line for a shell. */
 final class ShellQuoting {
   private static final String PRETTY = "--pretty";
 

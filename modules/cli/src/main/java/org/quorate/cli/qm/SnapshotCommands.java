@@ -43,7 +43,7 @@ final class SnapshotCommands {
             .example("qm listsnapshot 100"));
   }
 
-  /** Each snapshot below the one it came after. */
+  /** Prints each snapshot below its parent. */
   private static int tree(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof List<?> rows) {
       Set<String> names = new HashSet<>();
@@ -62,7 +62,7 @@ final class SnapshotCommands {
       CommandSession session, List<?> rows, Map<?, ?> row, String indent, Set<String> shown) {
     String name = text(row, "name");
     if (!shown.add(name)) {
-      return; // a file written by hand may go round in a circle
+      return; // a manually edited file may contain a cycle
     }
     String time =
         row.get("snaptime") instanceof Number seconds

@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code qm wait}: returns when a VM does not run any more. */
+/** {@code qm wait}: waits until a VM has stopped. */
 final class WaitCommand {
   private static final int PAUSE_MS = 500;
 

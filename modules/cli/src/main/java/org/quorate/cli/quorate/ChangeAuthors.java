@@ -12,16 +12,16 @@ import org.quorate.api.local.CommandSession;
 import org.quorate.cli.output.Rows;
 
 /**
- * Who made the changes of other nodes is known there only: those nodes are asked. One that does not
- * answer leaves its names empty.
+ * Fetches the authors of other nodes' changes from those nodes, the only place where they are
+ * stored. The authors on an unreachable node stay empty.
  */
 final class ChangeAuthors {
-  /** Of another node's list: its own changes of the file, the newest. */
+  /** How many of its own latest changes of the file another node is asked for. */
   private static final String ASKED_OF_OTHERS = "200";
 
   private ChangeAuthors() {}
 
-  /** The rows of this node's history with the names that others know. */
+  /** This node's history rows, with the authors from other nodes filled in. */
   static List<Map<String, Object>> completed(
       CommandSession session, String path, @Nullable Object answer) {
     List<Map<String, Object>> rows = rows(answer);

@@ -8,7 +8,7 @@ import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.TaskFollower;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code quorate cluster}: what is done to all nodes at once. */
+/** {@code quorate cluster}: actions on all nodes at once. */
 final class ClusterCommands {
   private ClusterCommands() {}
 

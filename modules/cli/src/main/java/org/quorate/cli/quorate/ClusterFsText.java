@@ -8,7 +8,7 @@ import org.quorate.api.local.CommandSession;
 import org.quorate.cli.pvecm.ConfigurationText;
 import picocli.CommandLine.ParseResult;
 
-/** {@code quorate clusterfs status} for people. */
+/** {@code quorate clusterfs status} as text. */
 final class ClusterFsText {
   private static final int WIDTH = 16;
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.CommandSession;
 import picocli.CommandLine.ParseResult;
 
-/** The best CPU type that all nodes have, in sentences. */
+/** The best CPU type that all nodes support, as text. */
 final class CpuBaselineText {
   private CpuBaselineText() {}
 

@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code quorate history}: lists a file's changes, or takes the file back to one of them. */
+/** {@code quorate history}: lists a file's changes, or restores one of its revisions. */
 final class HistoryCommand {
   private static final String LIMIT = "--limit";
   private static final String DIFF = "--diff";
@@ -93,7 +93,7 @@ final class HistoryCommand {
     return 0;
   }
 
-  /** Below /etc/pve a relative path is meant from where one stands. */
+  /** Inside /etc/pve, a relative path is resolved against the working directory. */
   private static String typed(CommandSession session, String path) {
     boolean inside = session.cwd().startsWith(MOUNT) && !path.startsWith("/");
     return inside ? session.cwd().resolve(path).normalize().toString() : path;

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A file's changes for people, in columns; a difference stands below its change. */
+/** A file's changes in columns, each followed by its diff. */
 final class HistoryText {
   private static final List<String> HEADER = List.of("NUMBER", "TIME", "NODE", "WHO", "CHANGE");
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss");
@@ -72,7 +72,7 @@ final class HistoryText {
     boolean file = number(row, "directory") == 0;
     boolean removed = kind.equals("removed");
     StringBuilder out = new StringBuilder();
-    if (other.isEmpty() || kind.equals("changed")) { // replaced by what some editor wrote beside it
+    if (other.isEmpty() || kind.equals("changed")) { // replaced by an editor's temporary file
       out.append(kind.equals("found") ? "initial state" : kind);
     } else {
       out.append(removed ? "renamed to " : "renamed from ").append(other);

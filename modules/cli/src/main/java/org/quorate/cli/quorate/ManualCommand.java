@@ -9,7 +9,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code quorate manual PROGRAM}: the helps of all its commands as one page for man(1). */
+/** {@code quorate manual PROGRAM}: the help of all its commands as one man page. */
 final class ManualCommand {
   private static final int WIDTH = 100;
 
@@ -47,7 +47,7 @@ final class ManualCommand {
     line.getSubcommands().forEach((name, each) -> add(page, command + " " + name, each));
   }
 
-  /** As groff_man(7) wants it: a line that begins with a dot would be a request. */
+  /** Escapes text for groff_man(7), where a line that begins with a dot is a request. */
   private static String text(String plain) {
     return plain.replace("\\", "\\e").replace("-", "\\-").replaceAll("(?m)^(?=[.'])", "\\\\&");
   }

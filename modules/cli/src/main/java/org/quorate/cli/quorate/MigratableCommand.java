@@ -40,7 +40,7 @@ final class MigratableCommand {
     return command;
   }
 
-  /** One VM and what its node says of the others. */
+  /** One VM and its node's report on the possible targets. */
   private record Row(String vmid, String name, String node, Map<?, ?> answer) {
     List<?> allowed() {
       return answer.get("allowed_nodes") instanceof List<?> nodes ? nodes : List.of();
@@ -98,7 +98,7 @@ final class MigratableCommand {
     return Flag.isOn(String.valueOf(flag));
   }
 
-  /** How long it would take, for a VM that runs. */
+  /** The estimated migration time of a running VM. */
   private static void forecast(CommandSession session, Row row) {
     String path = "/nodes/" + row.node() + "/qemu/" + row.vmid() + "/quorate/migration-forecast";
     if (session.calls().call(Verb.GET, path, Map.of()) instanceof Map<?, ?> told

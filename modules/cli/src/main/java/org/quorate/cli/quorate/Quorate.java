@@ -9,7 +9,10 @@ import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code quorate}: the history of configuration files, and how the file system stands. */
+/**
+ * {@code quorate}: the commands that Proxmox VE does not have, such as configuration history and
+ * file system status.
+ */
 public final class Quorate implements Program {
   @Override
   public CommandSpec spec(CommandSession session, List<String> arguments) {

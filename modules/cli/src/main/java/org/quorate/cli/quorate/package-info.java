@@ -1,3 +1,3 @@
-/** The command {@code quorate}: what Proxmox VE's commands have no place for. */
+/** The command {@code quorate}: features that have no Proxmox VE command. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.cli.quorate;

@@ -9,20 +9,20 @@ import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
 
 /**
- * Names written shorter than they are, as Proxmox VE's commands take them: any beginning that only
- * one name has, in any case, with '-' or '_' between words.
+ * Abbreviated names, as Proxmox VE's commands accept them: any unique prefix, in any case, with '-'
+ * or '_' between words.
  */
 public final class Abbreviation {
-  /** More candidates than this are no help to the reader. */
+  /** The maximum number of candidates in an error message. */
   private static final int SHOWN = 8;
 
   private Abbreviation() {}
 
   /**
-   * The name that is meant; empty when none begins so.
+   * The matching name; empty if none has this prefix.
    *
    * @param typed without its dashes
-   * @throws InvalidInput naming the candidates when there are several
+   * @throws InvalidInput naming the candidates if there are several
    */
   public static Optional<String> find(String typed, Collection<String> names) {
     String form = form(typed);

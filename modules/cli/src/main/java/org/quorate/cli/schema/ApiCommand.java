@@ -21,12 +21,12 @@ import picocli.CommandLine.ParseResult;
 public final class ApiCommand {
   private static final Pattern VARIABLE = Pattern.compile("\\{([a-z_-]+)}");
 
-  /** Shows an answer; the exit code. */
+  /** Prints a response and returns the exit code. */
   public interface Renderer {
     int show(CommandSession session, @Nullable Object answer, ParseResult parsed) throws Exception;
   }
 
-  /** Does the call itself, when it needs more than what was typed. */
+  /** Makes the call, for commands that need more than their arguments. */
   public interface Caller {
     /**
      * @param parameters what was typed, positional arguments included
@@ -35,7 +35,7 @@ public final class ApiCommand {
     int call(Map<String, String> parameters, String path) throws Exception;
   }
 
-  /** Makes of what was typed what the API takes. */
+  /** Converts an argument to the API's format. */
   public interface Converter {
     String convert(CommandSession session, String typed) throws Exception;
   }
@@ -94,7 +94,7 @@ public final class ApiCommand {
     return this;
   }
 
-  /** Says what the command does, where that is not what its method does. */
+  /** Sets the description, if it differs from the method's. */
   public ApiCommand described(String text) {
     description = text;
     return this;
@@ -112,19 +112,21 @@ public final class ApiCommand {
     return this;
   }
 
-  /** What follows the other arguments, any number of words, is this list. */
+  /** Collects all remaining arguments in this list parameter. */
   public ApiCommand rest(String parameter) {
     rest = parameter;
     return this;
   }
 
-  /** A parameter that is typed in another form than the API has it: a file's name, its text. */
+  /**
+   * A parameter whose argument differs from its API form, such as a file name for the file's text.
+   */
   public ApiCommand converted(String parameter, Converter converter) {
     converters.put(parameter, converter);
     return this;
   }
 
-  /** Required parameters that the command asks for when they were not typed. */
+  /** Required parameters that the command prompts for if they are missing. */
   public ApiCommand asked(String... parameters) {
     asked.addAll(List.of(parameters));
     return this;
@@ -135,7 +137,7 @@ public final class ApiCommand {
     return this;
   }
 
-  /** Shows the answer so; offers {@code --output-format} beside it. */
+  /** Sets the renderer and adds {@code --output-format}. */
   public ApiCommand show(Renderer text) {
     renderer = text;
     outputFormat = true;

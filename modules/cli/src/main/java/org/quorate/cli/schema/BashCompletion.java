@@ -20,7 +20,7 @@ public final class BashCompletion {
     return AutoComplete.bash(program, new CommandLine(spec));
   }
 
-  /** Four spellings are understood; the one of the help is enough to offer. */
+  /** Four spellings are accepted, but only the one in the help is offered. */
   private static void withOneSpelling(CommandSpec spec) {
     for (OptionSpec option : new ArrayList<>(spec.options())) {
       spec.remove(option);

@@ -47,7 +47,7 @@ public final class Commands {
     return spec;
   }
 
-  /** Notes the numbered options of a command, of which its options have only those in use. */
+  /** Records a command's indexed options, of which only those in use are declared. */
   static void families(CommandSpec spec, List<String> names) {
     if (spec.userObject() instanceof Running running) {
       running.families = List.copyOf(names);
@@ -60,10 +60,10 @@ public final class Commands {
   }
 
   /**
-   * Adds commands that are one API call each. When one of them is what was typed, the others are
-   * left out: they take longer to describe than most calls to be answered.
+   * Adds commands that are one API call each. If one of them was invoked, the others are omitted,
+   * because building them takes longer than most calls.
    *
-   * @param arguments what was typed after the program's name
+   * @param arguments the arguments after the program's name
    */
   public static void add(
       CommandSpec group, CommandSession session, List<String> arguments, ApiCommand... commands) {

@@ -11,7 +11,7 @@ import org.quorate.model.config.FileText;
 
 /** {@code --sshkeys FILE}, {@code --keyring FILE}: the API takes the keys themselves. */
 public final class KeyFile {
-  /** Hundreds of keys; who gives more means another file. */
+  /** Enough for hundreds of keys; a larger file is probably the wrong one. */
   private static final int MAX_BYTES = 64 * 1024;
 
   private KeyFile() {}

@@ -22,7 +22,7 @@ import picocli.CommandLine.ParseResult;
 public final class Options {
   private static final String OUTPUT_FORMAT = "--output-format";
 
-  /** What stands in a path, which no parameter describes. */
+  /** Descriptions of path variables, which have no parameter declaration. */
   private static final Map<String, String> VARIABLES =
       Map.of(
           "sid", "vm:ID or ct:ID",
@@ -66,7 +66,7 @@ public final class Options {
     return options;
   }
 
-  /** Tells of the families in the help: their members are too many to list. */
+  /** Describes the indexed option families in the help; their members are too many to list. */
   static void describeFamilies(CommandSpec spec, Parameters parameters) {
     if (parameters.families().isEmpty()) {
       return;

@@ -11,7 +11,7 @@ import picocli.CommandLine;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** How an answer is shown: for people, or for scripts. */
+/** The output format: text for people, or data for scripts. */
 public enum OutputFormat {
   TEXT,
   /** One line. */
@@ -19,7 +19,7 @@ public enum OutputFormat {
   JSON_PRETTY,
   YAML;
 
-  /** Nothing is cut off in what another program reads. */
+  /** Output for other programs is never truncated. */
   private static final int NO_WIDTH = 1 << 20;
 
   private static final JsonMapper LINE = JsonMapper.builder().build();

@@ -2,7 +2,7 @@ package org.quorate.cli.schema;
 
 import java.nio.charset.StandardCharsets;
 
-/** A value made fit to stand between two slashes of a path (RFC 3986, section 2.1). */
+/** Percent-encodes a value as a path segment (RFC 3986, section 2.1). */
 final class PathText {
   private static final String UNRESERVED = "-._~:@!$&'()*+,=";
 

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.quorate.api.local.CommandSession;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** One program: what it understands is built for each call, for the terminal and table at hand. */
+/** One program. Its commands are built for each call, for the current terminal and method table. */
 public interface Program {
   /**
    * @param arguments what will be parsed: families of options ({@code --net0} … {@code --net31})
@@ -13,7 +13,7 @@ public interface Program {
    */
   CommandSpec spec(CommandSession session, List<String> arguments);
 
-  /** Its completion for bash, where the words are not known before they are typed. */
+  /** Its bash completion script, if the completions are dynamic. */
   default Optional<String> completion() {
     return Optional.empty();
   }

@@ -13,9 +13,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Command lines with their options written out: {@code --sshkey FILE} becomes {@code --sshkeys
- * FILE}. A flag takes the next word for its value only if that is one: {@code --purge 100} is a
- * flag and an id.
+ * Expands abbreviated options: {@code --sshkey FILE} becomes {@code --sshkeys FILE}. A flag
+ * consumes the next word only if it is a boolean: {@code --purge 100} is a flag and an id.
  */
 public final class ShortOptions {
   private static final Pattern OPTION =
@@ -39,7 +38,7 @@ public final class ShortOptions {
       if (command != null) {
         spec = command.getCommandSpec();
       }
-      // Such a command takes any option and knows by itself what it means.
+      // Such a command accepts any option and interprets it itself.
       boolean free = spec.parser().unmatchedOptionsArePositionalParams();
       if (command != null || free || !OPTION.matcher(word).matches()) {
         out.add(word);

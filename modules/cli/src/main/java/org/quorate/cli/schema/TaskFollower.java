@@ -17,12 +17,15 @@ public final class TaskFollower {
   private static final long POLL_MS = 100;
   private static final long POLL_MIN_MS = 5;
 
-  /** A short task's end is seen at once: it is late by this part of what the task took, at most. */
+  /**
+   * The poll interval is at most this fraction of the task's run time, so a short task's end is
+   * detected quickly.
+   */
   private static final long POLL_PART = 50;
 
   private static final int LINES_AT_ONCE = 500;
 
-  /** This node's daemon tells of each line and of the end as soon as they are there. */
+  /** The local daemon returns each new line, and the task's end, immediately. */
   private static final int WAIT_MS = 1000;
 
   private TaskFollower() {}
@@ -48,7 +51,7 @@ public final class TaskFollower {
       throws InterruptedException {
     String task = "/nodes/" + upid.node() + "/tasks/" + upid.pathSegment();
     long began = System.nanoTime();
-    boolean here = upid.node().equals(session.node()); // others may be of an earlier release
+    boolean here = upid.node().equals(session.node()); // other nodes may run an earlier release
     int shown = 0;
     while (true) {
       Map<?, ?> status = (Map<?, ?>) session.calls().call(Verb.GET, task + "/status", Map.of());

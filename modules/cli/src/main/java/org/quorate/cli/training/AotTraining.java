@@ -14,14 +14,14 @@ import org.quorate.model.NodeName;
 import org.quorate.model.training.ClassPreloader;
 
 /**
- * Runs quorate-api in a directory of its own, on a free port of the loopback interface, and writes
- * every program's manual page there. What the JVM loads for it is what the daemon needs to start;
- * whatever it may need later is loaded at the end. Arguments: the directory, then the programs.
+ * Runs quorate-api in a scratch directory, on a free loopback port, and writes every program's man
+ * page there. This loads the classes that the daemon needs to start; all others are loaded at the
+ * end. Arguments: the directory, then the programs.
  */
 public final class AotTraining {
   private static final Duration LIMIT = Duration.ofSeconds(120);
 
-  /** Other threads load classes for a moment yet; each rehearsal is to load the same. */
+  /** Other threads are still loading classes; every training run must load the same set. */
   private static final Duration SETTLING = Duration.ofSeconds(3);
 
   private AotTraining() {}

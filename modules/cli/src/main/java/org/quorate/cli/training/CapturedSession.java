@@ -13,7 +13,7 @@ import org.quorate.api.local.LocalCalls;
 import org.quorate.model.NodeName;
 
 /**
- * A command's output on paper: nobody types, and nothing is called.
+ * A session that only captures output, without input or API calls.
  *
  * @param out where the command writes
  * @param daemon whose methods the command offers

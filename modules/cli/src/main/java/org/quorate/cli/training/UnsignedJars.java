@@ -13,14 +13,14 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Takes the signatures out of JAR files. The JVM would check each anew at every start (a third of a
- * second of processor time for Bouncy Castle's), and keeps no class of a signed file in its
- * archives. Arguments: the files; those without a signature stay as they are.
+ * Removes the signatures from JAR files. The JVM would verify them at every start (a third of a
+ * second of CPU time for Bouncy Castle), and does not archive classes of signed JARs. Arguments:
+ * the files; unsigned ones are not changed.
  */
 public final class UnsignedJars {
   private UnsignedJars() {}
 
-  /** Changes the files in place, each in one step. */
+  /** Replaces each file atomically. */
   public static void main(String[] arguments) throws IOException {
     for (String argument : arguments) {
       Path jar = Path.of(argument);

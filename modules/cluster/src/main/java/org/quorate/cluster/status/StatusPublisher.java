@@ -27,7 +27,7 @@ public final class StatusPublisher {
   /** Changes come in bursts; one message tells of all of them. */
   private static final Duration SETTLE = Duration.ofMillis(50);
 
-  /** Of the 32 KiB that the cluster's status store takes. */
+  /** Within the cluster status store's limit of 32 KiB. */
   private static final int MAX_BYTES = 30_000;
 
   private static final List<Set<String>> LESS =

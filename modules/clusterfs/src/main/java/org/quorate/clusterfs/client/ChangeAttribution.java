@@ -13,19 +13,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the history of {@code /etc/pve} name the user for whom a program changes files, not the
- * program's own. The kernel tells quorate-clusterfs which thread asks for a change; so a thread
- * says first whom it works for, and that holds until it is done or its process dies.
+ * Lets the history of {@code /etc/pve} record the user on whose behalf a program changes files,
+ * rather than the program's own user. The kernel identifies the requesting thread to
+ * quorate-clusterfs, so a thread first announces its user. The announcement holds until the thread
+ * is done or its process dies.
  *
- * <p>Only platform threads: a virtual thread's file accesses come from several.
+ * <p>Only for platform threads: a virtual thread's file accesses come from several carrier threads.
  */
 public final class ChangeAttribution extends ChangeAuthor {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeAttribution.class);
 
-  /** A link to {@code PID/task/TID} of whoever asks (proc(5)). */
+  /** A link to {@code PID/task/TID} of the calling thread (proc(5)). */
   private static final Path THIS_THREAD = Path.of("/proc/thread-self");
 
-  /** No change is to wait long for its name. */
+  /** A change must not wait long for its attribution. */
   private static final Duration LIMIT = Duration.ofSeconds(1);
 
   private final Path socket;
@@ -37,8 +38,8 @@ public final class ChangeAttribution extends ChangeAuthor {
   }
 
   /**
-   * Works in this thread; what it changes is recorded as the user's doing, if quorate-clusterfs
-   * answers.
+   * Runs the work in this thread; its changes are attributed to the user if quorate-clusterfs
+   * responds.
    */
   static void run(Path socket, UserId user, Runnable work) {
     ChangeAttribution behalf = new ChangeAttribution(socket, user);

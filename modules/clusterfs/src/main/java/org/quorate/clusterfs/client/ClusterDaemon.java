@@ -6,12 +6,13 @@ import java.util.function.Consumer;
 import org.quorate.model.NodeName;
 
 /**
- * What the HA manager needs of the daemon that serves {@code /etc/pve}, whose ever it is; the files
- * themselves it reads and writes as files. May be used by many threads. An IOException means that
- * the daemon did not answer in time: a question can be asked again, a change may have happened.
+ * The HA manager's interface to the daemon that serves {@code /etc/pve}, whether Quorate's or
+ * Proxmox VE's. The files themselves are accessed through the file system. Thread-safe. An
+ * IOException means that the daemon did not respond in time: a query can be retried, and the
+ * outcome of a change is unknown.
  */
 public interface ClusterDaemon {
-  /** A stream of events; none is handed out after it was closed. */
+  /** A stream of events; none is delivered after it was closed. */
   interface Events extends AutoCloseable {
     @Override
     void close();
@@ -37,17 +38,17 @@ public interface ClusterDaemon {
   void log(int priority, String ident, String tag, String message) throws IOException;
 
   /**
-   * Who holds a lock directory, {@code priv/lock/ha_manager_lock}; empty when nobody does.
+   * The holder of a lock directory, {@code priv/lock/ha_manager_lock}; empty if the lock is free.
    *
    * @param path below {@code /etc/pve}, without a leading slash
    */
   Optional<LockHolder> lockHolder(String path) throws IOException;
 
   /**
-   * Takes a lock away from its holder on every node at once, if it still is in the state that the
-   * digest names. Only with proof that the holder is off.
+   * Breaks a lock on every node at once, if it still matches the digest. Call only with proof that
+   * the holder is off.
    *
-   * @return false when the lock changed or vanished meanwhile: look again
+   * @return false if the lock changed or vanished meanwhile; read it again
    */
   boolean lockBreak(String path, String digest) throws IOException;
 }

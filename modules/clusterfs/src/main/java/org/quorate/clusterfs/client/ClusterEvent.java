@@ -1,9 +1,9 @@
 package org.quorate.clusterfs.client;
 
 /**
- * An event in the stream that a watcher reads. A stream starts with {@link Connected} and {@link
- * Info}; after {@link Lost} nothing is known any more until the next {@link Connected}, and changes
- * in between were missed: look at the files again.
+ * An event of the watch stream. A stream starts with {@link Connected} and {@link Info}. After
+ * {@link Lost} the state is unknown until the next {@link Connected}, and changes in between are
+ * missed, so re-read the files.
  */
 public sealed interface ClusterEvent {
   /** The daemon answers; an {@link Info} follows at once. */
@@ -16,7 +16,7 @@ public sealed interface ClusterEvent {
    */
   record Lost(String reason) implements ClusterEvent {}
 
-  /** Quorum, membership or who is online changed (or the stream just started). */
+  /** Quorum, membership or the online nodes changed, or the stream just started. */
   record Info(ClusterInfo info) implements ClusterEvent {}
 
   /**

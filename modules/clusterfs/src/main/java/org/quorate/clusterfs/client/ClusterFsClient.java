@@ -20,24 +20,27 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Asks the node's {@code quorate-clusterfs}. A client outlives restarts of the daemon and may be
- * used by many threads. A method throws {@link ClusterFsRefused} when the daemon said no (surely
- * not done), any other IOException when the daemon did not answer in time (a question: ask again; a
- * write: it may have happened).
+ * The client of the node's {@code quorate-clusterfs}. It survives daemon restarts and is
+ * thread-safe. A method throws {@link ClusterFsRefused} if the daemon refused the request
+ * (definitely not done), and any other IOException if the daemon did not respond in time (a query
+ * can be retried; the outcome of a write is unknown).
  */
 public final class ClusterFsClient implements ClusterDaemon {
   public static final Path SOCKET = Path.of("/run/quorate/clusterfs.sock");
 
-  /** Longer than a membership change, in which nothing is delivered, takes at default tokens. */
+  /**
+   * Longer than a membership change, during which nothing is delivered, takes with the default
+   * token timeout.
+   */
   public static final Duration LIMIT = Duration.ofSeconds(10);
 
   private final Path socket;
   private final Duration limit;
 
   /**
-   * The last request's connection, kept for the next one: a new one costs more than most answers.
-   * The daemon closes an idle connection only when it ends, so a request on a kept connection fails
-   * no more often than one on a new connection, and none is sent twice.
+   * The last request's connection, kept for reuse because connecting costs more than most requests.
+   * The daemon closes an idle connection only when it exits, so a reused connection fails no more
+   * often than a new one, and no request is sent twice.
    */
   private final AtomicReference<@Nullable Connection> idle = new AtomicReference<>();
 
@@ -59,7 +62,7 @@ public final class ClusterFsClient implements ClusterDaemon {
     }
   }
 
-  /** What this node can promise for a change made now, and why not more. */
+  /** This node's current durability guarantee, and the reason if it is reduced. */
   public Durability durability() throws IOException {
     return Lines.durability(ask(op("durability")));
   }
@@ -113,7 +116,7 @@ public final class ClusterFsClient implements ClusterDaemon {
   }
 
   /**
-   * Who holds a lock directory, {@code priv/lock/ha_manager_lock}; empty when nobody does.
+   * The holder of a lock directory, {@code priv/lock/ha_manager_lock}; empty if the lock is free.
    *
    * @param path below {@code /etc/pve}, without a leading slash
    */
@@ -123,19 +126,18 @@ public final class ClusterFsClient implements ClusterDaemon {
   }
 
   /**
-   * Works in this thread, which must be a platform thread; what it changes in {@code /etc/pve} is
-   * recorded in the history as the user's doing. See {@link ChangeAuthor#inherited} for helper
-   * threads.
+   * Runs the work in this thread, which must be a platform thread; the history attributes its
+   * changes in {@code /etc/pve} to the user. See {@link ChangeAuthor#inherited} for helper threads.
    */
   public void onBehalf(UserId user, Runnable work) {
     ChangeAttribution.run(socket, user, work);
   }
 
   /**
-   * Takes a lock away from its holder on every node at once, if it still is in the state that the
-   * digest names. Only with proof that the holder is off.
+   * Breaks a lock on every node at once, if it still matches the digest. Call only with proof that
+   * the holder is off.
    *
-   * @return false when the lock changed or vanished meanwhile: look again
+   * @return false if the lock changed or vanished meanwhile; read it again
    */
   @Override
   public boolean lockBreak(String path, String digest) throws IOException {
@@ -180,7 +182,7 @@ public final class ClusterFsClient implements ClusterDaemon {
     }
   }
 
-  /** The merges that threw changes of this node away, newest first. */
+  /** The merges that discarded local changes, newest first. */
   public List<DiscardedMerge> discarded() throws IOException {
     List<DiscardedMerge> merges = new ArrayList<>();
     for (JsonNode merge : ask(op("info")).path("discarded")) {
@@ -189,7 +191,7 @@ public final class ClusterFsClient implements ClusterDaemon {
     return merges;
   }
 
-  /** What the daemon wrote in the last hour. */
+  /** The daemon's write metrics for the last hour. */
   public WriteMetrics figures() throws IOException {
     try {
       return RecordLines.figures(ask(op("stats")));
@@ -224,7 +226,7 @@ public final class ClusterFsClient implements ClusterDaemon {
       kept = idle.compareAndSet(null, connection);
       return answer;
     } finally {
-      if (!kept) { // also so that a late answer is nobody else's
+      if (!kept) { // also keeps a late response from reaching another request
         connection.close();
       }
     }

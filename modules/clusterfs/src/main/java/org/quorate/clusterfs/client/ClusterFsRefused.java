@@ -2,7 +2,7 @@ package org.quorate.clusterfs.client;
 
 import java.io.IOException;
 
-/** The daemon answered that it did not do it; the message is its sentence. */
+/** The daemon refused the request; the message is the daemon's. */
 public final class ClusterFsRefused extends IOException {
   private static final long serialVersionUID = 1L;
 

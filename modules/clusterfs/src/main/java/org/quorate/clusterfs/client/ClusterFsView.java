@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 
-/** Over quorate-clusterfs' socket; membership comes by the watch stream, so it is never old. */
+/**
+ * The cluster view over quorate-clusterfs' socket; membership comes from the watch stream, so it is
+ * never stale.
+ */
 public final class ClusterFsView implements ClusterView {
   private final ClusterFsClient client;
   private final AtomicReference<@Nullable ClusterInfo> latest = new AtomicReference<>();
@@ -59,7 +62,7 @@ public final class ClusterFsView implements ClusterView {
   }
 
   private static Refused unavailable(IOException e) {
-    // The client's sentence already says what to look at.
+    // The client's message already names the remedy.
     return new Refused(String.valueOf(e.getMessage()), e);
   }
 }

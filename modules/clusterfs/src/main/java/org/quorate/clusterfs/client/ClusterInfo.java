@@ -31,7 +31,7 @@ public record ClusterInfo(
     nodes = List.copyOf(nodes);
   }
 
-  /** The same, where this node may not act. */
+  /** Returns a copy without quorum. */
   public ClusterInfo withoutQuorum() {
     return new ClusterInfo(
         node, nodeid, clustered, false, synced, foreign, cluster, configVersion, version, nodes);

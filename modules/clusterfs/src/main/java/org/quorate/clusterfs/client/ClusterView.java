@@ -13,7 +13,7 @@ public interface ClusterView {
    */
   ClusterInfo info();
 
-  /** What a node last published under a key; empty also while nobody can be asked. */
+  /** A node's last published value for a key; also empty while the daemon is unavailable. */
   Optional<byte[]> published(NodeName node, String key);
 
   /** The newest entries of the cluster log, newest first. */

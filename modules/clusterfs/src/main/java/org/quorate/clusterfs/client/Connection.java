@@ -13,7 +13,7 @@ import java.time.Duration;
 import org.quorate.model.InvalidInput;
 import tools.jackson.databind.node.ObjectNode;
 
-/** One connection to the daemon: lines out, lines in, every wait with an end. */
+/** One line-based connection to the daemon; every wait is bounded. */
 final class Connection implements AutoCloseable {
   private static final int CHUNK = 64 << 10;
   private static final String CLOSED =
@@ -49,7 +49,7 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /** Whether the daemon is still at its other end, and has said nothing that was not asked for. */
+  /** Whether the daemon is still connected and has sent no unsolicited data. */
   boolean isQuiet() {
     try {
       return !in.hasRemaining() && channel.read(ByteBuffer.allocate(1)) == 0;

@@ -5,17 +5,17 @@ import java.time.Instant;
 /**
  * One change of a file in a node's history.
  *
- * @param number of this node's history; other nodes number otherwise
+ * @param number in this node's history; other nodes use different numbers
  * @param time by the clock of the node that made it
- * @param node that made it; empty where a sync does not tell
- * @param user of the operating system; empty when the change was made on another node
- * @param program that made it; empty when not known
- * @param kind {@code found} (it was there before the history knew of it), {@code created}, {@code
- *     changed} or {@code removed}
- * @param other the path it was renamed from or to; empty when it was not
- * @param first the tree's version with its first piece: the same number on every node
- * @param last the tree's version with its last piece
- * @param synced made while this node was away, and taken over when it came back
+ * @param node that made it; empty if a sync does not identify it
+ * @param user of the operating system; empty if the change was made on another node
+ * @param program that made it; empty if unknown
+ * @param kind {@code found} (the file predates the history), {@code created}, {@code changed} or
+ *     {@code removed}
+ * @param other the path it was renamed from or to; empty if it was not renamed
+ * @param first the tree's version after its first write; the same on every node
+ * @param last the tree's version after its last write
+ * @param synced made while this node was offline, and received when it rejoined
  * @param size bytes after the change
  */
 public record HistoryEntry(

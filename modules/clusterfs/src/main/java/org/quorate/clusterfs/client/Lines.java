@@ -16,7 +16,9 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The protocol's lines, both ways: one JSON object each, UTF-8, ended by a newline. */
+/**
+ * The protocol's lines in both directions: one JSON object each, UTF-8, terminated by a newline.
+ */
 public final class Lines {
   /** Longest line in bytes, newline included: a 512 KiB value in base64 fits. */
   public static final int MAX_LINE = 1 << 20;
@@ -155,7 +157,7 @@ public final class Lines {
         text(entry, "msg"));
   }
 
-  /** The answer itself when it says ok. */
+  /** Returns the response if it indicates success. */
   static ObjectNode accepted(ObjectNode answer) throws IOException {
     if (flag(answer, "ok")) {
       return answer;

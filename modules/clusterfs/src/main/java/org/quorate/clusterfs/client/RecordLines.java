@@ -5,9 +5,9 @@ import org.quorate.model.InvalidInput;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The lines about a node's own records, both ways. */
+/** Encodes and decodes the protocol lines for a node's local records. */
 public final class RecordLines {
-  /** Of a file's content in one line: with base64 it stays well below {@link Lines#MAX_LINE}. */
+  /** The maximum file content per line; in base64 it stays well below {@link Lines#MAX_LINE}. */
   public static final int PIECE_MAX = 512 << 10;
 
   private RecordLines() {}

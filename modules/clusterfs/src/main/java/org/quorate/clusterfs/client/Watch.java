@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A watch stream that heals itself: one thread connects, hands every event to the listener in
- * order, and connects again when the daemon went away. Closing it ends the thread; no event is
- * handed out after {@link #close} returned, unless it is closed from the listener itself.
+ * A watch stream that reconnects automatically. One thread connects, delivers every event to the
+ * listener in order, and reconnects when the daemon has exited. Closing the stream ends the thread;
+ * no event is delivered after {@link #close} has returned, unless the listener itself closes it.
  */
 public final class Watch implements ClusterDaemon.Events {
   /** Between attempts: a restarted daemon listens again within a second. */
@@ -61,7 +61,7 @@ public final class Watch implements ClusterDaemon.Events {
     }
   }
 
-  /** One connection's life; the reason why it ended. */
+  /** Runs one connection, and returns why it ended. */
   private String stream() {
     try (Connection opened = Connection.open(socket)) {
       opened.send(Lines.object().put("op", "watch"), ANSWER_LIMIT);

@@ -1,16 +1,15 @@
 package org.quorate.clusterfs.client;
 
 /**
- * Amount and speed of the daemon's writes in the last hour, or since its start when that is
- * shorter.
+ * Volume and latency of the daemon's writes in the last hour, or since its start if that is more
+ * recent.
  *
- * @param seconds the time they cover, at most 3600
+ * @param seconds the period covered, at most 3600
  * @param transactions of the tree's database
  * @param rowBytes of names, contents and fixed columns in them
- * @param diskBytes that the whole daemon caused to be written, by the kernel's count; -1 when the
- *     kernel does not tell
- * @param p50Micros half of the last transactions were on the disk after this time
- * @param p99Micros 99 of 100
+ * @param diskBytes written by the whole daemon, as counted by the kernel; -1 if unavailable
+ * @param p50Micros the median commit latency of recent transactions
+ * @param p99Micros the 99th percentile
  */
 public record WriteMetrics(
     long seconds,

@@ -14,8 +14,8 @@ import org.quorate.corosync.quorum.QuorumState;
 import org.quorate.corosync.quorum.QuorumWatch;
 
 /**
- * All connections to Corosync. Quorum and node list come by themselves and come back when Corosync
- * does; the groups are joined and left when told. No method waits for Corosync.
+ * All connections to Corosync. Quorum and node list are tracked automatically, also across Corosync
+ * restarts; groups are joined and left on request. No method blocks on Corosync.
  */
 public final class CorosyncConnections implements AutoCloseable {
   private final QuorumNotifier news;
@@ -68,9 +68,9 @@ public final class CorosyncConnections implements AutoCloseable {
   }
 
   /**
-   * Connects and joins; {@link GroupEvents#lost} when that fails.
+   * Connects and joins; calls {@link GroupEvents#lost} on failure.
    *
-   * @param connection a new number for the events to come
+   * @param connection a new number that identifies the subsequent events
    */
   public void join(Group group, long connection) {
     link(group).join(connection);
@@ -90,7 +90,7 @@ public final class CorosyncConnections implements AutoCloseable {
     link(group).multicastBulk(messages);
   }
 
-  /** Reads how Corosync counts from now on, and tells it with this number. */
+  /** Reads Corosync's current votes, and reports them with this request number. */
   public void readVotes(long asked) {
     votes.read(asked);
   }
@@ -108,7 +108,7 @@ public final class CorosyncConnections implements AutoCloseable {
     return link;
   }
 
-  /** Leaves the groups, so that the others need not find out by a timeout. */
+  /** Leaves the groups, so that the other members do not have to wait for a timeout. */
   @Override
   public void close() {
     quorum.close();

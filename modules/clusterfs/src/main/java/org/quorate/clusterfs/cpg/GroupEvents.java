@@ -8,9 +8,9 @@ import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Votes;
 
 /**
- * The receiver of Corosync's events. Called from several threads of this package, each of which may
- * be held up until the event is taken. {@code connection} is the number that the join was given:
- * events of a connection that was left meanwhile can be told apart.
+ * The receiver of Corosync's events. It is called from several threads of this package, each of
+ * which may block until the event is accepted. {@code connection} is the number passed to the join,
+ * which identifies the events of a connection that has since been left.
  */
 public interface GroupEvents {
   void delivered(Group group, long connection, Member sender, byte[] message);
@@ -20,7 +20,7 @@ public interface GroupEvents {
 
   void lost(Group group, long connection, String why);
 
-  /** Surely not sent: Corosync was busy for 10 s. */
+  /** A message was definitely not sent: Corosync was busy for 10 s. */
   void notSent(Group group, long connection, byte[] message);
 
   void quorum(boolean quorate, Set<Integer> members);

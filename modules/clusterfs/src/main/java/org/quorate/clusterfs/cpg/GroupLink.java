@@ -18,16 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One group, one thread of orders: Corosync may hold a send up for as long as it takes to detect a
- * lost node, and nobody else is to wait for that.
+ * The connection to one group, with its own command thread. Corosync may block a send for as long
+ * as it takes to detect a lost node, and no other thread must wait for that.
  */
 final class GroupLink implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(GroupLink.class);
   private static final long STOP_LIMIT_MILLIS = 2_000;
 
   /**
-   * Within this time Corosync tells the members of a group that was joined. One that was killed and
-   * started again together with all others has been seen to count this node in and never tell it.
+   * Corosync reports the members of a joined group within this time. A Corosync that was killed and
+   * restarted together with all others has been seen to add this node without ever notifying it.
    */
   private static final long MEMBERS_TOLD_WITHIN_SECONDS = 10;
 
@@ -38,7 +38,7 @@ final class GroupLink implements AutoCloseable {
   private final Thread thread;
   private volatile @Nullable Cpg cpg; // set by the thread only
   private volatile long connection; // set by the thread only
-  private volatile long toldOf = -1; // the last connection whose members were told
+  private volatile long toldOf = -1; // the last connection whose members were reported
 
   GroupLink(Group group, GroupEvents events, Member self) {
     this.group = group;
@@ -55,7 +55,10 @@ final class GroupLink implements AutoCloseable {
     outbox.order(this::disconnect);
   }
 
-  /** Usually Corosync takes it at once; else the thread of orders waits until it does. */
+  /**
+   * Usually Corosync accepts the message immediately; otherwise the command thread waits until it
+   * does.
+   */
   void multicast(byte[] message) {
     if (!outbox.idle() || !sentAtOnce(message)) {
       outbox.order(() -> send(message));
@@ -129,7 +132,7 @@ final class GroupLink implements AutoCloseable {
   }
 
   private void send(byte[] message) {
-    // LOST needs nothing here: the listener is told, and what became of the message is unknown.
+    // LOST needs no handling here: the listener is notified, and the message's outcome is unknown.
     Cpg now = cpg;
     outbox.sent();
     if (now == null || now.mcast(message) == SendOutcome.BUSY) {

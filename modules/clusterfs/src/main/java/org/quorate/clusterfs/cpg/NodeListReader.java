@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the node list of the running Corosync whenever it differs from the one told last. It is
- * read when asked for (membership changed, configuration loaded), and its version is looked at
- * every few seconds, because an administrator may load a configuration by hand.
+ * Reports the running Corosync's node list whenever it changes. The list is read on request
+ * (membership change, configuration reload), and its version is polled every few seconds, because
+ * an administrator may reload the configuration manually.
  */
 final class NodeListReader implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeListReader.class);
@@ -31,7 +31,7 @@ final class NodeListReader implements AutoCloseable {
   private final Thread thread;
   private Known told = new Known("", 0, List.of());
 
-  /** How often the thread has looked without being asked. */
+  /** The number of the thread's periodic polls. */
   private int looks;
 
   NodeListReader(GroupEvents events, Identity self) {
@@ -57,8 +57,8 @@ final class NodeListReader implements AutoCloseable {
   }
 
   /**
-   * @param whole also when its version is the one told last, which an administrator may forget to
-   *     raise
+   * @param whole read the list even if its version is unchanged, since an administrator may forget
+   *     to increase it
    */
   private void read(PersistentConnection<Cmap> corosync, boolean whole) {
     try {

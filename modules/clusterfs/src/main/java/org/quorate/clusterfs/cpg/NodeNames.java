@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Names of the nodes in Corosync's list, which may have none there: this host's own, and what the
- * resolver (/etc/hosts) calls the others' addresses.
+ * Resolves names for nodes that have none in Corosync's list: this host's own name, and the
+ * resolver's (/etc/hosts) names for the other nodes' addresses.
  */
 final class NodeNames {
   private static final Logger LOG = LoggerFactory.getLogger(NodeNames.class);
@@ -43,7 +43,7 @@ final class NodeNames {
     return name;
   }
 
-  /** The address itself where nobody knows a name for it. */
+  /** Returns the address itself if it does not resolve to a name. */
   private static String hostName(String address) {
     try {
       return InetAddress.getByName(address).getHostName();

@@ -8,19 +8,20 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The queue of one group's sending thread: commands first, and while there are none, bulk messages,
- * as long as not too many of this process's messages are under way. So a change is never behind
- * more than a window of somebody's update. No limit of its own: a caller waits for the end of its
- * change, and an update is part of the tree.
+ * The queue of one group's sending thread. Commands have priority. Bulk messages are sent while
+ * there are no commands and not too many of this process's messages are in flight, so a change
+ * never waits behind more than one window of an update. The queue needs no limit: a caller waits
+ * for its change to complete, and an update is bounded by the tree.
  */
 final class Outbox {
-  /** Keeps the ring busy where the token takes its time; at 2 kB a message some 20 ms' worth. */
+  /** Keeps the ring busy when the token is slow; about 20 ms of traffic at 2 kB per message. */
   static final int WINDOW = 512;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Deque<Runnable> orders = new ArrayDeque<>();
-  private final Deque<Iterator<byte[]>> bulk = new ArrayDeque<>(); // each has a next
+  private final Deque<Iterator<byte[]>> bulk =
+      new ArrayDeque<>(); // each iterator has a next element
   private long underWay;
   private boolean busy;
   private boolean ended;
@@ -38,7 +39,7 @@ final class Outbox {
     locked(() -> orders.add(order));
   }
 
-  /** Whether nothing given before is still to be done, bulk aside. */
+  /** Whether no earlier command is pending, apart from bulk messages. */
   boolean idle() {
     lock.lock();
     try {
@@ -67,20 +68,25 @@ final class Outbox {
     }
   }
 
-  /** A message of this process came back in the group's order. */
+  /** A message of this process was delivered in the group's order. */
   void cameBack() {
     lock.lock();
     try {
       underWay = Math.max(0, underWay - 1);
       if (underWay == WINDOW / 2 && !bulk.isEmpty()) {
-        changed.signalAll(); // refilled by halves: waking the thread for each costs more than it
+        changed
+            .signalAll(); // refill half a window at a time: waking the thread for each message
+                          // costs more than sending it
       }
     } finally {
       lock.unlock();
     }
   }
 
-  /** Another connection: nothing is under way, and nobody wants the old one's bulk. */
+  /**
+   * Resets the queue for a new connection: nothing is in flight, and the old bulk messages are
+   * dropped.
+   */
   void reset() {
     locked(
         () -> {
@@ -89,7 +95,7 @@ final class Outbox {
         });
   }
 
-  /** After the orders given so far there comes nothing more. */
+  /** Closes the queue after the commands queued so far. */
   void end() {
     locked(() -> ended = true);
   }

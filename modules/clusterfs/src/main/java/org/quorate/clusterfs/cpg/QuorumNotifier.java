@@ -8,19 +8,18 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells of quorum as Corosync does, but for one case: while it takes another number of votes into
- * account, as for a node that has just joined, it says for a moment that there is no quorum, with
- * the same members as before. That is told only when it lasts, so that nobody's change fails for
- * it.
+ * Forwards Corosync's quorum state, with one exception. While Corosync recalculates votes, as for a
+ * node that has just joined, it briefly reports no quorum with unchanged members. That is forwarded
+ * only if it persists, so that no change fails because of it.
  *
- * <p>A node that is lost is another membership, and a quorum device may have given its vote to the
- * other side: both are told at once.
+ * <p>A lost node changes the membership, and a quorum device may have voted for the other
+ * partition: both cases are forwarded immediately.
  */
 final class QuorumNotifier implements AutoCloseable {
-  /** A thousand times what Corosync takes, and less than anybody waits for a file. */
+  /** A thousand times as long as Corosync needs, and shorter than any caller waits for a file. */
   static final Duration MOMENT = Duration.ofSeconds(1);
 
-  /** Hears what is true of quorum. */
+  /** Receives the filtered quorum state. */
   interface Listener {
     void quorum(boolean quorate, Set<Integer> members);
   }
@@ -31,18 +30,18 @@ final class QuorumNotifier implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           task -> Thread.ofPlatform().daemon().name("quorum-lost").unstarted(task));
 
-  /** What the listener was told last. */
+  /** The state last reported to the listener. */
   private boolean quorate;
 
   private Set<Integer> members = Set.of();
 
-  /** Grows with each word of Corosync's. */
+  /** A generation counter, incremented by each Corosync notification. */
   private long counting;
 
-  /** The last counting in which no quorum device had a vote; by {@link #device}. */
+  /** The last generation in which no quorum device had a vote; set by {@link #device}. */
   private long withoutDevice = -1;
 
-  /** The counting with which a loss began that is not told; empty while there is none. */
+  /** The generation in which a suppressed quorum loss began; empty while there is none. */
   private OptionalLong untold = OptionalLong.empty();
 
   QuorumNotifier(Listener listener, Duration moment) {
@@ -50,7 +49,7 @@ final class QuorumNotifier implements AutoCloseable {
     this.moment = moment;
   }
 
-  /** Corosync's word. */
+  /** Handles a Corosync quorum notification. */
   synchronized void hear(boolean nowQuorate, Set<Integer> nowMembers) {
     boolean brief =
         quorate
@@ -81,16 +80,16 @@ final class QuorumNotifier implements AutoCloseable {
   }
 
   /**
-   * Tells votes that are of one counting from those of two: the number is another one after each
-   * word of Corosync's, and there is none while a loss is not told.
+   * The current generation, which shows whether votes were read within a single one. It changes
+   * with each Corosync notification, and is empty while a quorum loss is being suppressed.
    */
   synchronized OptionalLong counting() {
     return untold.isPresent() ? OptionalLong.empty() : OptionalLong.of(counting);
   }
 
   /**
-   * Whether a quorum device is configured in this counting; as long as nobody says so there may be
-   * one.
+   * Records whether a quorum device is configured in this generation; until then one is assumed to
+   * be possible.
    */
   synchronized void device(long inCounting, boolean configured) {
     withoutDevice = configured ? -1 : inCounting;

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells how Corosync counts: whenever asked, and when it differs from what was told last (expected
- * votes may be set by hand). In a thread of its own, because votequorum does not answer while it
- * waits for a quorum device.
+ * Reports Corosync's votes on request and whenever they change (expected votes may be set
+ * manually). It has its own thread, because votequorum does not respond while it waits for a quorum
+ * device.
  */
 final class VotesReader implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(VotesReader.class);
@@ -33,7 +33,7 @@ final class VotesReader implements AutoCloseable {
   private static final String DEVICE_VOTES = "quorum.device.votes"; // corosync.conf(5)
   private static final String DEVICE_MODEL = "quorum.device.model"; // every device has one
 
-  /** What corosync.conf says of votes. */
+  /** The votes configured in corosync.conf. */
   private record Configured(List<CmapNode> nodes, boolean device, Optional<Long> deviceVotes) {}
 
   private final GroupEvents events;
@@ -49,16 +49,16 @@ final class VotesReader implements AutoCloseable {
   private Optional<Votes> told = Optional.empty();
   private Optional<Votes> logged = Optional.empty();
 
-  /** What the last votes that were told come from; only the thread. */
+  /** The source of the last reported votes; accessed only by the thread. */
   private List<CmapNode> nodes = List.of();
 
   private SortedMap<Integer, VoteInfo> members = new TreeMap<>();
 
-  /** How often the thread has looked without being asked. */
+  /** The number of the thread's periodic polls. */
   private int looks;
 
   /**
-   * @param news votes that are read while Corosync counts anew are not told
+   * @param news used to suppress votes that are read while Corosync is recalculating
    * @param self this node's id
    */
   VotesReader(GroupEvents events, QuorumNotifier news, int self) {
@@ -68,12 +68,12 @@ final class VotesReader implements AutoCloseable {
     this.thread = Thread.ofPlatform().daemon().name("votes").start(this::run);
   }
 
-  /** The next reading is told in any case. */
+  /** Forces the next reading to be reported. */
   void tellSoon() {
     wanted.release();
   }
 
-  /** As {@link #tellSoon}; what is read from now on is told with this number. */
+  /** As {@link #tellSoon}; later readings are reported with this request number. */
   void read(long question) {
     asked = question;
     wanted.release();
@@ -100,8 +100,9 @@ final class VotesReader implements AutoCloseable {
   }
 
   /**
-   * Corosync is asked some ten times a node for its configuration, and once for its counting. What
-   * is configured anew shows there; what does not is read now and then.
+   * A cheap check for changes: reading the configuration takes about ten requests per node, and
+   * reading the votes only one. A configuration change usually shows in the votes; a periodic full
+   * read catches the rest.
    */
   private boolean isAsBefore() {
     try {
@@ -182,19 +183,20 @@ final class VotesReader implements AutoCloseable {
   }
 
   /**
-   * A member's votes are what Corosync says of it. The cluster's are what it says of this node: the
-   * total that it gives for another one lacks the quorum device's vote when that node has none.
+   * Computes the votes. A member's votes come from Corosync's entry for it. The cluster's totals
+   * come from the entry for this node, because another node's total lacks the quorum device's vote
+   * if that node does not have it.
    *
-   * <p>Corosync forgets the device's votes in the expected ones when it starts, until it has seen
-   * that many present (3.1.7). With too few expected, nodes would take themselves for a majority
-   * that a node and the device could overrule; so only fewer than the nodes' own are lowered by
-   * hand.
+   * <p>After a start, Corosync (3.1.7) omits the device's votes from the expected votes until it
+   * has seen that many present. With too few expected votes, nodes would assume a majority that one
+   * node and the device could overrule. Expected votes therefore count as manually lowered only if
+   * they are below the nodes' own total.
    *
    * @param self this node's id
-   * @param members what Corosync says of each member, by node id
-   * @param nodes votes of all nodes by the configuration
-   * @param configured votes of the quorum device by the configuration, where it says
-   * @return empty while this node is no member
+   * @param members Corosync's entry for each member, by node id
+   * @param nodes the configured votes of all nodes
+   * @param configured the quorum device's configured votes, if specified
+   * @return empty while this node is not a member
    */
   static Optional<Votes> count(
       int self, SortedMap<Integer, VoteInfo> members, int nodes, Optional<Integer> configured) {

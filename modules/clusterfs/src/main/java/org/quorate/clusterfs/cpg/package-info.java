@@ -1,6 +1,6 @@
 /**
- * The machine's ties to the running Corosync: the two process groups, quorum and the node list. The
- * door is {@link org.quorate.clusterfs.cpg.CorosyncTies}.
+ * The state machine's connections to the running Corosync: the two process groups, quorum and the
+ * node list. The entry point is {@link org.quorate.clusterfs.cpg.CorosyncTies}.
  */
 @NullMarked
 package org.quorate.clusterfs.cpg;

@@ -37,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Everything that works on one opened database, put together: what a recovery takes down and puts
- * up anew, while the mount stays.
+ * Wires up all components that depend on one open database. A recovery replaces them while the
+ * mount stays.
  */
 final class ActiveDatabase implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ActiveDatabase.class);
@@ -67,10 +67,10 @@ final class ActiveDatabase implements AutoCloseable {
   }
 
   /**
-   * Opens and loads the database; nobody is told yet.
+   * Opens and loads the database without announcing anything yet.
    *
    * @param corosyncConf goes into a new database
-   * @param failed hears when a change could not be stored; it must not wait
+   * @param failed called when a change could not be stored; it must not block
    */
   static ActiveDatabase of(
       ClusterFsSettings settings,
@@ -100,9 +100,9 @@ final class ActiveDatabase implements AutoCloseable {
   }
 
   /**
-   * Makes sure that the database takes changes.
+   * Verifies that the database accepts writes.
    *
-   * @throws IOException when it does not; closed then
+   * @throws IOException if it does not; this instance is then closed
    */
   ActiveDatabase proven() throws IOException {
     try {
@@ -119,7 +119,7 @@ final class ActiveDatabase implements AutoCloseable {
     return new EngineTree(engine, authors);
   }
 
-  /** Opens the sockets, turns to Corosync and begins to work. */
+  /** Opens the sockets, connects to Corosync and starts serving. */
   void start(FuseMount mount) throws IOException {
     Optional<SpaceMonitor> space = spaceMonitor();
     space.ifPresent(SpaceMonitor::start);
@@ -183,12 +183,12 @@ final class ActiveDatabase implements AutoCloseable {
     }
   }
 
-  /** Says it in the cluster log. */
+  /** Writes a warning to the cluster log. */
   void warnCluster(String sentence) {
     WarningForwarder.say(engine, sentence);
   }
 
-  /** Number 0 is this node before it was in a cluster. */
+  /** Node ID 0 is this node before it joined a cluster. */
   private String name(int nodeid) {
     View view = engine.view();
     if (nodeid == 0) {
@@ -212,7 +212,7 @@ final class ActiveDatabase implements AutoCloseable {
     return part;
   }
 
-  /** Leaves the groups and closes the database; the mount goes on showing what was last. */
+  /** Leaves the groups and closes the database; the mount keeps showing the last state. */
   @Override
   public void close() {
     while (!toClose.isEmpty()) {
@@ -228,7 +228,7 @@ final class ActiveDatabase implements AutoCloseable {
     }
   }
 
-  /** Where the engine's news go. */
+  /** The receivers of the engine's events. */
   private record Outlets(
       boolean clustered,
       TreePublisher publication,

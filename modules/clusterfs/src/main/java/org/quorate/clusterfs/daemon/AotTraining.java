@@ -30,12 +30,12 @@ import org.quorate.model.NodeName;
 import org.quorate.model.training.ClassPreloader;
 
 /**
- * Three nodes in one process, without Corosync and a mount, whose files are changed as programs do.
- * The JVM that makes an AOT cache learns from it which code a change passes through; a daemon that
- * starts with that cache compiles it at once instead of finding out for minutes.
+ * The AOT training run: three nodes in one process, without Corosync or a mount, with a realistic
+ * write workload. The JVM that builds the AOT cache profiles the write path from it, so a daemon
+ * that starts with that cache compiles the path immediately instead of warming up for minutes.
  */
 public final class AotTraining implements AutoCloseable {
-  /** What the daemon may load besides the classes of a change. */
+  /** Libraries that the daemon may load in addition to the write path's classes. */
   private static final Set<String> LIBRARIES = Set.of("clusterfs.jar", "corosync.jar", "model.jar");
 
   private static final int WRITERS = 8;
@@ -49,7 +49,7 @@ public final class AotTraining implements AutoCloseable {
   private final TrainingRing ring = new TrainingRing();
   private final List<EngineTree> trees = new ArrayList<>();
 
-  /** What was opened, the last first. */
+  /** The open resources, most recent first. */
   private final Deque<AutoCloseable> toClose = new ArrayDeque<>();
 
   private AotTraining() {}
@@ -58,7 +58,7 @@ public final class AotTraining implements AutoCloseable {
   public static void main(String[] arguments) throws IOException, InterruptedException {
     ClassPreloader.load(LIBRARIES);
     run(Path.of(arguments[0]), ROUNDS);
-    System.exit(0); // with an answer for whoever waits for the cache
+    System.exit(0); // gives an exit status to the process that waits for the cache
   }
 
   /**
@@ -121,7 +121,7 @@ public final class AotTraining implements AutoCloseable {
     }
   }
 
-  /** What configuration files go through. */
+  /** Performs the typical operations on configuration files. */
   private static int write(EngineTree tree, String name, int rounds) throws FsException {
     byte[] content = "x".repeat(FILE_BYTES).getBytes(UTF_8);
     int changes = 0;

@@ -13,7 +13,7 @@ sealed interface Arguments {
    */
   record Serve(boolean local) implements Arguments {}
 
-  /** Print this and end. */
+  /** Print this text and exit. */
   record Print(String text) implements Arguments {}
 
   String HELP =

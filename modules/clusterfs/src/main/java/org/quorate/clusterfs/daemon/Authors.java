@@ -12,11 +12,12 @@ import org.quorate.clusterfs.socket.ThreadAuthors;
 import org.quorate.model.UserId;
 
 /**
- * Remembers who on this node last asked to change a path: the process, or the user it says it works
- * for. Messages between nodes have no place for it, so each node knows it of its own changes only.
+ * Records the local author of the last change request for each path: the process, or the user that
+ * it announced. Messages between nodes have no field for this, so each node knows only the authors
+ * of its own changes.
  */
 final class Authors implements ThreadAuthors {
-  /** Far more than changes are under way at once. */
+  /** Far more than the number of concurrent changes. */
   private static final int PATHS_MAX = 4096;
 
   private final Processes processes;
@@ -24,7 +25,7 @@ final class Authors implements ThreadAuthors {
   private final Map<String, Caller> byPath = new BoundedMap<>(PATHS_MAX);
   private final Map<Long, Announcement> byThread = new ConcurrentHashMap<>();
 
-  /** Each is itself only: an older one's end does not end a newer one. */
+  /** Compared by identity, so that closing an older announcement does not end a newer one. */
   private static final class Announcement {
     private final UserId user;
 
@@ -53,7 +54,7 @@ final class Authors implements ThreadAuthors {
         : new Caller(announcement.user.toString(), caller.program());
   }
 
-  /** The process that this thread works for is about to change the path. */
+  /** Records that the process served by this thread is about to change the path. */
   void note(String path) {
     Requester.current()
         .ifPresent(

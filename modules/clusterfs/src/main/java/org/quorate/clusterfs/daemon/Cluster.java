@@ -4,7 +4,7 @@ import java.util.List;
 import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.cpg.CorosyncConnections;
 
-/** The engine's way to the other nodes; no method waits. */
+/** The engine's interface to the other nodes; no method blocks. */
 interface Cluster {
   void join(Group group, long connection);
 
@@ -47,7 +47,7 @@ interface Cluster {
     };
   }
 
-  /** Of a standalone node, whose machine asks for nothing of this. */
+  /** For a standalone node, whose state machine issues none of these commands. */
   static Cluster none() {
     return new Cluster() {
       @Override

@@ -13,15 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code quorate-clusterfs}: this node's copy of the replicated tree, mounted and kept in step.
- * Whether the node is standalone or in a cluster is decided at start by corosync.conf; forming or
- * joining a cluster restarts the daemon. {@code --local} is for repairs: as if standalone, though
- * there is a corosync.conf.
+ * {@code quorate-clusterfs}: mounts this node's copy of the replicated tree and keeps it in sync.
+ * The presence of corosync.conf at startup decides whether the node is standalone or clustered;
+ * creating or joining a cluster restarts the daemon. {@code --local} is for repairs: it runs
+ * standalone although there is a corosync.conf.
  *
- * <p>When a change cannot be stored, the node leaves its groups and is read-only; {@link Recovery}
- * brings it back as a restart would, with the mount in its place.
+ * <p>If a change cannot be stored, the node leaves its groups and becomes read-only; {@link
+ * Recovery} restores it as a restart would, without unmounting.
  *
- * <p>Exit codes: 0 after SIGTERM or SIGINT, 1 with one sentence on standard error otherwise.
+ * <p>Exit codes: 0 after SIGTERM or SIGINT, otherwise 1 with one sentence on standard error.
  */
 public final class ClusterFsDaemon {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterFsDaemon.class);
@@ -93,7 +93,7 @@ public final class ClusterFsDaemon {
     return part;
   }
 
-  /** After a signal: everything in the opposite order of its start. */
+  /** After a signal, stops everything in reverse start order. */
   private void stop() {
     LOG.info("stopping");
     ServiceManager.stopping();

@@ -7,26 +7,26 @@ import org.quorate.clusterfs.sqlite.SqliteStore;
 import org.quorate.model.Quoted;
 
 /**
- * Every setting of the daemon, with its default; each can be given as a system property for tests
- * and for more than one node on a machine.
+ * All settings of the daemon, with their defaults. Each can be set as a system property, for tests
+ * and for several nodes on one machine.
  *
- * @param mountPoint {@code quorate.clusterfs.mount}: where the tree appears
- * @param database {@code quorate.clusterfs.database}: where it survives; its directory also holds
- *     the lock file of the running daemon
+ * @param mountPoint {@code quorate.clusterfs.mount}: where the tree is mounted
+ * @param database {@code quorate.clusterfs.database}: where the tree is stored; its directory also
+ *     holds the running daemon's lock file
  * @param corosyncConf {@code quorate.clusterfs.corosync-conf}: a node without it is standalone
  * @param socket {@code quorate.clusterfs.socket}: for the other daemons and commands
- * @param history {@code quorate.clusterfs.history}: who changed which file and what it was before;
- *     beside the database unless given
- * @param durability {@code quorate.clusterfs.durability}: {@code full}, a change is on the disk
- *     before it is acknowledged; {@code normal} (pmxcfs's choice), a power cut of all nodes at once
- *     may take the last changes, for disks whose flush is slow
+ * @param history {@code quorate.clusterfs.history}: the record of file changes, their authors and
+ *     earlier contents; next to the database by default
+ * @param durability {@code quorate.clusterfs.durability}: with {@code full}, a change is on disk
+ *     before it is acknowledged; with {@code normal} (as in pmxcfs), for disks with slow flushes, a
+ *     simultaneous power failure of all nodes may lose the last changes
  * @param hostname {@code quorate.clusterfs.hostname}: the file that holds this node's name
  * @param realTime {@code quorate.clusterfs.realtime}: {@code on} or {@code off}, whether its
- *     threads have the priority Corosync has
- * @param ipc {@code quorate.clusterfs.ipc}: {@code on} or {@code off}, whether programs are
- *     answered that look for pmxcfs over libqb
+ *     threads get Corosync's priority
+ * @param ipc {@code quorate.clusterfs.ipc}: {@code on} or {@code off}, whether it serves pmxcfs
+ *     clients over libqb
  * @param reserve {@code quorate.clusterfs.reserve}: {@code on} or {@code off}, whether the database
- *     holds disk space for the time when its file system is full
+ *     reserves disk space in case its file system fills up
  */
 record ClusterFsSettings(
     Path mountPoint,
@@ -81,12 +81,12 @@ record ClusterFsSettings(
     return Path.of(properties.getProperty(PREFIX + key, fallback)).toAbsolutePath();
   }
 
-  /** Where copies of the database are kept from before a sync overwrote it. */
+  /** The directory for database backups taken before a sync overwrites it. */
   Path copies() {
     return database.resolveSibling("backup");
   }
 
-  /** Where changes are kept that this node had and the cluster does not keep. */
+  /** The directory for local changes that the cluster discarded. */
   Path discarded() {
     return database.resolveSibling("discarded");
   }

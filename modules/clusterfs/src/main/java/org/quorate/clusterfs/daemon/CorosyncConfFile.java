@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's corosync.conf, kept equal to the cluster's by one thread of its own: a reload waits
- * and must not hold the engine up. Source: docs/internals/pmxcfs-protocol.md, section 9.
+ * Keeps this node's corosync.conf equal to the cluster's. It has its own thread, because a reload
+ * blocks and must not delay the engine. Source: docs/internals/pmxcfs-protocol.md, section 9.
  */
 final class CorosyncConfFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CorosyncConfFile.class);
@@ -33,7 +33,9 @@ final class CorosyncConfFile implements AutoCloseable {
   /** By then Corosync runs with a new file on each node that wrote it in time. */
   private static final Duration LATE = Duration.ofSeconds(4);
 
-  /** After that Corosync has its reasons, which its log names. */
+  /**
+   * After this many failed reloads, Corosync is rejecting the file for a reason that its log names.
+   */
   private static final int RELOADS = 3;
 
   /** A file that cannot be written, on a full disk for example, is tried again after this time. */
@@ -50,8 +52,8 @@ final class CorosyncConfFile implements AutoCloseable {
           Thread.ofPlatform().daemon().name("corosync-conf").factory());
 
   /**
-   * @param corosync tells whether it takes a configuration, and reads its own again
-   * @param reloaded called after that
+   * @param corosync validates a configuration, and reloads Corosync's own
+   * @param reloaded called after a reload
    */
   CorosyncConfFile(Path file, CorosyncProgram corosync, Runnable reloaded) {
     this.file = file;
@@ -95,7 +97,7 @@ final class CorosyncConfFile implements AutoCloseable {
     }
   }
 
-  /** Looks later whether Corosync read the file before it was there. */
+  /** Schedules a check whether Corosync reloaded before the new file was written. */
   private void lookLater(int reloads) {
     if (reloads < RELOADS) {
       var unused =

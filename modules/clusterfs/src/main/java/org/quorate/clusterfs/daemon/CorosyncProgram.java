@@ -14,12 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Corosync's own programs, for its configuration.
+ * Runs Corosync's own programs to test and reload its configuration.
  *
- * @param testCommand ends with {@link #REFUSED} when Corosync would not start with the file that
+ * @param testCommand exits with {@link #REFUSED} if Corosync would not start with the file that
  *     COROSYNC_MAIN_CONFIG_FILE names (corosync(8))
- * @param reloadCommand makes the running ones read their files again
- * @param version of the configuration with which this node's runs; 0 when none does
+ * @param reloadCommand makes the running Corosync daemons re-read their files
+ * @param version of the configuration that this node's Corosync runs with; 0 if it is not running
  */
 record CorosyncProgram(List<String> testCommand, List<String> reloadCommand, LongSupplier version) {
   private static final Logger LOG = LoggerFactory.getLogger(CorosyncProgram.class);
@@ -29,7 +29,7 @@ record CorosyncProgram(List<String> testCommand, List<String> reloadCommand, Lon
   /** Corosync's exit status for a configuration it cannot use. */
   static final int REFUSED = 8;
 
-  /** It ended by a signal: 3.1.7 stops in an assertion at a config_version that is no number. */
+  /** Terminated by a signal: 3.1.7 fails an assertion on a non-numeric config_version. */
   private static final int SIGNALLED = 128;
 
   /** The exit status after SIGKILL. */
@@ -50,7 +50,7 @@ record CorosyncProgram(List<String> testCommand, List<String> reloadCommand, Lon
     }
   }
 
-  /** What Corosync says against a file; empty also where it cannot be asked. */
+  /** Corosync's objection to a file; also empty if the test cannot be run. */
   Optional<String> error(Path file) throws InterruptedException {
     try {
       Program.Result test =

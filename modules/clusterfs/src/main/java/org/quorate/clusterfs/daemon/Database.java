@@ -16,7 +16,7 @@ import org.quorate.model.InvalidInput;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The node's database, opened and loaded, with what a first start puts in. */
+/** The node's opened and loaded database, initialized on first start. */
 record Database(SqliteStore store, Tree tree, EpochRecord past) implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
   private static final String UNPACK_PROPERTY = "org.sqlite.tmpdir"; // of sqlite-jdbc
@@ -61,7 +61,7 @@ record Database(SqliteStore store, Tree tree, EpochRecord past) implements AutoC
     return loader;
   }
 
-  /** What lies in it is no tree. */
+  /** The error for a database that does not contain a valid tree. */
   static StartupFailure damaged(Path file, InvalidInput why) {
     return new StartupFailure(
         "the database "
@@ -71,7 +71,10 @@ record Database(SqliteStore store, Tree tree, EpochRecord past) implements AutoC
             + "): restore a backup of it, or move it aside to resynchronise from the cluster");
   }
 
-  /** SQLite takes a file of no bytes for a new database; a full disk or a power cut leaves one. */
+  /**
+   * SQLite treats an empty file as a new database, but a full disk or a power failure can leave
+   * one.
+   */
   private static void refuseEmpty(Path file) throws IOException, StartupFailure {
     if (Files.exists(file)
         && Files.size(file) == 0
@@ -83,7 +86,7 @@ record Database(SqliteStore store, Tree tree, EpochRecord past) implements AutoC
     }
   }
 
-  /** A record this program cannot read is like none: then versions decide, as with pmxcfs. */
+  /** An unreadable record counts as missing; versions then decide, as with pmxcfs. */
   private static EpochRecord past(SqliteStore store) throws IOException {
     Optional<byte[]> record = store.epochRecord();
     try {
@@ -95,8 +98,9 @@ record Database(SqliteStore store, Tree tree, EpochRecord past) implements AutoC
   }
 
   /**
-   * SQLite's library is unpacked from its jar at every start: beside the database, because /tmp may
-   * forbid execution, and without the copies that killed daemons left (this is the only daemon).
+   * SQLite's library is unpacked from its jar at every start. It goes next to the database, because
+   * /tmp may be mounted noexec. Copies left by killed daemons are removed, since this is the only
+   * daemon.
    */
   private static void unpackLibraryIn(Path directory) throws IOException {
     if (System.getProperty(UNPACK_PROPERTY) == null) {

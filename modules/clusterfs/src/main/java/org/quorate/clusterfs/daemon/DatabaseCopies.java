@@ -19,14 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies of the database from before a sync overwrote it, {@code
- * config.db.before-sync-20261122T101500.123Z}, in a directory of mode 0700. A copy that cannot be
- * made is an error in the log and stops nothing: the cluster's data are the ones that count.
+ * Backups of the database taken before a sync overwrites it, {@code
+ * config.db.before-sync-20261122T101500.123Z}, in a directory of mode 0700. A failed backup is
+ * logged as an error and stops nothing, since the cluster's data is authoritative.
  */
 final class DatabaseCopies implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseCopies.class);
 
-  /** Each may have 128 MiB; older ones hardly answer "what was it before?". */
+  /** Each may be 128 MiB; older backups are rarely useful. */
   static final int COPIES_MAX = 5;
 
   private static final String PREFIX = "config.db.before-sync-";
@@ -46,7 +46,7 @@ final class DatabaseCopies implements AutoCloseable {
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("database-copy").factory());
 
-  /** Takes the database as it is now; does not wait for much. */
+  /** Takes a snapshot of the database without blocking for long. */
   interface Source {
     DatabaseSnapshot snapshot() throws IOException;
   }
@@ -57,7 +57,9 @@ final class DatabaseCopies implements AutoCloseable {
     this.clock = clock;
   }
 
-  /** Takes the database as it is now and writes it in another thread: a sync must not wait. */
+  /**
+   * Takes a snapshot of the database and writes it on another thread, so that a sync does not wait.
+   */
   void keep() {
     underWay.acquireUninterruptibly();
     try {
@@ -90,7 +92,7 @@ final class DatabaseCopies implements AutoCloseable {
     removeOld();
   }
 
-  /** All but the newest; and what a killed daemon left half written. */
+  /** Removes all but the newest backups, and incomplete ones left by a killed daemon. */
   private void removeOld() throws IOException {
     List<Path> copies = new ArrayList<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*")) {

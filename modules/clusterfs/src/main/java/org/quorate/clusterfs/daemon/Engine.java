@@ -37,16 +37,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread that runs the machine. Everything that happens is an input in its queue; inputs
- * that wait together are stepped together, and the changes they make are stored in one transaction.
- * Of such a batch: first stored, then published to readers, then answered and told.
+ * The single thread that runs the state machine. Every event is an input in its queue. Inputs that
+ * are queued together are processed as a batch, and their changes are stored in one transaction. A
+ * batch is first stored, then published to readers, and then callers and watchers are notified.
  */
 final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
   /**
-   * Twice what a process that stood still for three minutes finds waiting (some 4,000 messages).
-   * When it is full Corosync holds senders up, and callers wait.
+   * Twice the backlog of a process that was stalled for three minutes (about 4,000 messages). When
+   * the queue is full, Corosync throttles senders and callers wait.
    */
   private static final int QUEUE_MAX = 8192;
 
@@ -66,7 +66,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   private final AtomicLong ids = new AtomicLong();
   private final Map<Group, Long> connections = new EnumMap<>(Group.class);
 
-  /** Only the engine's thread. */
+  /** Accessed only by the engine's thread. */
   private final PendingRows unstored = new PendingRows();
 
   private @Nullable Thread thread;
@@ -89,7 +89,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
     return view;
   }
 
-  // ---- what happens
+  // ---- Corosync events
 
   @Override
   public void delivered(Group group, long connection, Member sender, byte[] message) {
@@ -128,7 +128,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
     put(new Input.NodeList(clusterName, configVersion, nodes));
   }
 
-  // ---- what this node wants
+  // ---- local requests
 
   int request(Operation operation) throws FsException {
     return ask(operation.path(), id -> new Input.LocalRequest(id, operation));
@@ -216,7 +216,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
     }
   }
 
-  /** An orderly end leaves nothing behind; after a failure nobody minds. */
+  /** Flushes deferred changes on a clean shutdown; losing them after a failure is harmless. */
   private void storePostponed() {
     List<RowChange> postponed = unstored.take();
     if (!postponed.isEmpty()) {
@@ -232,7 +232,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
     return System.nanoTime() / 1_000_000;
   }
 
-  /** What a connection said after it was left (or before a newer one) does not count. */
+  /** Events from a connection that was left or superseded are ignored. */
   private boolean isOfNow(Arrival arrival) {
     return arrival.group() == null
         || connections.getOrDefault(arrival.group(), 0L) == arrival.connection();
@@ -249,10 +249,10 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
     }
   }
 
-  /** What carries commands out. */
+  /** The adapters that execute commands. */
   private record Hands(Cluster cluster, EngineListener listener) {}
 
-  /** Steps taken together. */
+  /** Steps that are processed together. */
   private final class Batch {
     private final Cluster cluster;
     private final EngineListener listener;
@@ -354,7 +354,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
     }
   }
 
-  /** Ends the thread; who still waits gets EIO: the change may have happened. */
+  /** Stops the thread. Waiting callers get EIO, since their outcome is unknown. */
   @Override
   public void close() {
     stopping = true;

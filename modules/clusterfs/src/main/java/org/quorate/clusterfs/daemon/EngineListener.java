@@ -7,14 +7,14 @@ import org.quorate.clusterfs.FileChange;
 import org.quorate.clusterfs.View;
 
 /**
- * A listener that the engine calls, in its own thread, after each batch: nothing here may wait, but
- * for what must be on the disk before a sync overwrites the database.
+ * A listener that the engine calls on its own thread after each batch. It must not block, except to
+ * write data that must be on disk before a sync overwrites the database.
  */
 interface EngineListener {
   /**
-   * A new state is to be seen by readers from now on: runs {@code publish}.
+   * Makes a new state visible to readers by running {@code publish}.
    *
-   * @param changes what lies between the old state and {@code next}
+   * @param changes the changes between the old state and {@code next}
    */
   default void publish(View next, List<FileChange> changes, Runnable publish) {
     publish.run();
@@ -27,14 +27,17 @@ interface EngineListener {
   /** The database is about to be overwritten by a sync. */
   void keepCopy();
 
-  /** These are about to be overwritten and are nowhere else. */
+  /** These changes are about to be overwritten and exist nowhere else. */
   void discarded(List<DiscardedFile> files);
 
   void corosyncConf(Command.WriteCorosyncConf command);
 
-  /** The machine gave up: reads go on, changes fail until the daemon is restarted. */
+  /**
+   * The state machine has failed permanently: reads continue, and changes fail until the daemon is
+   * restarted.
+   */
   void fatal(String reason);
 
-  /** The engine itself failed: nothing more is carried out. */
+  /** The engine itself has failed and executes nothing more. */
   void failed(String reason);
 }

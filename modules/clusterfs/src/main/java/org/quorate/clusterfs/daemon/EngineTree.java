@@ -19,7 +19,7 @@ final class EngineTree implements PveTree {
             engine, authors, new StartupGate(() -> isReady(engine.view()), StartupGate.PATIENCE));
   }
 
-  /** From now on it is what the other is. */
+  /** Switches this tree to the other tree's source. */
   void follow(EngineTree other) {
     source = other.source;
   }
@@ -95,7 +95,7 @@ final class EngineTree implements PveTree {
     return change(new Operation.Append(path, bytes), path);
   }
 
-  /** Nobody is noted: the history keeps no times. */
+  /** Records no author, since the history does not track time changes. */
   @Override
   public void setTimes(String path, long mtimeSeconds) throws FsException {
     change(new Operation.SetTimes(path, mtimeSeconds));

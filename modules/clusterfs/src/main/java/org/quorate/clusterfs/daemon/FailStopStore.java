@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import org.quorate.clusterfs.RowChange;
 
 /**
- * Stores until that fails once, and nothing from then on: what the machine holds is no longer what
- * lies on the disk.
+ * Rejects all writes after the first failure, because the state machine no longer matches the data
+ * on disk.
  */
 final class FailStopStore implements Store {
   private final Store store;
@@ -15,7 +15,7 @@ final class FailStopStore implements Store {
   private boolean over;
 
   /**
-   * @param failed hears why, once; it must not wait
+   * @param failed receives the reason, once; it must not block
    */
   FailStopStore(Store store, Consumer<String> failed) {
     this.store = store;

@@ -10,15 +10,18 @@ import org.quorate.clusterfs.tree.TreeRules;
 
 /** Tests by a trial file whether a disk that was full takes writes again. */
 final class FreeSpace {
-  /** The largest file goes into SQLite's log first and into the database later; and again. */
+  /**
+   * Twice the space for the largest file, which is written to SQLite's log first and to the
+   * database later.
+   */
   static final int BYTES = 4 * TreeRules.FILE_BYTES_MAX;
 
   private FreeSpace() {}
 
   /**
-   * Writes so much beside the database, syncs it and removes it.
+   * Writes a test file of that size next to the database, syncs it and removes it.
    *
-   * @throws IOException one sentence when that fails
+   * @throws IOException with one sentence on failure
    */
   static void require(Path database) throws IOException {
     Path trial = database.resolveSibling(database.getFileName() + ".room");

@@ -4,14 +4,15 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Gives back the memory that loading or a synchronisation needed. The serial collector returns none
- * before it collects everything, and in a daemon that rests it never would. That stops the program
- * for some 50 ms with a full tree, so it is done only when the heap has grown and grows no more.
+ * Returns the memory used by loading or a synchronization to the operating system. The serial
+ * collector releases memory only after a full collection, which never occurs in an idle daemon. A
+ * full collection pauses the program for about 50 ms with a full tree, so it runs only when the
+ * heap has grown and then stabilized.
  */
 final class HeapTrimmer implements AutoCloseable {
   private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
 
-  /** Less is not worth a stop. */
+  /** A smaller gain is not worth a pause. */
   private static final long WORTH_BYTES = 8L << 20;
 
   private final LongSupplier heapBytes;
@@ -21,8 +22,8 @@ final class HeapTrimmer implements AutoCloseable {
   private long settled;
 
   /**
-   * @param heapBytes what the heap takes from the machine now
-   * @param collection makes it as small as it can be
+   * @param heapBytes the heap's current size in host memory
+   * @param collection shrinks the heap as far as possible
    */
   HeapTrimmer(LongSupplier heapBytes, Runnable collection) {
     this.heapBytes = heapBytes;
@@ -48,7 +49,7 @@ final class HeapTrimmer implements AutoCloseable {
     }
   }
 
-  /** To be called now and then. */
+  /** Call periodically. */
   void look() {
     long now = heapBytes.getAsLong();
     if (now == last && now - settled >= WORTH_BYTES) {

@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says loudly that this node's files are not the cluster's while they are being repaired. */
+/** Warns prominently that this node's files are not the cluster's while they are being repaired. */
 final class LocalMode {
   private static final Logger LOG = LoggerFactory.getLogger(LocalMode.class);
 

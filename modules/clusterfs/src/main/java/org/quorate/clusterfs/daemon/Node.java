@@ -55,7 +55,7 @@ final class Node implements Recovery.Work, AutoCloseable {
     recovery.start();
   }
 
-  /** Says it in the cluster log. */
+  /** Writes a warning to the cluster log. */
   synchronized void warnCluster(String sentence) {
     serving.warnCluster(sentence);
   }
@@ -67,7 +67,7 @@ final class Node implements Recovery.Work, AutoCloseable {
     warnCluster(sentence);
   }
 
-  /** Only when the new one has its database, and room, is the old one taken down. */
+  /** Stops the old instance only once the new one has its database and enough free space. */
   @Override
   public synchronized void again() throws StartupFailure, IOException {
     FuseMount behind = mount;

@@ -15,7 +15,9 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.ReadLimit;
 
-/** Finds out who this node is: its host name, and its number in corosync.conf if there is one. */
+/**
+ * Determines this node's identity: its host name, and its node ID in corosync.conf if that exists.
+ */
 final class NodeIdentity {
   private static final int STANDALONE_NODEID = 0;
 
@@ -83,7 +85,7 @@ final class NodeIdentity {
     }
   }
 
-  /** With udp and udpu Corosync may make the number itself. */
+  /** With udp and udpu Corosync may generate the node ID itself. */
   private static int askCorosync(NodeName name, Path file) throws StartupFailure {
     try (Cfg corosync = Cfg.connect()) {
       return corosync.localNodeId();

@@ -20,21 +20,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the threads a change passes through Corosync's own priority (docs/internals/design/0009):
- * on a host whose guests use every processor the configuration files stay as quick as the cluster's
- * messages. What they start later has it too. See sched_setscheduler(2).
+ * Gives the threads on the write path Corosync's own priority (docs/internals/design/0009), so that
+ * configuration files stay as fast as cluster messages when guests saturate every CPU. Threads that
+ * they start later inherit it. See sched_setscheduler(2).
  */
 final class RealTime {
   private static final Logger LOG = LoggerFactory.getLogger(RealTime.class);
   private static final Path TASKS = Path.of("/proc/self/task");
   private static final int SCHED_RR = 2;
 
-  /** Corosync's: it asks for the highest there is. */
+  /** Corosync's priority, which is the highest available. */
   private static final int PRIORITY = 99;
 
   /**
-   * By the beginnings of their names. The JVM's own one collects garbage while all others wait; its
-   * compilers are left out, for they work long and nobody waits for them.
+   * Thread name prefixes. The JVM's own thread is included because all others wait while it
+   * collects garbage. The compiler threads are excluded, since they run long and nothing waits for
+   * them.
    */
   private static final List<String> THREADS =
       List.of("engine", "fuse-", "cpg-", "send-", "VM Thread");
@@ -47,7 +48,10 @@ final class RealTime {
 
   private RealTime() {}
 
-  /** Says so in the log where it is not allowed; then the daemon goes on as any other program. */
+  /**
+   * Raises the priority. If that is not permitted, it is logged and the daemon runs at normal
+   * priority.
+   */
   static void raise() {
     try {
       Set<Integer> raised = new HashSet<>();
@@ -57,7 +61,7 @@ final class RealTime {
         for (int thread : threads()) {
           if (raised.add(thread)) {
             setScheduler(thread);
-            more = true; // it may have started others meanwhile, with the priority it had before
+            more = true; // the thread may have started others meanwhile, with its old priority
           }
         }
       }

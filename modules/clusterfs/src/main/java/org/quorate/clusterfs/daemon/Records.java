@@ -17,7 +17,7 @@ import org.quorate.clusterfs.history.store.History;
 import org.quorate.clusterfs.history.store.StoredRevision;
 import org.quorate.clusterfs.socket.NodeRecords;
 
-/** The node's own records, in the socket's words. */
+/** The node's local records, converted to the socket's types. */
 record Records(
     History history,
     DiscardedChanges discardedChanges,

@@ -8,19 +8,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * After a change could not be stored, tries in a thread of its own to work on the database opened
- * anew, until that succeeds; with pauses that double, and go on doubling when it soon fails again.
+ * Recovers from a failed write: on its own thread, it reopens the database until that succeeds. The
+ * pauses double, and keep doubling if another failure follows soon.
  */
 final class Recovery implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
 
-  /** A disk that is full stays so for a while; a slip of the disk is over at once. */
+  /** A full disk stays full for a while, whereas a transient disk error ends immediately. */
   static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
 
-  /** An administrator who made room is not to wait for long. */
+  /** An administrator who has freed space must not wait long. */
   static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
-  /** What goes on for this long is well; the next failure is a new one. */
+  /** After this long without a failure, the next failure counts as a new one. */
   private static final Duration WELL = Duration.ofMinutes(2);
 
   private static final long STOP_LIMIT_MILLIS = 5_000;
@@ -30,12 +30,12 @@ final class Recovery implements AutoCloseable {
   private final BlockingQueue<String> failures = new ArrayBlockingQueue<>(1);
   private final Thread thread = Thread.ofPlatform().daemon().name("recovery").unstarted(this::run);
 
-  /** What stops and is to go on. */
+  /** The service that is stopped and resumed. */
   interface Work {
     /** A change could not be stored. */
     void stopped(String reason);
 
-    /** Goes on with the database opened anew, or says why not. */
+    /** Resumes with the reopened database, or throws the reason why it cannot. */
     void again() throws StartupFailure, IOException;
   }
 
@@ -94,7 +94,7 @@ final class Recovery implements AutoCloseable {
     }
   }
 
-  /** Ends it; one that is under way is waited for, within limits. */
+  /** Stops recovering; waits a limited time for an attempt in progress. */
   @Override
   public void close() {
     thread.interrupt();

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * Holds the first changes back while the node finds its cluster. Whatever is started after this
- * service writes at once, and would be told that the node is read-only.
+ * Delays the first changes while the node joins its cluster. Services that start after this one
+ * write immediately, and would otherwise find the node read-only.
  */
 final class StartupGate {
   /** Joining takes 1 to 2 s, on a busy machine longer; a node without quorum then refuses. */
@@ -22,7 +22,7 @@ final class StartupGate {
     this.untilNanos = System.nanoTime() + patience.toNanos();
   }
 
-  /** Returns at once after it was ready for the first time, or patience has ended. */
+  /** Returns immediately once the node has been ready, or the timeout has expired. */
   void await() {
     while (!over) {
       over = ready.getAsBoolean() || System.nanoTime() - untilNanos >= 0;

@@ -19,10 +19,10 @@ final class TrainingRing implements AutoCloseable {
       Executors.newSingleThreadExecutor(
           task -> Thread.ofPlatform().daemon().name("ring").unstarted(task));
 
-  /** Only the thread above. */
+  /** Accessed only by the thread above. */
   private final Map<Group, Map<Member, Joined>> groups = new EnumMap<>(Group.class);
 
-  /** The way to the others of a node that stays until the end. */
+  /** The cluster connection of a node that stays a member until the end. */
   Cluster member(Member self, Engine engine) {
     return new Cluster() {
       @Override

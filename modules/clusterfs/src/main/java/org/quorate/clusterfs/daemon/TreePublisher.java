@@ -5,7 +5,7 @@ import org.quorate.clusterfs.FileChange;
 import org.quorate.clusterfs.View;
 import org.quorate.clusterfs.fuse.FuseMount;
 
-/** Publishes states of the tree through the mount, so that the kernel forgets what was before. */
+/** Publishes states of the tree through the mount, so that the kernel invalidates its cache. */
 final class TreePublisher {
   private final FuseMount mount;
   private boolean writable;
@@ -14,7 +14,7 @@ final class TreePublisher {
     this.mount = mount;
   }
 
-  /** All modes are others when changes become possible, or impossible. */
+  /** All file modes change when the tree becomes writable or read-only. */
   void publish(View next, List<FileChange> changes, Runnable publish) {
     boolean now = next.info().durability().writable();
     if (now != writable) {

@@ -8,7 +8,7 @@ final class WarningForwarder {
 
   private WarningForwarder() {}
 
-  /** Says it without waiting: the engine's thread may not wait for its own queue. */
+  /** Logs asynchronously: the engine's thread must not wait for its own queue. */
   static void say(Engine engine, String sentence) {
     long pid = ProcessHandle.current().pid();
     Thread.ofVirtual().start(() -> engine.log(SYSLOG_WARNING, IDENT, TAG, pid, sentence));

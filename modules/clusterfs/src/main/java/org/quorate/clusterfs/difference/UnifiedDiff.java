@@ -14,19 +14,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A unified difference, as {@code diff -u} prints it.
+ * A unified diff, as {@code diff -u} prints it.
  *
- * @param added lines that only the new content has; 0 when it is no text
+ * @param added lines that only the new content has; 0 if it is not text
  * @param removed lines that only the old content has
- * @param text ends with a newline; empty when the contents are equal
+ * @param text ends with a newline; empty if the contents are equal
  */
 public record UnifiedDiff(int added, int removed, String text) {
   /** Unchanged lines shown around a change. */
   private static final int CONTEXT = 3;
 
   /**
-   * The finest difference takes time and memory that grow with the square of the changed lines;
-   * above this many lines the whole file is shown as replaced.
+   * A minimal diff takes time and memory quadratic in the number of changed lines; above this many
+   * lines the whole file is shown as replaced.
    */
   static final int FINE_LINES_MAX = 4000;
 
@@ -60,7 +60,9 @@ public record UnifiedDiff(int added, int removed, String text) {
     return new UnifiedDiff(added, removed, out.isEmpty() ? "" : String.join("\n", out) + "\n");
   }
 
-  /** An empty side begins at line 0, or patch(1) does not make the file; the library says 1. */
+  /**
+   * An empty side must begin at line 0, or patch(1) does not create the file; the library emits 1.
+   */
   private static String header(String line) {
     return line.startsWith("@@ ")
         ? line.replace("@@ -1,0 ", "@@ -0,0 ").replace(" +1,0 @@", " +0,0 @@")

@@ -1,3 +1,3 @@
-/** What changed between two contents of a file, for people: the unified format of diff(1). */
+/** Human-readable differences between two contents of a file, in the unified format of diff(1). */
 @org.jspecify.annotations.NullMarked
 package org.quorate.clusterfs.difference;

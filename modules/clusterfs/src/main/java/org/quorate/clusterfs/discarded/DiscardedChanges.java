@@ -32,17 +32,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps what a merge discards: one directory a merge, {@code 20261122T101500Z-1}, in it the files
- * under {@code files/} and a readable {@code difference.txt}. Directories have mode 0700, files
- * 0600: secrets may be among them.
+ * Saves the changes that a merge discards, in one directory per merge, {@code 20261122T101500Z-1},
+ * with the files under {@code files/} and a readable {@code difference.txt}. Directories have mode
+ * 0700 and files 0600, since they may contain secrets.
  */
 public final class DiscardedChanges {
   private static final Logger LOG = LoggerFactory.getLogger(DiscardedChanges.class);
 
-  /** Merges that discard something are rare; nobody reads more of them. */
+  /** Merges that discard changes are rare, and more than this many would not be read. */
   static final int DIRECTORIES_MAX = 20;
 
-  /** A younger one is never removed: somebody must have had the time to see it. */
+  /** A newer directory is never removed, so that an administrator has time to see it. */
   static final Duration KEPT_AT_LEAST = Duration.ofDays(1);
 
   private static final String REPORT = "difference.txt";
@@ -61,8 +61,8 @@ public final class DiscardedChanges {
   private final Consumer<String> announce;
 
   /**
-   * @param nodeName of a node id
-   * @param announce takes the sentence for the cluster log; must not wait
+   * @param nodeName resolves a node id
+   * @param announce receives the sentence for the cluster log; must not block
    */
   public DiscardedChanges(
       Path directory,
@@ -76,8 +76,8 @@ public final class DiscardedChanges {
   }
 
   /**
-   * Writes them to the disk, synced, before it returns. What cannot be written is an error in the
-   * log: a merge does not stop for it.
+   * Writes and syncs the changes before it returns. A failed write is logged as an error and does
+   * not stop the merge.
    */
   public void keep(List<DiscardedFile> files) {
     if (files.isEmpty()) {
@@ -114,7 +114,9 @@ public final class DiscardedChanges {
     }
   }
 
-  /** A file that cannot be kept (a name of 256 bytes, say) does not cost the others. */
+  /**
+   * A file that cannot be saved, for example with a name of 256 bytes, does not affect the others.
+   */
   private static void writeOrSay(Path root, DiscardedFile file) {
     try {
       write(root, file);
@@ -142,7 +144,7 @@ public final class DiscardedChanges {
     }
   }
 
-  /** A name the host's locale cannot say is written in ASCII. */
+  /** A name that the host's locale cannot encode is written in ASCII. */
   private static Path below(Path root, String path) {
     try {
       return root.resolve(path);
@@ -162,7 +164,7 @@ public final class DiscardedChanges {
     }
   }
 
-  /** What is kept, newest first. */
+  /** The saved merges, newest first. */
   public List<DiscardedSet> list() throws IOException {
     List<DiscardedSet> out = new ArrayList<>();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(directory, "*Z-*")) {

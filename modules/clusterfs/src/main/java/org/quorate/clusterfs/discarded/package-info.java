@@ -1,7 +1,7 @@
 /**
- * Changes of this node that a merge threw away, kept as files for the administrator. The door is
- * {@link org.quorate.clusterfs.discarded.DiscardedChanges}; which changes they are is decided by
- * {@link org.quorate.clusterfs.tree.Discarding}.
+ * Local changes that a merge discarded, saved as files for the administrator. The entry point is
+ * {@link org.quorate.clusterfs.discarded.DiscardedChanges}; {@link
+ * org.quorate.clusterfs.tree.Discarding} determines which changes they are.
  */
 @org.jspecify.annotations.NullMarked
 package org.quorate.clusterfs.discarded;

@@ -7,13 +7,12 @@ import org.quorate.clusterfs.wire.WireWriter;
 import org.quorate.model.InvalidInput;
 
 /**
- * An acknowledgement: how far a member has the round's changes on its disk. Each one includes all
- * earlier ones.
+ * A cumulative acknowledgement of the round's changes that a member has on disk.
  *
- * @param round the sync round it is about
+ * @param round the sync round that it refers to
  * @param promised the epoch number promised in this round
- * @param position how many of the epoch's changes it holds; {@link #NOTHING} before it holds the
- *     tree the epoch began with
+ * @param position how many of the epoch's changes it holds; {@link #NOTHING} until it holds the
+ *     epoch's initial tree
  */
 record Ack(RoundId round, long promised, long position) {
   static final long NOTHING = -1;
@@ -27,7 +26,7 @@ record Ack(RoundId round, long promised, long position) {
     return out.u64(promised).u64(position).done();
   }
 
-  /** Empty when it is of an unknown format or cut short: it acknowledges nothing. */
+  /** Empty if the message is truncated or has an unknown format; it then acknowledges nothing. */
   static Optional<Ack> parse(byte[] message) {
     return WireReader.tolerant(message, "an acknowledgement", Ack::read);
   }

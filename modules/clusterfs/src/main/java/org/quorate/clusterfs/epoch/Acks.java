@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.quorate.clusterfs.Member;
 
-/** The last that each member said it has on its disk. */
+/** The latest acknowledgement of each member. */
 final class Acks {
   /** Members that left stay until the next round begins. */
   private final Map<Member, Ack> last = new HashMap<>();

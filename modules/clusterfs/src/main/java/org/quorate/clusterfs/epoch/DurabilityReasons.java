@@ -7,8 +7,8 @@ import java.util.TreeSet;
 import org.quorate.clusterfs.Votes;
 
 /**
- * Sentences that tell the administrator why changes are refused, or promised less than they could
- * be.
+ * Messages that tell the administrator why changes are refused or the durability guarantee is
+ * reduced.
  */
 final class DurabilityReasons {
   private static final String FINDING = "the cluster membership is still forming";

@@ -12,14 +12,14 @@ import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.wire.Index;
 
 /**
- * The choice of the member whose tree all members of a round take over. Pure; every member comes to
+ * The election of the member whose tree all members of a round adopt. Pure; every member computes
  * the same result.
  *
  * @param leader the member with the tree
  * @param index of that tree
- * @param synced the members that have the same tree already
- * @param foreign the members that did not tell their past
- * @param past of each member, when all told theirs: then the round is one of epochs
+ * @param synced the members that already have the same tree
+ * @param foreign the members that sent no epoch history
+ * @param past each member's epoch history, if all sent one; the round then uses epochs
  */
 public record Election(
     Member leader,
@@ -28,13 +28,13 @@ public record Election(
     Set<Member> foreign,
     Optional<SortedMap<Member, EpochState>> past) {
 
-  /** Latest version, then latest mtime; of equal ones the first stays (section 6). */
+  /** Latest version, then latest mtime; the first wins a tie (section 6). */
   private static final Comparator<Index> BY_VERSION =
       Comparator.comparing(Index::version, Long::compareUnsigned).thenComparing(Index::mtime);
 
   /**
-   * @param said what members said of their past, where they did
-   * @param byEpoch false: by version and mtime always, as pmxcfs does
+   * @param said the epoch histories that members sent
+   * @param byEpoch false = always elect by version and mtime, as pmxcfs does
    */
   public static Election of(
       SortedMap<Member, Index> indexes, Map<Member, byte[]> said, boolean byEpoch) {

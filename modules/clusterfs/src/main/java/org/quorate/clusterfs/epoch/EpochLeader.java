@@ -9,16 +9,16 @@ import org.quorate.clusterfs.Votes;
 import org.quorate.clusterfs.wire.EpochMessage;
 import org.quorate.clusterfs.wire.EpochMessage.Kind;
 
-/** The leader's part in a round: it says OPEN or CLOSED to all, whenever that changes. */
+/** The leader's role in a round: it broadcasts OPEN or CLOSED whenever that decision changes. */
 final class EpochLeader {
-  /** How long Corosync's counting may lag behind the groups. */
+  /** How long Corosync's vote count may lag behind the groups. */
   private static final long COUNTING_MILLIS = 3_000;
 
   private final Round round;
   private final long beganMillis;
   private final Consumer<Command> out;
 
-  /** The last word; it is said again only when it changes. */
+  /** The last decision sent; a decision is sent only when it changes. */
   private Optional<Kind> said = Optional.empty();
 
   EpochLeader(Round round, Now began, Consumer<Command> out) {

@@ -9,29 +9,29 @@ import org.quorate.clusterfs.wire.WireWriter;
 import org.quorate.model.InvalidInput;
 
 /**
- * The record, stored beside the tree in the same transaction, of the epochs that the tree's changes
- * come from.
+ * The tree's epoch history, stored with the tree in the same transaction.
  *
- * @param promised the highest epoch number this node has promised; it takes part in none with that
- *     number or a lower one again
- * @param fresh the tree was made by this program on this node and never was a cluster's
- * @param eras the tree's epochs, ascending; empty when the tree was written without epochs: by
- *     pmxcfs, or beside one
+ * @param promised the highest epoch number that this node has promised; it never again takes part
+ *     in an epoch with that number or a lower one
+ * @param fresh the tree was created by this program on this node and has never belonged to a
+ *     cluster
+ * @param eras the tree's epochs, ascending; empty if the tree was written without epochs: by
+ *     pmxcfs, or in a cluster with it
  */
 public record EpochRecord(long promised, boolean fresh, List<Era> eras) {
-  /** Enough to find the common past of two nodes; older ones are forgotten. */
+  /** Enough to find the common history of two nodes; older eras are dropped. */
   static final int ERAS_MAX = 64;
 
-  /** Of a database without a record: another program wrote it. */
+  /** For a database without a record, which another program wrote. */
   public static final EpochRecord UNKNOWN = new EpochRecord(0, false, List.of());
 
-  /** Of a database made just now. */
+  /** For a newly created database. */
   public static final EpochRecord FRESH = new EpochRecord(0, true, List.of());
 
   private static final int FORMAT = 1;
   private static final int FIXED_BYTES = 1 + 8 + 1 + 1;
 
-  /** Later epochs of a majority first count, then any later ones. */
+  /** Orders by the latest epoch opened by a majority, then by the latest epoch of any kind. */
   static final Comparator<EpochRecord> BY_EPOCH =
       Comparator.comparingLong(EpochRecord::lastStrong).thenComparingLong(EpochRecord::last);
 
@@ -39,7 +39,7 @@ public record EpochRecord(long promised, boolean fresh, List<Era> eras) {
     eras = List.copyOf(eras);
   }
 
-  /** Whether the tree has a place in the order of epochs (a fresh one has: before all). */
+  /** Whether the tree can be ordered by epoch; a fresh tree sorts before all others. */
   boolean comparable() {
     return fresh || !eras.isEmpty();
   }
@@ -56,7 +56,7 @@ public record EpochRecord(long promised, boolean fresh, List<Era> eras) {
     return new EpochRecord(number, fresh, eras);
   }
 
-  /** With the leader's tree, before its epoch is entered. */
+  /** The record after adopting the leader's tree, before entering its epoch. */
   EpochRecord adopting(EpochRecord leader) {
     return new EpochRecord(promised, leader.fresh, leader.eras);
   }
@@ -66,7 +66,7 @@ public record EpochRecord(long promised, boolean fresh, List<Era> eras) {
     return new EpochRecord(promised, false, List.of());
   }
 
-  /** The leader's past, and a new era. */
+  /** The leader's history plus a new era. */
   EpochRecord entering(EpochRecord leader, Era era) {
     List<Era> all = new ArrayList<>(leader.eras);
     all.add(era);
@@ -74,7 +74,7 @@ public record EpochRecord(long promised, boolean fresh, List<Era> eras) {
     return new EpochRecord(Math.max(promised, era.number()), false, all.subList(from, all.size()));
   }
 
-  /** The version up to which an era of this tree's past goes; empty when it is not in it. */
+  /** The last version of an era in this tree's history; empty if the era is not in it. */
   private Optional<Long> end(Era era, long treeVersion) {
     for (int i = 0; i < eras.size(); i++) {
       if (eras.get(i).isSame(era)) {
@@ -85,8 +85,8 @@ public record EpochRecord(long promised, boolean fresh, List<Era> eras) {
   }
 
   /**
-   * Whether a tree with this past and version holds the change that made version {@code change} in
-   * an era; empty when that can no longer be told.
+   * Whether a tree with this history and version contains the change that produced version {@code
+   * change} in an era; empty if that can no longer be determined.
    */
   Optional<Boolean> holds(long treeVersion, Era era, long change) {
     Optional<Long> end = end(era, treeVersion);

@@ -5,9 +5,9 @@ import org.quorate.clusterfs.wire.WireReader;
 import org.quorate.clusterfs.wire.WireWriter;
 
 /**
- * The past of a member as it tells the others, just before its STATE.
+ * A member's epoch history, which it sends just before its STATE.
  *
- * @param unbroken since the last epoch it took part in, this process always had quorum
+ * @param unbroken this process has had quorum continuously since its last epoch
  */
 record EpochState(EpochRecord record, boolean unbroken) {
   /** Whether this member cannot have missed anything since this era. */
@@ -25,7 +25,7 @@ record EpochState(EpochRecord record, boolean unbroken) {
     return new WireWriter(1 + past.length).u8(unbroken ? 1 : 0).bytes(past).done();
   }
 
-  /** Empty when a later program speaks another format: it is then like one without epochs. */
+  /** Empty for the format of a later release; the member is then treated as one without epochs. */
   static Optional<EpochState> parse(byte[] payload) {
     return WireReader.tolerant(payload, "an epoch state", EpochState::read);
   }

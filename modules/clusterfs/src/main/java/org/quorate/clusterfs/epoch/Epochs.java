@@ -25,17 +25,18 @@ import org.quorate.clusterfs.wire.RoundId;
  * This node's part in the epochs of a group whose members are all Quorate's.
  *
  * <ol>
- *   <li>When the members of a round know each other's past, each promises the round's epoch number
- *       on disk and says so ({@link Ack}, in the group of acknowledgements).
- *   <li>When enough have promised and there is quorum, the leader says OPEN in the ordered group.
- *       From there each member applies the changes in order and says how far it has them on disk.
+ *   <li>When the members of a round know each other's history, each promises the round's epoch
+ *       number on disk and acknowledges that ({@link Ack}, in the acknowledgement group).
+ *   <li>When enough have promised and there is quorum, the leader sends OPEN in the ordered group.
+ *       From there each member applies the changes in order and acknowledges those that are on
+ *       disk.
  *   <li>A request is answered when members that are a majority have its change on disk.
- *   <li>When the membership changes, what was not answered is looked for in the past of the next
- *       leader: there, not there, or unknown.
+ *   <li>When the membership changes, each unanswered change is looked up in the history of the next
+ *       leader: it is present, absent, or unknown.
  * </ol>
  *
  * <p>The life of a request of this node, which begins when its message is sent. Answered means that
- * its caller hears the result, refused that it was surely not done (EBUSY), unknown that it may
+ * its caller gets the result, refused that it was definitely not done (EBUSY), unknown that it may
  * have been (EIO). EpochsTest plays every row of this table:
  *
  * <pre>
@@ -70,50 +71,51 @@ public final class Epochs implements RequestOutcomes {
   private final Rules rules;
   private final Consumer<Command> out;
 
-  /** Of this node's tree, as it is when asked. */
+  /** Supplies the current version of this node's tree. */
   private final LongSupplier treeVersion;
 
-  /**
-   * What each member last said it has on disk; those of members that left go with {@link #begin}.
-   */
+  /** Each member's latest acknowledgement; {@link #begin} drops those of members that left. */
   private final Acks acks = new Acks();
 
-  /** Requests applied here whose callers wait; the table tells what ends their waiting. */
+  /** Locally applied requests whose callers are waiting; the table lists what completes them. */
   private final UnacknowledgedRequests unanswered;
 
   /** Requests whose round ended before their order was known; the next OPEN decides about them. */
   private final UnorderedRequests unordered = new UnorderedRequests();
 
   /**
-   * Where this node's tree comes from. Every change of it is given to be stored before anything is
-   * said that follows from it.
+   * The epoch history of this node's tree. Every change is submitted for storage before any message
+   * that depends on it is sent.
    */
   private EpochRecord record;
 
-  /** Everything that lasts only as long as the members stay the same. */
+  /** The state that lasts only until the membership changes. */
   private RoundProgress progress = RoundProgress.NONE;
 
-  /** Corosync's last word, by {@link #quorum}. */
+  /** Corosync's last quorum state; set by {@link #quorum}. */
   private boolean quorate;
 
-  /** Quorum was lost since this node told its past; {@link #past} begins anew. */
+  /** Whether quorum was lost since this node sent its history; reset by {@link #past}. */
   private boolean lostQuorum;
 
-  /** This process had quorum ever since its last epoch opened; told to others with the past. */
+  /**
+   * Whether this process has had quorum continuously since its last epoch opened; sent with the
+   * history.
+   */
   private boolean unbroken;
 
-  /** How Corosync counts; empty from a change of its members until it is told anew. */
+  /** Corosync's votes; empty from a change of its members until they are reported again. */
   private Optional<Votes> votes = Optional.empty();
 
   /** The number of the last {@link Command.ReadVotes}: each round asks once. */
   private long asked;
 
-  /** The votes are the answer to this round's question; {@link #begin} asks the next. */
+  /** Whether the votes answer this round's request; {@link #begin} issues the next request. */
   private boolean counted;
 
   /**
-   * Others wait to hear what is on this disk: a promise, the begin of the epoch, or a change of
-   * theirs. {@link #stored} tells them and clears it.
+   * Whether other members await this node's acknowledgement of a promise, the epoch's start, or one
+   * of their changes. {@link #stored} sends it and clears the flag.
    */
   private boolean owed;
 
@@ -159,7 +161,7 @@ public final class Epochs implements RequestOutcomes {
             : DurabilityReasons.refused(quorate, progress.round(), votes));
   }
 
-  /** What to say before this node's STATE; empty for one that takes no part. */
+  /** The epoch history to send before this node's STATE; empty if this node does not use epochs. */
   public Optional<byte[]> past() {
     lostQuorum = false;
     return rules.speaks()
@@ -174,7 +176,7 @@ public final class Epochs implements RequestOutcomes {
 
   // ---- rounds
 
-  /** The membership changed: whether what waits was done shows in the next round. */
+  /** Handles a membership change: the next round shows whether the pending requests took effect. */
   public void membershipChanged() {
     unanswered.answerRefused();
     progress = RoundProgress.NONE;
@@ -186,7 +188,8 @@ public final class Epochs implements RequestOutcomes {
   }
 
   /**
-   * This node left the group, or was thrown out: nobody here will learn what became of what waits.
+   * Handles this node leaving or being dropped from the group: the outcome of pending requests
+   * stays unknown.
    */
   public void left() {
     progress = RoundProgress.NONE;
@@ -207,7 +210,7 @@ public final class Epochs implements RequestOutcomes {
   }
 
   /**
-   * All members told their past.
+   * Begins a round after all members have sent their history.
    *
    * @param start the version of the leader's tree
    */
@@ -231,8 +234,8 @@ public final class Epochs implements RequestOutcomes {
   }
 
   /**
-   * The version up to which this node's tree is also the leader's; empty when that is not known, as
-   * for a tree without epochs.
+   * The version up to which this node's tree equals the leader's; empty if unknown, as for a tree
+   * without epochs.
    */
   public Optional<Long> commonVersion() {
     return progress
@@ -240,7 +243,7 @@ public final class Epochs implements RequestOutcomes {
         .flatMap(now -> record.common(treeVersion.getAsLong(), now.past(), now.start()));
   }
 
-  /** This node takes over the leader's tree; what is to be stored with it. */
+  /** Adopts the leader's tree, and returns the record to store with it. */
   public Optional<RowChange> adopt() {
     return progress
         .round()
@@ -252,9 +255,9 @@ public final class Epochs implements RequestOutcomes {
   }
 
   /**
-   * The leader said OPEN, and this node has the leader's tree.
+   * Handles the leader's OPEN, once this node has the leader's tree.
    *
-   * @return this node's requests that were not done, to be sent again
+   * @return this node's requests that did not take effect and must be resent
    */
   public List<SentRequest> opened(byte[] payload) {
     if (progress.round().isEmpty()) {
@@ -273,7 +276,7 @@ public final class Epochs implements RequestOutcomes {
         round, id -> unanswered.unknown(id, "other nodes had continued without this node"));
   }
 
-  /** The leader said CLOSED. */
+  /** Handles the leader's CLOSED. */
   public void closed() {
     progress = progress.closed();
     giveUp("quorum was lost before a majority had it on disk");
@@ -328,15 +331,18 @@ public final class Epochs implements RequestOutcomes {
     }
   }
 
-  // ---- what the others have, and what they are told
+  // ---- acknowledgements received and sent
 
-  /** All that was to be stored so far is on this node's disk. */
+  /** Called when everything submitted for storage is on this node's disk. */
   public void stored(Now now) {
     progress.round().ifPresent(this::tell);
     proceed(now);
   }
 
-  /** Others wait for this node's word only when it is about their changes, or the epoch itself. */
+  /**
+   * Other members wait for this node's acknowledgement only if it covers their changes or the epoch
+   * itself.
+   */
   private void tell(Round current) {
     long held = progress.entered() ? progress.position() : Ack.NOTHING;
     Ack ack = new Ack(current.id(), current.number(), held);
@@ -348,14 +354,17 @@ public final class Epochs implements RequestOutcomes {
     progress = progress.saying(ack);
   }
 
-  /** Members joined the group of acknowledgements and may have missed this node's last one. */
+  /**
+   * Resends the last acknowledgement, which members that just joined the acknowledgement group may
+   * have missed.
+   */
   public void sayAgain() {
     if (progress.round().filter(current -> current.members().size() > 1).isPresent()) {
       progress.said().ifPresent(ack -> out.accept(new Command.Multicast(Group.ACK, ack.encode())));
     }
   }
 
-  /** A member told what it has on disk. */
+  /** Handles a member's acknowledgement. */
   public void acknowledged(Member sender, byte[] message, Now now) {
     Optional<Ack> ack = Ack.parse(message);
     if (ack.isPresent() && !sender.equals(self)) {
@@ -364,7 +373,7 @@ public final class Epochs implements RequestOutcomes {
     }
   }
 
-  /** Corosync said whether there is quorum; with other members the votes are to be told anew. */
+  /** Handles a quorum notification; if the members changed, the votes must be reported again. */
   public void quorum(boolean nowQuorate, boolean membersChanged, Now now) {
     quorate = nowQuorate;
     if (!nowQuorate) {
@@ -379,9 +388,9 @@ public final class Epochs implements RequestOutcomes {
   }
 
   /**
-   * How Corosync counts.
+   * Handles Corosync's votes.
    *
-   * @param answered the number of the question that was asked before they were counted
+   * @param answered the number of the last request issued before they were read
    */
   public void votes(Votes told, long answered, Now now) {
     votes = Optional.of(told);
@@ -389,7 +398,7 @@ public final class Epochs implements RequestOutcomes {
     proceed(now);
   }
 
-  /** Time passes. */
+  /** Handles a timer tick. */
   public void tick(Now now) {
     proceed(now);
   }

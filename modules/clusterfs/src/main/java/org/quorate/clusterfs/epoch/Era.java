@@ -9,12 +9,12 @@ import org.quorate.clusterfs.wire.WireReader;
 import org.quorate.clusterfs.wire.WireWriter;
 
 /**
- * A stretch of a tree's history: one epoch, from its first change to the next epoch's.
+ * A period of a tree's history: one epoch, from its first change to that of the next epoch.
  *
- * @param number grows; no two epochs that are {@link #strong} have the same
- * @param majorityOf the configured votes of which a majority opened it; 0 when only lowered
- *     expected votes allowed it
- * @param round the sync round that opened it; tells weak epochs of one number apart
+ * @param number increases; unique among {@link #strong} epochs
+ * @param majorityOf the configured votes of which a majority opened it; 0 if only lowered expected
+ *     votes allowed it
+ * @param round the sync round that opened it; distinguishes weak epochs with the same number
  * @param start the tree's version when it was opened
  * @param nodeids the nodes that took part
  */

@@ -10,14 +10,16 @@ import org.quorate.clusterfs.Votes;
 import org.quorate.clusterfs.wire.RoundId;
 
 /**
- * The result of a sync round in which all members told their past; the same on each of them.
+ * The result of a sync round in which all members sent their epoch history; identical on each
+ * member.
  *
- * @param number of the epoch to open: higher than any of them ever promised
- * @param past of the leader, whose tree all take over
+ * @param number of the epoch to open, higher than any member has ever promised
+ * @param past the history of the leader, whose tree all members adopt
  * @param start the version of that tree
- * @param inherits all that took part in the last known epoch are here
- * @param unbroken the leader took part in it and had quorum ever since. Another member's claim does
- *     not count: it may hear of a lost quorum only after it has told its past
+ * @param inherits all participants of the last known epoch are present
+ * @param unbroken the leader took part in that epoch and has had quorum ever since. Another
+ *     member's claim does not count, since it may learn of a quorum loss only after it has sent its
+ *     history
  */
 record Round(
     RoundId id,
@@ -55,16 +57,16 @@ record Round(
     return nodeids;
   }
 
-  /** Who took part in the last known epoch. */
+  /** The participants of the last known epoch. */
   Set<Integer> lastNodeids() {
     return past.eras().isEmpty() ? Set.of() : past.eras().getLast().nodeids();
   }
 
   /**
-   * The configured votes of which these members have a majority; 0 when they have none. A
-   * configuration from which votes were taken away does not make them more than they were in the
-   * last epoch of a majority; and with the quorum device's vote they are one only if nobody acted
-   * on lowered votes before them.
+   * The configured votes of which these members hold a majority; 0 if they hold none. The majority
+   * is measured against at least the votes of the last majority epoch, so removing votes from the
+   * configuration does not create one. The quorum device's vote completes a majority only if the
+   * previous epoch did not rely on lowered expected votes.
    */
   int majorityOf(Votes votes) {
     Set<Integer> nodeids = nodeids(members);
@@ -86,7 +88,7 @@ record Round(
     return new Era(number, majorityOf, id, start, new TreeSet<>(nodeids(members)));
   }
 
-  /** Whether what these members have on disk outlives the loss of any minority. */
+  /** Whether data on these members' disks survives the loss of any minority. */
   boolean safeWith(Set<Member> holders, Votes votes) {
     Set<Member> here = new HashSet<>(holders);
     here.retainAll(members);
@@ -95,12 +97,12 @@ record Round(
   }
 
   /**
-   * Whether these votes allow the members to change anything. The quorum device keeps no data:
-   * members that have quorum only by its vote may go on when they cannot have missed a change that
-   * others acknowledged with its vote. Without a known epoch nobody can tell. And its vote must
-   * have been counted after the round began: rings come and go faster than the counting is told,
-   * and one in between may have moved it. So must expected votes that an operator lowered: they may
-   * be as configured again.
+   * Whether these votes allow the members to make changes. The quorum device stores no data, so
+   * members that have quorum only with its vote may proceed only if they cannot have missed a
+   * change that others acknowledged with its vote. Without a known epoch that cannot be determined.
+   * The device's vote must also have been counted after the round began: rings can change faster
+   * than votes are reported, and an intermediate ring may have moved the vote. The same applies to
+   * expected votes lowered by an operator, which may have reverted to the configured value.
    *
    * @param counted the votes were counted after the round began
    * @param lost this node lost quorum since the round began
@@ -115,8 +117,8 @@ record Round(
   }
 
   /**
-   * Whether Corosync counted just these nodes. The groups hear of a lost node before the counting
-   * has: until then the quorum device's vote may already be another side's.
+   * Whether Corosync counted exactly these nodes. The groups learn of a lost node before the vote
+   * count does, and until then the quorum device may already have voted for another partition.
    */
   boolean isCountedBy(Votes votes) {
     return votes.nodes().keySet().equals(nodeids(members));

@@ -5,17 +5,17 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * The progress of this node in the current round. All of it ends when the membership changes: then
- * {@link #NONE} takes its place. Immutable; {@link Epochs} holds the current one.
+ * This node's progress in the current round; replaced by {@link #NONE} when the membership changes.
+ * Immutable; {@link Epochs} holds the current value.
  *
- * @param round what the members found out together; empty until all have told their past, and
- *     beside foreign nodes
- * @param leading what this node says as their leader; empty on the others
- * @param foreign node ids of members that know no epochs; with any of them there is no round
+ * @param round the round's agreed result; empty until all members have sent their history, and with
+ *     foreign nodes
+ * @param leading this node's leader state; empty on other members
+ * @param foreign node ids of members without epoch support; with any of them there is no round
  * @param entered this node has the leader's tree, and the epoch is in its record
- * @param open the leader's last word was OPEN: changes are applied, in order
+ * @param open the leader's last decision was OPEN, so changes are applied in order
  * @param position how many of the epoch's changes this node has applied
- * @param said what this node last had on disk; the others were told if they waited for it
+ * @param said this node's last acknowledgement; it was sent if other members were waiting for it
  */
 record RoundProgress(
     Optional<Round> round,
@@ -26,7 +26,7 @@ record RoundProgress(
     long position,
     Optional<Ack> said) {
 
-  /** The members have not told their past yet, or there are none. */
+  /** The members have not sent their history yet, or there are none. */
   static final RoundProgress NONE =
       new RoundProgress(
           Optional.empty(),

@@ -1,15 +1,15 @@
 package org.quorate.clusterfs.epoch;
 
 /**
- * The rules that make acknowledged changes last, each by itself, so that a test can show what
- * breaks without it.
+ * The rules that make acknowledged changes durable, individually switchable so that a test can show
+ * what breaks without each.
  *
- * @param speaks takes part in epochs at all; without, the node is like pmxcfs
+ * @param speaks uses epochs at all; otherwise the node behaves like pmxcfs
  * @param byEpoch of two trees the one with the later epoch wins, not the one with the higher
  *     version
  * @param awaitsMajority a change is acknowledged when a majority has it on disk
- * @param needsQuorum an epoch is opened with quorum only
- * @param awaitsOrder a change is applied when the epoch's leader has told its order
+ * @param needsQuorum an epoch is opened only with quorum
+ * @param awaitsOrder a change is applied only after the epoch's leader has confirmed its order
  */
 public record Rules(
     boolean speaks,
@@ -19,6 +19,6 @@ public record Rules(
     boolean awaitsOrder) {
   public static final Rules ALL = new Rules(true, true, true, true, true);
 
-  /** Of a member that knows pmxcfs's protocol only. */
+  /** For a member that supports only pmxcfs's protocol. */
   public static final Rules ORIGINAL = new Rules(false, false, false, true, false);
 }

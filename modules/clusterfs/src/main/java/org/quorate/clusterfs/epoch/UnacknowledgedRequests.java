@@ -14,7 +14,7 @@ import org.quorate.clusterfs.Outcome;
 
 /** The requests of this node whose changes are applied here and not yet on enough disks. */
 final class UnacknowledgedRequests {
-  /** In the order of their changes, so that the first unsafe one holds up those behind it. */
+  /** In change order, so that the first request that is not yet durable blocks those behind it. */
   private final Deque<PendingRequest> waiting = new ArrayDeque<>();
 
   private final Consumer<Command> out;
@@ -31,14 +31,17 @@ final class UnacknowledgedRequests {
     waiting.add(request);
   }
 
-  /** Answers, in order, those up to the first whose position is not safe. */
+  /** Answers requests in order, up to the first that is not yet durable. */
   void answer(LongPredicate safe) {
     while (!waiting.isEmpty() && safe.test(waiting.getFirst().position())) {
       complete(waiting.removeFirst());
     }
   }
 
-  /** The membership changed. What changed nothing needs no disk. */
+  /**
+   * On a membership change, answers the failed requests: they changed nothing and need not be on
+   * disk.
+   */
   void answerRefused() {
     for (PendingRequest request : take()) {
       if (request.outcome() instanceof Outcome.Failed) {
@@ -49,7 +52,10 @@ final class UnacknowledgedRequests {
     }
   }
 
-  /** The next leader's past tells of each change: it is in its tree, it is not, or nobody knows. */
+  /**
+   * Resolves each change from the next leader's history: it is in that tree, it is not, or the
+   * outcome is unknown.
+   */
   void inherit(Round round) {
     for (PendingRequest request : take()) {
       Optional<Boolean> there = round.past().holds(round.start(), request.era(), request.version());

@@ -7,13 +7,13 @@ import java.util.function.LongConsumer;
 import org.quorate.clusterfs.sync.SentRequest;
 
 /**
- * The requests of this node whose messages were delivered in a round that ended before their order
- * was known here. The past of the next open epoch tells what became of them: nothing, when it has
- * no more changes of that round than this node had.
+ * Local requests whose messages were delivered in a round that ended before their order was known
+ * here. The history of the next open epoch determines their outcome: they had no effect if it
+ * contains no more changes of that round than this node had applied.
  */
 final class UnorderedRequests {
   /**
-   * A request, and where this node stood.
+   * A request, and this node's position at the time.
    *
    * @param version of the tree when the round ended
    */
@@ -31,10 +31,10 @@ final class UnorderedRequests {
   }
 
   /**
-   * An epoch of these members is open.
+   * Resolves the requests once an epoch of these members is open.
    *
-   * @param unknown told the ids of those that may have been done
-   * @return those that were not, and are to be sent again
+   * @param unknown receives the ids of requests that may have taken effect
+   * @return the requests that did not take effect and must be resent
    */
   List<SentRequest> decide(Round round, LongConsumer unknown) {
     List<SentRequest> again = new ArrayList<>();

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A mounted {@link PveTree}. The thread that takes a request from the kernel answers it. One that
- * takes a change, which blocks while the cluster orders it, first sees to it that another one
- * listens: a stalled write never delays a read.
+ * A mounted {@link PveTree}. The thread that reads a request from the kernel also answers it. A
+ * change blocks while the cluster orders it, so its thread first ensures that another thread is
+ * reading: a stalled write never delays a read.
  */
 public final class FuseMount implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FuseMount.class);
@@ -37,7 +37,7 @@ public final class FuseMount implements AutoCloseable {
   /** Two readers: one more than is busy on the machines of the tests. */
   private static final int READERS = 2;
 
-  /** A thread that has answered a change ends when so many others listen. */
+  /** A thread that has answered a change exits if this many other threads are reading. */
   private static final int READERS_MAX = 10;
 
   /** Longer replies (large reads) are rare and get memory of their own. */
@@ -45,10 +45,10 @@ public final class FuseMount implements AutoCloseable {
 
   private static final int REQUEST_MAX = FuseOperations.MAX_WRITE + (64 << 10);
 
-  /** Changes under way at once, each a process that waits; one more gets EBUSY. */
+  /** The maximum number of concurrent changes, each a waiting process; further ones get EBUSY. */
   private static final int CHANGES_MAX = 512;
 
-  /** Mounts may lie on top of each other when daemons were killed again and again. */
+  /** Dead mounts may be stacked if daemons were killed repeatedly. */
   private static final int DEAD_MOUNTS_MAX = 16;
 
   private final int fd;
@@ -57,7 +57,7 @@ public final class FuseMount implements AutoCloseable {
   private final KernelCache cache;
   private final Semaphore changes = new Semaphore(CHANGES_MAX);
 
-  /** Threads that are not in a change. */
+  /** Threads that are not processing a change. */
   private final AtomicInteger readers = new AtomicInteger();
 
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -72,10 +72,10 @@ public final class FuseMount implements AutoCloseable {
   }
 
   /**
-   * Mounts the tree; a mount whose daemon died is taken away first.
+   * Mounts the tree, first removing a mount whose daemon died.
    *
-   * @param gid the group that may read, www-data's
-   * @throws IOException one sentence: no /dev/fuse, not root, target missing or in use
+   * @param gid the group that may read, www-data
+   * @throws IOException with one sentence: no /dev/fuse, not root, target missing or in use
    */
   public static FuseMount mount(Path target, PveTree tree, Supplier<View.Usage> usage, int gid)
       throws IOException {
@@ -96,9 +96,9 @@ public final class FuseMount implements AutoCloseable {
   }
 
   /**
-   * Makes sure that a tree can be mounted here; a mount whose daemon died is taken away.
+   * Ensures that a tree can be mounted here, removing a mount whose daemon died.
    *
-   * @throws IOException one sentence: something is mounted there
+   * @throws IOException with one sentence if something is mounted there
    */
   public static void requireFree(Path target) throws IOException {
     removeDeadMounts(target);
@@ -114,22 +114,22 @@ public final class FuseMount implements AutoCloseable {
   }
 
   /**
-   * Runs {@code publish}, which changes what the tree answers. Every change of the tree goes
-   * through here, for the kernel keeps names and attributes: when this returns it shows nothing
-   * older.
+   * Runs {@code publish}, which changes the visible tree. Every change of the tree must go through
+   * here, because the kernel caches names and attributes; once this returns, it serves nothing
+   * stale.
    *
-   * @param paths that came, went or changed
+   * @param paths that were created, removed or changed
    */
   public void publish(Collection<String> paths, Runnable publish) {
     operations.publish(paths, publish);
   }
 
-  /** As {@link #publish}, when the attributes of all files are other then. */
+  /** As {@link #publish}, for a change of all files' attributes. */
   public void publishAll(Runnable publish) {
     cache.publishAll(publish);
   }
 
-  /** Waits until nothing is asked any more: closed, or unmounted by someone else. */
+  /** Waits until requests have ended, because the mount was closed or externally unmounted. */
   public void awaitEnd() throws InterruptedException {
     ended.await();
   }
@@ -150,10 +150,10 @@ public final class FuseMount implements AutoCloseable {
   }
 
   /**
-   * What was written into the bare directory while nothing was mounted there: nobody sees it once
-   * something is, and whoever wrote it believes it to be in the cluster.
+   * Warns about files written into the mount point while nothing was mounted. The mount hides them,
+   * while their writer assumes that they are in the cluster.
    *
-   * @return one sentence with the remedy; empty when the directory is
+   * @return one sentence with the remedy; empty if the directory is empty
    */
   static Optional<String> hiddenBy(Path target) throws IOException {
     try (Stream<Path> files = Files.list(target)) {
@@ -208,7 +208,7 @@ public final class FuseMount implements AutoCloseable {
     }
   }
 
-  /** Answers it; whether this thread is to go on listening. */
+  /** Answers the request; returns whether this thread should continue reading. */
   private boolean take(byte[] message, Kernel.Buffers buffers) {
     Request request;
     try {
@@ -245,7 +245,7 @@ public final class FuseMount implements AutoCloseable {
     }
   }
 
-  /** Unmounts; when files are open there, lazily: they fail from now on. */
+  /** Unmounts, lazily if files are still open; those fail from now on. */
   @Override
   public void close() {
     if (closing) {

@@ -14,9 +14,12 @@ import org.quorate.clusterfs.View;
 import org.quorate.clusterfs.tree.Path;
 import org.quorate.clusterfs.wire.RawText;
 
-/** The operations that the kernel asks for: each is a call of the tree, its outcome the reply. */
+/** The FUSE operations: each calls the tree and replies with the outcome. */
 final class FuseOperations {
-  /** The largest WRITE: what pmxcfs sends in one message, so the cluster sees the same pieces. */
+  /**
+   * The largest WRITE: the size that pmxcfs sends in one message, so the cluster sees the same
+   * chunks.
+   */
   static final int MAX_WRITE = 128 << 10;
 
   private static final int PROTOCOL_MAJOR = 7;
@@ -27,7 +30,10 @@ final class FuseOperations {
   private static final int PARALLEL_DIROPS = 1 << 18;
   private static final int MAX_PAGES = 1 << 22;
 
-  /** More than a WRITE fills: else one from a buffer that starts inside a page is cut shorter. */
+  /**
+   * More pages than a WRITE fills; otherwise a write from a buffer that is not page-aligned is
+   * shortened.
+   */
   private static final int REQUEST_PAGES = 64;
 
   private static final int MAX_BACKGROUND = 64;
@@ -114,8 +120,8 @@ final class FuseOperations {
   }
 
   /**
-   * What the kernel has a node of is there, as far as it knows. ESTALE tells it to look the path up
-   * again; ENOENT would reach the caller, though the path may only have been replaced.
+   * The kernel assumes that a node that it holds exists. ESTALE makes it look the path up again,
+   * whereas ENOENT would reach the caller although the path may only have been replaced.
    */
   private static Errno errno(Request request, Errno errno) {
     return errno == Errno.ENOENT && request.opcode().isOfNode() ? Errno.ESTALE : errno;
@@ -153,8 +159,8 @@ final class FuseOperations {
   }
 
   /**
-   * A name the kernel may not have had: of an inode that it makes only now it would also keep
-   * attributes that are other meanwhile, so it asks for those once more.
+   * Replies with an entry. For a newly created inode the kernel would cache attributes that may
+   * already be stale, so an unknown name gets no attribute caching and the kernel asks again.
    */
   private Reply entry(Reply reply, String path) throws FsException {
     int moment = cache.moment();
@@ -166,9 +172,9 @@ final class FuseOperations {
   }
 
   /**
-   * The path of a node, if what is there still is what the kernel takes it for.
+   * The path of a node, if the entry there is still of the kind that the kernel expects.
    *
-   * @throws FsException ENOENT when it is gone, or something of another kind is there
+   * @throws FsException ENOENT if it is gone or has another type
    */
   private String standing(long node, String path) throws FsException {
     if (!nodes.is(node, tree.attributes(path).kind())) {
@@ -177,7 +183,7 @@ final class FuseOperations {
     return path;
   }
 
-  /** Also fstat(2) of what has no name any more. */
+  /** Also serves fstat(2) of an unlinked file. */
   private Reply attributes(Request request) throws FsException {
     int moment = cache.moment();
     try {
@@ -224,7 +230,7 @@ final class FuseOperations {
     return attributes(request);
   }
 
-  /** The only mode a path may be given: its own while the node is quorate. */
+  /** The only mode that a path may be given: the one it has while the node is quorate. */
   private static int writable(Attributes attributes) {
     return attributes.mode() | WRITE_BITS;
   }
@@ -253,13 +259,15 @@ final class FuseOperations {
     try {
       tree.create(path);
     } catch (FsException failed) {
-      // Created by another node since the kernel looked: open(2) without O_EXCL opens it. But a
-      // guest's second configuration also is EEXIST, and there is nothing at its path to open.
+      // Another node created the file since the kernel's lookup: open(2) without O_EXCL opens it.
+      // But a duplicate guest configuration also yields EEXIST, and has nothing at its path to
+      // open.
       if ((flags & O_EXCL) != 0 || failed.errno() != Errno.EEXIST || !exists(path)) {
         throw failed;
       }
       if ((flags & O_TRUNC) != 0) {
-        tree.write(path, 0, new byte[0], true); // the kernel does not for what CREATE answered
+        tree.write(
+            path, 0, new byte[0], true); // the kernel does not truncate a file opened by CREATE
       }
     }
     long handle = files.open(path);
@@ -414,7 +422,7 @@ final class FuseOperations {
     files.settle(paths);
   }
 
-  /** Ids the kernel holds; for tests of what is forgotten. */
+  /** The number of ids that the kernel holds; for tests of FORGET handling. */
   int knownNodes() {
     return nodes.size();
   }

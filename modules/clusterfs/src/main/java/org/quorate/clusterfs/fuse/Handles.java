@@ -11,7 +11,7 @@ final class Handles {
   /** One name of a listing. */
   record Name(String name, long inode, int type) {}
 
-  /** Something open. */
+  /** An open file or directory. */
   sealed interface Open {
     /** A file; another one may have taken its path since. */
     final class File implements Open {
@@ -54,7 +54,7 @@ final class Handles {
     open.remove(number);
   }
 
-  /** The file with this inode is about to change, or to go. */
+  /** Saves the content of the file with this inode, which is about to be changed or removed. */
   void remember(long inode, byte[] content) {
     for (Open each : open.values()) {
       if (each instanceof Open.File file && file.inode == inode) {

@@ -158,14 +158,14 @@ final class Kernel {
     }
   }
 
-  /** Hands the kernel one whole reply, by way of {@code buffers.out} if it fits. */
+  /** Writes one complete reply to the kernel, through {@code buffers.out} if it fits. */
   static int write(int fd, ByteBuffer reply, Buffers buffers) {
     return reply.remaining() > buffers.out().byteSize()
         ? write(fd, reply)
         : write(fd, reply, buffers.out(), buffers.state());
   }
 
-  /** Hands the kernel one whole reply or notice. */
+  /** Writes one complete reply or notification to the kernel. */
   static int write(int fd, ByteBuffer reply) {
     try (Arena arena = Arena.ofConfined()) {
       return write(fd, reply, arena.allocate(reply.remaining()), arena.allocate(STATE));

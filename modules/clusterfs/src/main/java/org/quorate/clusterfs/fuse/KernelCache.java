@@ -7,28 +7,29 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.quorate.clusterfs.Attributes;
 
 /**
- * Decides what the kernel may cache of the tree, so that it does not ask for every part of every
- * path again, and tells it to forget: before a new state is published, so that whoever has heard of
- * a change never sees what was before it.
+ * Decides what the kernel may cache of the tree, so that it does not look up every path component
+ * each time, and invalidates that cache before a new state is published. A client that has learned
+ * of a change thus never sees the earlier state.
  *
- * <p>Attributes are forgotten by notice. A reply that was on its way when the kernel was told does
- * no harm: the kernel does not keep attributes of requests that began earlier. Between that moment
- * and the publication nothing is given out to be kept.
+ * <p>Attributes are invalidated by notification. A reply that was in flight during the notification
+ * is harmless, since the kernel does not cache attributes from requests that began earlier. Between
+ * the notification and the publication no reply is cacheable.
  *
- * <p>Names of directories are kept without notice: the kernel asks for the attributes of what it
- * has the name of, or looks into it, and learns then that it is gone. Files are looked up each
- * time: they come and go all the time, and an open one has attributes without a name. A notice for
- * all names at once (FUSE_NOTIFY_INC_EPOCH) would take away whatever is mounted below them, in
- * every mount namespace; one for a single name waits for its directory, which a writer holds while
- * it waits for the publication.
+ * <p>Directory names are cached without invalidation: the kernel requests the attributes or
+ * contents of a cached directory, and then learns that it is gone. Files are looked up every time,
+ * because they are created and removed constantly and an open file has attributes without a name.
+ * Invalidating all names at once (FUSE_NOTIFY_INC_EPOCH) would detach everything mounted below
+ * them, in every mount namespace. Invalidating a single name waits for its directory's lock, which
+ * a writer holds while it waits for the publication.
  */
 final class KernelCache {
-  /** If a notice were ever lost, what it was about would be wrong for no longer than this. */
+  /** Bounds the staleness if a notification is ever lost. */
   private static final int KEEP_SECONDS = 1;
 
   /**
-   * The protocol of Linux 6.2. From then on the kernel asks for a name that is to be made or
-   * replaced, whether it has it or not; before, mkdir(2) of what another node removed could fail.
+   * The protocol of Linux 6.2. From then on the kernel revalidates a name that is about to be
+   * created or replaced, even if cached; before that, mkdir(2) of a directory that another node
+   * removed could fail.
    */
   private static final int MINOR_FOR_NAMES = 38;
 
@@ -38,38 +39,40 @@ final class KernelCache {
   private final int fd;
   private final Nodes nodes;
 
-  /** Publications begun and ended; odd while one is under way. */
+  /** Counts the starts and ends of publications; odd while one is in progress. */
   private final AtomicInteger publications = new AtomicInteger();
 
   private volatile boolean names;
 
-  /** For a mounted descriptor; a negative one keeps nothing. */
+  /** For a mounted descriptor; a negative one disables caching. */
   KernelCache(int fd, Nodes nodes) {
     this.fd = fd;
     this.nodes = nodes;
   }
 
-  /** The kernel said which protocol it speaks (7.x). */
+  /** Records the kernel's protocol version (7.x). */
   void speaks(int minor) {
     names = fd >= 0 && minor >= MINOR_FOR_NAMES;
   }
 
-  /** To be asked before the tree is read for a reply. */
+  /** The current publication count; call before reading the tree for a reply. */
   int moment() {
     return publications.get();
   }
 
-  /** Whether what was read of the tree since that moment is what readers get now. */
+  /** Whether data read from the tree since that publication count is still current. */
   private boolean isOfNow(int moment) {
     return moment % 2 == 0 && moment == publications.get();
   }
 
-  /** How long a name may be kept. */
+  /** How long a name may be cached. */
   int nameSeconds(Attributes.Kind kind) {
     return names && kind != Attributes.Kind.FILE ? KEEP_SECONDS : 0;
   }
 
-  /** How long these attributes may be kept; a virtual file's change without notice. */
+  /**
+   * How long these attributes may be cached; those of a virtual file change without notification.
+   */
   int attributeSeconds(Status status, int moment) {
     return fd >= 0 && isOfNow(moment) && !status.generated() ? KEEP_SECONDS : 0;
   }
@@ -77,7 +80,7 @@ final class KernelCache {
   /**
    * Runs {@code publish}, after which readers get a new state.
    *
-   * @param paths whose attributes or content are other then
+   * @param paths whose attributes or content change
    */
   synchronized void publish(Collection<String> paths, Runnable publish) {
     publications.incrementAndGet();
@@ -90,7 +93,7 @@ final class KernelCache {
     }
   }
 
-  /** As {@link #publish}, when every file's attributes are other then. */
+  /** As {@link #publish}, for a change of every file's attributes. */
   synchronized void publishAll(Runnable publish) {
     publications.incrementAndGet();
     try {
@@ -101,7 +104,10 @@ final class KernelCache {
     }
   }
 
-  /** Fails when the kernel does not know the node, and then keeps nothing of it. */
+  /**
+   * Invalidates a node. This fails if the kernel does not know the node, in which case nothing is
+   * cached.
+   */
   private void forget(long node) {
     if (fd >= 0 && node != 0) {
       Kernel.write(fd, inodeNotice(node));
@@ -109,8 +115,8 @@ final class KernelCache {
   }
 
   /**
-   * A fuse_out_header whose code stands where a reply has its error, then the node and the pages:
-   * none, only its attributes.
+   * A fuse_out_header with the notification code in the error field, followed by the node and an
+   * empty page range, which invalidates only its attributes.
    */
   private static ByteBuffer inodeNotice(long node) {
     return ByteBuffer.allocate(INODE_NOTICE)

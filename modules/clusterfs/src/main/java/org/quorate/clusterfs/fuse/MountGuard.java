@@ -10,9 +10,9 @@ import java.util.List;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * A small process that outlives a killed daemon and takes its dead mount away: otherwise everything
- * under it fails with ENOTCONN until somebody starts the daemon again. To be started before the
- * mount is made, ended after it is gone.
+ * A small process that outlives a killed daemon and removes its dead mount. Otherwise every access
+ * fails with ENOTCONN until the daemon is restarted. Start it before mounting, and stop it after
+ * unmounting.
  */
 public final class MountGuard implements AutoCloseable {
   private static final String SCRIPT = "mount-guard.sh";
@@ -47,7 +47,7 @@ public final class MountGuard implements AutoCloseable {
     }
   }
 
-  /** Lets it end: it finds no dead mount. */
+  /** Lets the process exit; it finds no dead mount. */
   @Override
   public void close() throws IOException {
     process.getOutputStream().close();

@@ -10,9 +10,9 @@ import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.FsException;
 
 /**
- * The kernel's node ids and the paths they stand for. An id lives while the kernel holds lookups of
- * it. When this node removes or replaces a path, its id stays valid and stands for nothing any
- * more, as the kernel has it; when another node does, the id goes on standing for the path.
+ * Maps the kernel's node ids to paths. An id lives while the kernel holds lookups of it. When this
+ * node removes or replaces a path, its id stays valid but maps to nothing, matching the kernel's
+ * view. When another node does, the id still maps to the path.
  */
 final class Nodes {
   static final long ROOT = 1;
@@ -24,10 +24,10 @@ final class Nodes {
     /** Null once this node removed or replaced it. */
     @Nullable String path;
 
-    /** What this node put in its place, until that is opened by this id. */
+    /** The path at which this node replaced it, until the replacement is opened through this id. */
     @Nullable String replacedAt;
 
-    /** What the path held; set while it changes, and afterwards if that is gone. */
+    /** The path's last attributes; set while it changes, and afterwards if the entry is gone. */
     @Nullable Attributes last;
 
     long lookups;
@@ -51,7 +51,7 @@ final class Nodes {
   }
 
   /**
-   * @throws FsException ENOENT when what the id stood for is gone
+   * @throws FsException ENOENT if the id's entry is gone
    */
   synchronized String path(long id) throws FsException {
     Node node = byId.get(id);
@@ -63,8 +63,8 @@ final class Nodes {
   }
 
   /**
-   * As {@link #path}, for who looked a path up just before it was replaced: they open what is there
-   * now, as if they had come a moment later.
+   * As {@link #path}, for a process that looked a path up just before it was replaced: it opens the
+   * replacement, as if it had come a moment later.
    */
   synchronized String pathToOpen(long id) throws FsException {
     Node node = byId.get(id);
@@ -96,7 +96,10 @@ final class Nodes {
     return byPath.containsKey(path);
   }
 
-  /** Whether it is of this kind: what another node puts in its place may be of another. */
+  /**
+   * Whether the node has this type; another cluster node may have replaced it with a different
+   * type.
+   */
   synchronized boolean is(long id, Attributes.Kind kind) {
     Node node = byId.get(id);
     return node != null && node.kind == kind;
@@ -108,7 +111,7 @@ final class Nodes {
     return node != null && node.path == null;
   }
 
-  /** The id for a path that was just seen to exist; one lookup more. */
+  /** The id for a path that was just seen to exist; increments its lookup count. */
   synchronized long looked(String path, Attributes.Kind kind) {
     Node node = byPath.get(path);
     if (node == null || node.kind != kind) {
@@ -160,7 +163,7 @@ final class Nodes {
     }
   }
 
-  /** What a path holds, for it is about to change. */
+  /** Saves the attributes of a path that is about to change. */
   synchronized void remember(String path, Attributes now) {
     Node node = byPath.get(path);
     if (node != null) {
@@ -176,7 +179,7 @@ final class Nodes {
     }
   }
 
-  /** What it held when that was removed or replaced. */
+  /** The node's attributes when it was removed or replaced. */
   synchronized Optional<Attributes> last(long id) {
     Node node = byId.get(id);
     return node == null ? Optional.empty() : Optional.ofNullable(node.last);

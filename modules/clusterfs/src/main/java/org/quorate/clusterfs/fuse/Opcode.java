@@ -33,7 +33,9 @@ enum Opcode {
   DESTROY(38),
   BATCH_FORGET(42),
   RENAME2(45),
-  /** Anything else: the kernel then does without (fsync, flush) or tells the caller. */
+  /**
+   * Any other operation: the kernel then skips it (fsync, flush) or returns an error to the caller.
+   */
   OTHER(-1);
 
   private static final Opcode[] BY_NUMBER = byNumber();
@@ -59,7 +61,10 @@ enum Opcode {
     return table;
   }
 
-  /** Whether it is about a node the kernel has, not about a name in a directory. */
+  /**
+   * Whether the operation addresses a node that the kernel holds, rather than a name in a
+   * directory.
+   */
   boolean isOfNode() {
     return switch (this) {
       case GETATTR, SETATTR, READLINK, OPEN, READ, WRITE, OPENDIR -> true;

@@ -7,8 +7,8 @@ import org.quorate.clusterfs.FsException;
 import org.quorate.clusterfs.PveTree;
 
 /**
- * Open files, also those that were removed or replaced meanwhile: whoever has one open goes on
- * seeing it whole, as on any file system.
+ * Open files, including those that were removed or replaced meanwhile. As on any file system, a
+ * process that has one open still sees its complete content.
  */
 final class OpenFiles {
   private final PveTree tree;
@@ -21,7 +21,7 @@ final class OpenFiles {
     this.handles = handles;
   }
 
-  /** Opens what is at a path now; the handle's number. */
+  /** Opens the file currently at a path, and returns the handle. */
   long open(String path) throws FsException {
     while (true) {
       long inode = tree.attributes(path).inode();
@@ -33,8 +33,8 @@ final class OpenFiles {
   }
 
   /**
-   * The file as it is now; as it was last if it was removed or replaced, as it was when opened if
-   * it is virtual: a reader must not get one half of the old file and one of the new.
+   * The file's current content. A removed or replaced file keeps its last content, and a virtual
+   * file its content at open, so that a reader never gets half of the old file and half of the new.
    */
   byte[] content(long node, long handle) throws FsException {
     Handles.Open.File file = handles.get(handle) instanceof Handles.Open.File open ? open : null;
@@ -54,8 +54,9 @@ final class OpenFiles {
   }
 
   /**
-   * The attributes a file had when its name went. A directory's only when it was removed on this
-   * node: of others the kernel may still have the name, and would take it for there.
+   * The attributes that a file had when it was unlinked. For a directory they are kept only if it
+   * was removed on this node; otherwise the kernel may still cache its name and would assume that
+   * it exists.
    */
   Optional<Attributes> lastAttributes(long node) {
     return nodes
@@ -63,7 +64,7 @@ final class OpenFiles {
         .filter(last -> last.kind() == Attributes.Kind.FILE || nodes.isNameless(node));
   }
 
-  /** These paths are about to change: what is there may be gone afterwards. */
+  /** Saves the open files at these paths, which are about to change and may be removed. */
   void remember(Collection<String> paths) {
     for (String path : paths) {
       if (nodes.known(path)) {
@@ -74,20 +75,20 @@ final class OpenFiles {
             handles.remember(now.inode(), tree.read(path));
           }
         } catch (FsException notThere) {
-          continue; // what was there last stays remembered
+          continue; // the last saved content is kept
         }
       }
     }
   }
 
-  /** They have changed: of what is still there nothing needs to be kept. */
+  /** Called after the change: drops the saved content of files that still exist. */
   void settle(Collection<String> paths) {
     for (String path : paths) {
       if (nodes.known(path)) {
         try {
           nodes.settle(path, tree.attributes(path).inode());
         } catch (FsException gone) {
-          continue; // it stays remembered
+          continue; // the saved content is kept
         }
       }
     }

@@ -55,12 +55,12 @@ final class Reply {
     return this;
   }
 
-  /** fuse_entry_out, with how long the kernel may keep the name and the attributes. */
+  /** fuse_entry_out, with the cache timeouts of the name and the attributes. */
   Reply entry(long node, Status status, int nameSeconds, int attributeSeconds) {
     return u64(node).u64(0).u64(nameSeconds).u64(attributeSeconds).u32(0).u32(0).status(status);
   }
 
-  /** fuse_attr_out, with how long the kernel may keep it. */
+  /** fuse_attr_out, with its cache timeout. */
   Reply attributes(Status status, int seconds) {
     return u64(seconds).u32(0).u32(0).status(status);
   }
@@ -87,7 +87,7 @@ final class Reply {
   /**
    * Adds a fuse_dirent, padded to 8 bytes, if it fits.
    *
-   * @param next where the listing goes on after this entry
+   * @param next the offset at which the listing continues after this entry
    */
   boolean entry(String name, long inode, int type, long next) {
     byte[] bytes = RawText.encode(name);

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 public record Requester(int uid, int pid) {
   private static final ScopedValue<Requester> CURRENT = ScopedValue.newInstance();
 
-  /** On whose behalf this thread changes the tree just now. */
+  /** The process on whose behalf this thread is currently changing the tree. */
   public static Optional<Requester> current() {
     return CURRENT.isBound() ? Optional.of(CURRENT.get()) : Optional.empty();
   }

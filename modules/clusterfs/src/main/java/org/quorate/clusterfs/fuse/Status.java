@@ -18,12 +18,15 @@ record Status(long inode, int mode, int links, int gid, long size, long mtimeSec
         inode(path, a), format(a.kind()) | a.mode(), 1, gid, a.size(), a.mtimeSeconds());
   }
 
-  /** Of what has no name any more: no links either. */
+  /** For an unlinked file, whose link count is 0. */
   static Status ofNameless(Attributes a, int gid) {
     return new Status(a.inode(), format(a.kind()) | a.mode(), 0, gid, a.size(), a.mtimeSeconds());
   }
 
-  /** Virtual files have no number in the tree: theirs comes from the path, above all others. */
+  /**
+   * Virtual files have no inode in the tree; their number is derived from the path, above all
+   * others.
+   */
   static long inode(String path, Attributes a) {
     if (path.isEmpty()) {
       return ROOT_INODE;
@@ -31,7 +34,7 @@ record Status(long inode, int mode, int links, int gid, long size, long mtimeSec
     return a.inode() != 0 ? a.inode() : VIRTUAL_INODES | (path.hashCode() & 0xffff_ffffL);
   }
 
-  /** A virtual file, whose content and size come about when it is asked for. */
+  /** Whether this is a virtual file, whose content and size are generated on access. */
   boolean generated() {
     return (inode & VIRTUAL_INODES) != 0;
   }

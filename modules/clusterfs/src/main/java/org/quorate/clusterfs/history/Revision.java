@@ -4,17 +4,17 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.FileState;
 
 /**
- * One change of a path as people count them: a file written anew in ten pieces changed once.
+ * One logical change of a path: a file rewritten in ten chunks counts as changed once.
  *
- * @param other the path it was renamed from or to; empty when it was not
+ * @param other the path it was renamed from or to; empty if it was not renamed
  * @param time seconds since 1970 by the writer's clock
- * @param writer node id; 0 on a standalone node and where a sync does not tell
- * @param caller known for changes made on this node only
- * @param first the tree's version with its first piece, unsigned
- * @param last the tree's version with its last piece, unsigned
- * @param synced made elsewhere while this node was away
- * @param before null when there was nothing
- * @param after null when it was removed
+ * @param writer node id; 0 on a standalone node and if a sync does not identify it
+ * @param caller known only for changes made on this node
+ * @param first the tree's version after its first chunk, unsigned
+ * @param last the tree's version after its last chunk, unsigned
+ * @param synced made on another node while this node was offline
+ * @param before null if the path did not exist
+ * @param after null if it was removed
  */
 public record Revision(
     String path,

@@ -28,12 +28,12 @@ import org.quorate.clusterfs.tree.Path;
  *     more than 1,024 open                          ends
  * </pre>
  *
- * <p>A revision that ends as it began (created and removed, only touched) never was. A rename from
+ * <p>A revision without net effect (created and removed, or only touched) is dropped. A rename from
  * a temporary name is a change of the target: so {@code storage.cfg.tmp.12} written and renamed to
  * {@code storage.cfg} is one revision of {@code storage.cfg}.
  */
 public final class Revisions {
-  /** Pieces of one write follow each other at once. */
+  /** The chunks of one write follow each other immediately. */
   static final long QUIET_MILLIS = 1000;
 
   /** A file that is written without pause still gets a revision now and then. */
@@ -49,7 +49,7 @@ public final class Revisions {
 
   private final Map<String, Open> open = new LinkedHashMap<>();
 
-  /** Takes a change; the revisions it ended. */
+  /** Adds a change, and returns the revisions that it closed. */
   public List<Revision> step(FileChange change, @Nullable Caller caller, Now now) {
     if (isIgnored(change)) {
       return List.of();
@@ -77,7 +77,7 @@ public final class Revisions {
     return ended;
   }
 
-  /** The revisions whose time is over. */
+  /** Closes and returns the revisions that have timed out. */
   public List<Revision> due(long nowMillis) {
     List<Revision> ended = new ArrayList<>();
     for (Iterator<Open> all = open.values().iterator(); all.hasNext(); ) {
@@ -90,7 +90,7 @@ public final class Revisions {
     return ended;
   }
 
-  /** Ends all: someone wants to see them, or the daemon stops. */
+  /** Closes all revisions, because the history is being queried or the daemon stops. */
   public List<Revision> all() {
     List<Revision> ended = new ArrayList<>();
     open.values().forEach(each -> end(each, ended));
@@ -103,7 +103,8 @@ public final class Revisions {
   }
 
   /**
-   * What is no change somebody made to a lasting file: a first copy of the tree, temporary files.
+   * Whether this is not a user's change to a persistent file, such as the first copy of the tree or
+   * a temporary file.
    */
   public static boolean isIgnored(FileChange change) {
     return change.path().isEmpty()
@@ -113,9 +114,9 @@ public final class Revisions {
   }
 
   /**
-   * Whether a change is the next piece of what is open: by the same node and program, to the same
-   * file and not from its beginning; or what takes the place of a file just removed, as editors do;
-   * or the end of a file that was not there before.
+   * Whether a change continues the open revision. It does if the same node and program write to the
+   * same file at a nonzero offset, replace a file just removed (as editors do), or remove a file
+   * that did not exist before.
    */
   private static boolean continues(Open open, FileChange change, @Nullable Caller caller) {
     Revision revision = open.revision();
@@ -155,7 +156,7 @@ public final class Revisions {
         change.after());
   }
 
-  /** Empty unless renamed from or to a lasting path. */
+  /** Empty unless renamed from or to a persistent path. */
   private static String otherPath(Cause cause) {
     return switch (cause) {
       case FileChange.Renamed(String other) when !Path.isTemporary(other) -> other;

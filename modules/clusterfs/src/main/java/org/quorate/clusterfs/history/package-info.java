@@ -1,7 +1,8 @@
 /**
- * Who changed which file when, and what it was before. {@link
- * org.quorate.clusterfs.history.Revisions} joins the pieces a program writes to one revision;
- * {@code history.store} keeps them on this node's disk, {@code history.proc} finds out who writes.
+ * The history of file changes: author, time and previous content. {@link
+ * org.quorate.clusterfs.history.Revisions} merges a program's writes into one revision, {@code
+ * history.store} stores revisions on this node's disk, and {@code history.proc} identifies the
+ * writer.
  */
 @NullMarked
 package org.quorate.clusterfs.history;

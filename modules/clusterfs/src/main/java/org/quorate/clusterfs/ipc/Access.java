@@ -12,9 +12,9 @@ enum Access {
   private static final int ROOT = 0;
 
   /**
-   * Empty for those who are not answered at all.
+   * Empty for clients that are rejected.
    *
-   * @param readers the number of the group www-data
+   * @param readers the gid of the group www-data
    */
   static Optional<Access> of(int uid, int gid, int readers) {
     if (uid == ROOT && gid == ROOT) {

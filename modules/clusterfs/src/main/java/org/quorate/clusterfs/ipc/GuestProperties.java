@@ -16,9 +16,9 @@ import org.quorate.model.config.GuestConfig;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Single lines of guests' configurations as JSON: guest, property, value; one guest a line, for
- * programs that cut the text. Guests without any of them are left out, snapshots and pending
- * changes are not looked at.
+ * Selected properties of guest configurations as JSON: guest, property, value. There is one guest
+ * per line, for programs that split the text. Guests without any of the properties are omitted;
+ * snapshots and pending changes are ignored.
  */
 final class GuestProperties {
   private static final List<String> KINDS = List.of("qemu-server", "lxc", "openvz");

@@ -12,8 +12,8 @@ import org.quorate.clusterfs.tree.Path;
 import org.quorate.clusterfs.wire.RawText;
 
 /**
- * The requests over libqb: changes wait until the cluster has them, all others are answered at
- * once.
+ * Handles libqb requests: changes wait until the cluster has them, and all others are answered
+ * immediately.
  */
 final class IpcRequests {
   private static final String TOKENS = "priv/token.cfg";
@@ -85,7 +85,7 @@ final class IpcRequests {
     };
   }
 
-  /** Only of files that are in the tree: no directory, nothing virtual. */
+  /** Serves only regular files in the tree: no directories or virtual files. */
   private static byte[] file(int id, View view, String path) throws FsException {
     Attributes there = view.attributes(path);
     return there.kind() == Attributes.Kind.FILE && there.inode() != 0
@@ -114,7 +114,7 @@ final class IpcRequests {
         : value;
   }
 
-  /** Takes as long wherever the line differs. */
+  /** Compares in constant time, wherever the line differs. */
   private static boolean hasLine(byte[] file, byte[] wanted) {
     return RawText.decode(file)
         .lines()

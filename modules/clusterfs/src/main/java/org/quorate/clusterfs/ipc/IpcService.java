@@ -19,13 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers foreign programs that look for pmxcfs under its name in libqb. One thread has all of
- * libqb; it answers at once what it can, and changes wait in threads of their own. A service that
- * cannot be had is one warning: Quorate's own programs do not need it.
+ * Serves third-party pmxcfs clients under its libqb service name. One thread makes all libqb calls
+ * and answers what it can immediately; changes wait on their own threads. If the service cannot be
+ * started, one warning is logged: Quorate's own programs do not need it.
  *
- * <p>libqb shares memory with each client. What a client sends is checked here; who alters the
- * shared memory itself can crash any libqb server or take it over: {@code
- * quorate.clusterfs.ipc=off} is for hosts where the group www-data is not trusted.
+ * <p>libqb shares memory with each client. Requests are validated here, but a client that alters
+ * the shared memory directly can crash or take over any libqb server. Use {@code
+ * quorate.clusterfs.ipc=off} on hosts where the group www-data is not trusted.
  */
 public final class IpcService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IpcService.class);
@@ -36,7 +36,7 @@ public final class IpcService implements AutoCloseable {
   /** Far above a node's daemons and commands at one time. */
   private static final int PEERS_MAX = 128;
 
-  /** Of a client's three rings each; files have 1 MiB at most. */
+  /** The maximum size of each of a client's three ring buffers; files are at most 1 MiB. */
   private static final int BUFFER_MAX = 16 << 20;
 
   /** A status value of 32 KiB with its key is the largest. */
@@ -63,9 +63,9 @@ public final class IpcService implements AutoCloseable {
   }
 
   /**
-   * Answers from now on, or says in the log why not.
+   * Starts the service, or logs why it cannot.
    *
-   * @param readers the number of the group whose processes may read
+   * @param readers the gid of the group whose processes may read
    */
   public static Optional<IpcService> start(NodeRequests node, int readers) {
     try {
@@ -194,7 +194,7 @@ public final class IpcService implements AutoCloseable {
     }
   }
 
-  // ---- a request's way
+  // ---- request processing
 
   private void take(Peer peer, int id, byte[] body) {
     try {
@@ -209,7 +209,7 @@ public final class IpcService implements AutoCloseable {
     }
   }
 
-  /** In the order they came, one after the other. */
+  /** Processes requests sequentially, in arrival order. */
   private void proceed(Peer peer) {
     for (Optional<Peer.Asked> next = peer.next(); next.isPresent(); next = peer.next()) {
       Peer.Asked asked = next.get();
@@ -266,7 +266,10 @@ public final class IpcService implements AutoCloseable {
     return open;
   }
 
-  /** Sends every client away. Who waits for a change gets no answer: it may have happened. */
+  /**
+   * Disconnects every client. A client that waits for a change gets no response, and its outcome is
+   * unknown.
+   */
   @Override
   public void close() {
     stopping = true;

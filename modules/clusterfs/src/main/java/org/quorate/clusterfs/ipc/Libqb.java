@@ -47,7 +47,7 @@ final class Libqb {
   /**
    * Opens the library.
    *
-   * @throws IOException when this machine has none that serves
+   * @throws IOException if this machine has no usable version
    */
   static Libqb open() throws IOException {
     try {

@@ -7,7 +7,7 @@ import java.util.Queue;
 
 /** A client's connection; only the service's thread uses it. */
 final class Peer {
-  /** Whoever asks waits for the answer; this many may come in advance. */
+  /** Clients normally wait for each response; this many requests may be pipelined. */
   private static final int WAITING_MAX = 16;
 
   private final MemorySegment connection;
@@ -49,12 +49,12 @@ final class Peer {
     return messageMax;
   }
 
-  /** Keeps a request until it is its turn; false when too many wait. */
+  /** Queues a request; returns false if too many are queued. */
   boolean take(Asked asked) {
     return waiting.size() < WAITING_MAX && waiting.add(asked);
   }
 
-  /** The request whose turn it is, unless one is under way or the client is gone. */
+  /** The next request, unless one is in progress or the client is gone. */
   Optional<Asked> next() {
     if (busy || gone) {
       return Optional.empty();
@@ -64,7 +64,7 @@ final class Peer {
     return next;
   }
 
-  /** The request under way has its answer. */
+  /** Marks the current request as answered. */
   void answered() {
     busy = false;
   }

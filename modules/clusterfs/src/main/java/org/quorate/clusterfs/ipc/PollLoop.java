@@ -20,10 +20,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * thread; others may only {@link #execute}.
  */
 final class PollLoop {
-  /** Connections and those that begin. More are refused, so that the daemon's own files open. */
+  /**
+   * The limit on established and pending connections. More are refused, so that the daemon can
+   * still open its own files.
+   */
   private static final int DESCRIPTORS_MAX = 256;
 
-  /** Who connects says at once who he is; libqb would wait for ever. */
+  /** A client sends its handshake immediately after connecting; libqb would wait indefinitely. */
   private static final long GREETING_NANOS = 2_000_000_000L;
 
   private static final int GREETING_LOOK_MILLIS = 250;
@@ -44,15 +47,15 @@ final class PollLoop {
   private final Queue<Runnable> jobs = new ArrayDeque<>();
   private final Queue<Runnable> orders = new ConcurrentLinkedQueue<>();
 
-  /** Where clients knock: the first descriptor of all. */
+  /** The listening socket, which is the first descriptor registered. */
   private int door = -1;
 
   private boolean answeringTheDoor;
 
   /**
-   * What libqb wants called when something happens.
+   * A descriptor's libqb callback.
    *
-   * @param greetingSince by nanoTime, while the client has not said who he is; else 0
+   * @param greetingSince by nanoTime, while the client has not sent its handshake; otherwise 0
    */
   private record Watched(
       int fd, int events, MemorySegment data, MemorySegment call, long greetingSince) {
@@ -78,7 +81,7 @@ final class PollLoop {
         Upcalls.pointer(arena, this, "remove", FunctionDescriptor.of(JAVA_INT, JAVA_INT)));
   }
 
-  // ---- called by libqb; the priorities it gives are for loops with more to do
+  // ---- called by libqb; its priorities matter only for busier loops
 
   int addJob(int priority, MemorySegment data, MemorySegment call) {
     jobs.add(
@@ -118,13 +121,13 @@ final class PollLoop {
 
   // ---- the thread
 
-  /** From any thread: runs it in the loop's, soon. */
+  /** Schedules a task on the loop's thread; thread-safe. */
   void execute(Runnable order) {
     orders.add(order);
     poll.wake();
   }
 
-  /** Waits for something to happen and does what there is to do. */
+  /** Waits for events and handles them. */
   void round() {
     List<Watched> all = List.copyOf(watched.values());
     int[] happened =
@@ -140,7 +143,7 @@ final class PollLoop {
     runAll(orders);
   }
 
-  /** Sends those away who have not said who they are. */
+  /** Disconnects clients that have not sent their handshake in time. */
   void closeDoor() {
     List.copyOf(watched.values()).stream()
         .filter(Watched::isGreeting)
@@ -158,7 +161,10 @@ final class PollLoop {
     return one.isGreeting() && now() - one.greetingSince() > GREETING_NANOS;
   }
 
-  /** Unless it was removed or replaced since; a negative answer means that it is done with. */
+  /**
+   * Dispatches an event, unless the descriptor has since been removed or replaced; a negative
+   * result means that it is finished.
+   */
   @SuppressWarnings("ReferenceEquality")
   private void dispatch(Watched one, int happened) {
     if (watched.get(one.fd()) != one) {
@@ -177,7 +183,7 @@ final class PollLoop {
     }
   }
 
-  /** What is there now; what they add is for the next round. */
+  /** Runs the tasks queued so far; tasks that they add run in the next round. */
   private static void runAll(Queue<Runnable> queue) {
     for (int left = queue.size(); left > 0; left--) {
       Runnable next = queue.poll();

@@ -13,18 +13,18 @@ import org.quorate.model.InvalidInput;
  * with their field, whichever comes first.
  */
 sealed interface Request {
-  /** A file of {@code /etc/pve}; empty for what can be none. */
+  /** A file of {@code /etc/pve}; the path is empty if it is invalid. */
   record File(String path) implements Request {}
 
-  /** The same, for the numbers that stand for one virtual file. */
+  /** A virtual file, for the request numbers that each denote one. */
   record Shown(String virtualFile) implements Request {}
 
   record SetStatus(String key, byte[] value) implements Request {}
 
   /**
-   * Another's status value.
+   * A node's status value.
    *
-   * @param node empty for this one
+   * @param node empty for this node
    */
   record GetStatus(String key, String node) implements Request {}
 
@@ -53,10 +53,10 @@ sealed interface Request {
     }
   }
 
-  /** A number nobody knows. */
+  /** An unknown request number. */
   record Unknown() implements Request {}
 
-  /** Of a key and of a node name, with NUL. */
+  /** The field size of a key and of a node name, including the NUL. */
   int NAME_FIELD = 256;
 
   /** The virtual file whose text is answered with a NUL. */
@@ -110,7 +110,7 @@ sealed interface Request {
     return new GetStatus(key, WireReader.cString(in.bytes(NAME_FIELD)));
   }
 
-  /** Slashes before it do not matter; without its NUL it is none. */
+  /** Leading slashes are ignored; a path without its NUL is invalid. */
   private static String path(WireReader in) {
     byte[] text = in.rest();
     String path = WireReader.cString(text);
@@ -150,7 +150,7 @@ sealed interface Request {
     return line;
   }
 
-  /** Nobody has the property without a name. */
+  /** An empty property name matches no guest. */
   private static Request oneProperty(WireReader in) {
     long guest = in.u32();
     String name = WireReader.cString(in.rest());

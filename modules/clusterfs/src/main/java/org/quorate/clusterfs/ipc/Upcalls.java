@@ -12,7 +12,10 @@ import java.lang.invoke.MethodType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Methods of this package as C functions; none throws through C code, that would end the JVM. */
+/**
+ * Exposes methods of this package as C functions. None throws through C code, which would terminate
+ * the JVM.
+ */
 final class Upcalls {
   private static final Logger LOG = LoggerFactory.getLogger(Upcalls.class);
   private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();

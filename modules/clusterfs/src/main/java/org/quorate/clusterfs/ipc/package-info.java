@@ -1,8 +1,8 @@
 /**
- * The service {@code pve2} for programs that speak to pmxcfs over libqb
- * (docs/internals/pmxcfs-protocol.md, section 11). The door is {@link
- * org.quorate.clusterfs.ipc.IpcService}; the C library is bound by the Foreign Function API and
- * optional.
+ * The service {@code pve2} for programs that talk to pmxcfs over libqb
+ * (docs/internals/pmxcfs-protocol.md, section 11). The entry point is {@link
+ * org.quorate.clusterfs.ipc.IpcService}; the C library is optional and bound through the Foreign
+ * Function API.
  */
 @NullMarked
 package org.quorate.clusterfs.ipc;

@@ -17,7 +17,7 @@ public record StatusTable(
   /** The key under which a node announces its address. */
   public static final String NODE_IP = "nodeip";
 
-  /** What Quorate's nodes tell of themselves and a foreign cluster file system does not. */
+  /** The key that Quorate's nodes publish and a foreign cluster file system does not. */
   public static final String QUORATE = "quorate";
 
   public static final String RRD = "rrd/";
@@ -47,7 +47,7 @@ public record StatusTable(
     return status == null ? NodeStatus.NOTHING : status;
   }
 
-  /** Why a node must not say this, if it must not; section 10 has the limits. */
+  /** The error if a node may not publish this value; section 10 has the limits. */
   public static Optional<Errno> refusal(StatusUpdate update) {
     String key = update.key();
     byte[] value = update.value();
@@ -62,7 +62,7 @@ public record StatusTable(
     return nameless || endless ? Optional.of(Errno.EINVAL) : Optional.empty();
   }
 
-  /** With what a node said; what breaks a limit changes nothing. */
+  /** Returns a copy with a node's update; an update that exceeds a limit is ignored. */
   public StatusTable with(int nodeid, StatusUpdate update, Now now) {
     if (refusal(update).isPresent()) {
       return this;
@@ -88,7 +88,7 @@ public record StatusTable(
     return room ? put(nodeid, status.with(key, value)) : this;
   }
 
-  /** Without statistics nobody has renewed for five minutes. */
+  /** Returns a copy without the statistics that have not been renewed for five minutes. */
   public StatusTable pruned(Now now) {
     PersistentMap<String, Statistic> kept = rrd;
     for (String key : rrd.keys()) {

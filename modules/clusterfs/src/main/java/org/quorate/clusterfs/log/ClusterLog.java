@@ -16,7 +16,9 @@ public final class ClusterLog {
   /** Oldest first, never changed in place: readers hold it. */
   private List<LogEntry> entries = List.of();
 
-  /** By the digest of a node's name, its latest entry: what is not later was seen already. */
+  /**
+   * Each node's latest entry, by the digest of its name; entries that are not newer are duplicates.
+   */
   private final Map<Long, Last> lastByNode = new BoundedMap<>(WRITERS_MAX);
 
   private record Last(long time, long uid) {
@@ -50,9 +52,9 @@ public final class ClusterLog {
   }
 
   /**
-   * Takes over what the other members have.
+   * Merges the other members' logs.
    *
-   * @return how many buffers were unreadable and left out
+   * @return the number of unreadable buffers that were skipped
    */
   public int merge(Collection<byte[]> states) {
     TreeSet<LogEntry> all = new TreeSet<>(LogEntry.ORDER);

@@ -9,7 +9,7 @@ import org.quorate.clusterfs.wire.WireWriter;
 import org.quorate.model.InvalidInput;
 
 /**
- * An entry of the cluster log as it travels (section 10.1).
+ * An entry of the cluster log in its wire format (section 10.1).
  *
  * @param uid counter of the writing process, from 1
  * @param time seconds since 1970
@@ -177,7 +177,7 @@ public record LogEntry(
     return LogText.inJson(message);
   }
 
-  /** As people see it. */
+  /** Converts the entry for display. */
   public LogRecord toRecord() {
     return new LogRecord(uid, time, priority, tag, pid, node, ident, LogText.readable(message));
   }

@@ -2,7 +2,7 @@ package org.quorate.clusterfs.log;
 
 import java.nio.charset.StandardCharsets;
 
-/** A log message as it travels: ASCII that can stand between the quotes of a JSON string. */
+/** A log message in its wire format: ASCII that is valid inside a JSON string. */
 final class LogText {
   private static final long FNV_BASIS = 0xcbf29ce484222325L;
   private static final long FNV_PRIME = 0x100000001b3L;
@@ -39,8 +39,8 @@ final class LogText {
   }
 
   /**
-   * A message as it came, for between the quotes of a JSON string: the same, unless its sender left
-   * a quote or a backslash in it that would end or break the string (pmxcfs leaves backslashes).
+   * Makes a received message valid inside a JSON string. It is unchanged unless its sender left a
+   * quote or backslash that would end or break the string (pmxcfs leaves backslashes).
    */
   static String inJson(String safe) {
     StringBuilder out = new StringBuilder();
@@ -62,7 +62,7 @@ final class LogText {
         && (text.charAt(at) == '"' || (text.charAt(at) == 'u' && isHex(text, at + 1)));
   }
 
-  /** What people read: the two escapes of {@link #jsonSafe} undone. */
+  /** The message for display, with the two escapes of {@link #jsonSafe} undone. */
   static String readable(String safe) {
     StringBuilder out = new StringBuilder();
     for (int i = 0; i < safe.length(); i++) {

@@ -10,7 +10,10 @@ import org.quorate.clusterfs.epoch.Epochs;
 import org.quorate.clusterfs.sync.Mode;
 import org.quorate.clusterfs.sync.Participant;
 
-/** This process in the group of acknowledgements, which has no rounds: joins, and joins again. */
+/**
+ * This process's membership in the acknowledgement group, which has no rounds: it only joins and
+ * rejoins.
+ */
 final class AckGroup implements Participant {
   private static final long REJOIN_MILLIS = 1_000;
 
@@ -20,7 +23,7 @@ final class AckGroup implements Participant {
   /** This process has joined, or is joining; a lost connection clears it. */
   private boolean attached;
 
-  /** False when an acknowledgement could not be sent, until {@link #tick} says the last again. */
+  /** False after an acknowledgement could not be sent, until {@link #tick} resends the last one. */
   private boolean toldAll = true;
 
   /** When this process last joined, on the monotonic clock; never reset. */
@@ -31,7 +34,7 @@ final class AckGroup implements Participant {
     this.out = out;
   }
 
-  /** Whoever joined may have missed what this node said. */
+  /** A member that joined may have missed this node's acknowledgement. */
   @Override
   public void change(List<Member> members, List<Member> joined, Now now) {
     epochs.sayAgain();

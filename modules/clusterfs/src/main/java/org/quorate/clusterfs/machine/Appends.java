@@ -18,11 +18,11 @@ import org.quorate.clusterfs.wire.TreeMessage;
 import org.quorate.clusterfs.wire.Turn;
 
 /**
- * The appends of this node that are not done yet. A WRITE names an offset (section 4), and nobody
- * knows where the file ends while others append too. So Quorate's members take turns with each
- * file: one asks, waits until those before it are done and all their changes applied here, and
- * sends its WRITE for the end it sees then. pmxcfs knows no turns: what it appends at that moment
- * can be lost, as among its own nodes.
+ * This node's pending appends. A WRITE names an offset (section 4), and the end of the file is
+ * unknown while other nodes append too. Quorate's members therefore take turns per file: a member
+ * requests a turn, waits until the earlier turns are over and all their changes are applied
+ * locally, and sends its WRITE for the current end. pmxcfs does not take turns, so its concurrent
+ * appends can be lost, as they can among its own nodes.
  */
 final class Appends {
   /** One request. */
@@ -32,7 +32,7 @@ final class Appends {
     /** The round in which the turn was asked for. */
     RoundId askedIn = RoundId.NONE;
 
-    /** Its WRITE is on its way; not any more when that is to be sent again. */
+    /** Whether its WRITE is in flight; cleared if it must be resent. */
     boolean sent;
 
     Own(Operation.Append what) {
@@ -44,7 +44,7 @@ final class Appends {
     }
   }
 
-  /** By request, oldest first; each leaves when its request ends. */
+  /** By request, oldest first; an entry is removed when its request completes. */
   private final Map<Long, Own> all = new LinkedHashMap<>();
 
   void add(long id, Operation.Append what) {
@@ -62,7 +62,7 @@ final class Appends {
     return new TreeMessage.Write(path, end, bytes, false);
   }
 
-  /** Asks for turns, and sends what has its turn. */
+  /** Requests turns, and sends the appends whose turn has come. */
   void proceed(GroupMachine group, Tree tree, Now now) {
     if (all.isEmpty() || group.mode() != Mode.SYNCED) {
       return;
@@ -84,14 +84,17 @@ final class Appends {
         });
   }
 
-  /** These cannot be done now, and nothing of them was sent. */
+  /** Fails the appends that cannot be performed now and have not been sent. */
   void refuse(Errno errno, BiConsumer<Long, Errno> refused) {
     List<Long> unsent =
         all.entrySet().stream().filter(own -> !own.getValue().sent).map(Map.Entry::getKey).toList();
     unsent.forEach(id -> refused.accept(id, errno));
   }
 
-  /** A request has ended; the turn to give back, if it was asked for in this round and not used. */
+  /**
+   * Completes a request; returns the turn to release, if one was requested in this round and not
+   * used.
+   */
   Optional<Turn> ended(long id, RoundId round) {
     return Optional.ofNullable(all.remove(id))
         .filter(own -> !own.sent && own.askedIn.equals(round))
@@ -99,8 +102,8 @@ final class Appends {
   }
 
   /**
-   * Of what was not done and is to be sent again, all but the appends: the end may be another now,
-   * so they wait for their turn again.
+   * Filters the appends out of the requests to resend: the end of the file may have moved, so they
+   * wait for a new turn.
    */
   List<SentRequest> takeBack(List<SentRequest> again) {
     return again.stream()

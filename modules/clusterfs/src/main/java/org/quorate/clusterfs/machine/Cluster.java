@@ -45,9 +45,9 @@ record Cluster(
   }
 
   /**
-   * Whether these votes were counted in the membership that was told last. They are read by another
-   * thread, and may be those of a ring before: together with a newer ring's quorum they could give
-   * two sides the quorum device's vote.
+   * Whether these votes were counted in the last reported membership. Another thread reads them, so
+   * they may belong to an earlier ring; combined with a newer ring's quorum they could give two
+   * partitions the quorum device's vote.
    */
   boolean isCountedIn(Votes votes) {
     Set<Integer> configured =

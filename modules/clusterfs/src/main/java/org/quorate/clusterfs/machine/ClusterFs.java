@@ -46,7 +46,7 @@ public final class ClusterFs implements Machine {
   private final GroupMachine kvstore;
   private final AckGroup acks;
 
-  /** The room that requests under way will take; given back when they complete. */
+  /** The space reserved for requests in flight; released when they complete. */
   private final Reservations reserved = new Reservations();
 
   /** Of the step that runs; each step begins a new list. */
@@ -55,31 +55,34 @@ public final class ClusterFs implements Machine {
   /** The time of the step that runs. */
   private Now now;
 
-  /** Corosync's last words: nodes, quorum, who is reachable. */
+  /** Corosync's last reports: nodes, quorum and reachable members. */
   private Cluster cluster;
 
   /** The parts of {@link #info} as they were when it was made. */
   private InfoParts parts;
 
-  /** What readers see of the cluster; its version grows when anything of it changes. */
+  /** The cluster state for readers; its version increases with every change. */
   private ClusterInfo info;
 
-  /** What readers see of everything; made anew after each step. */
+  /** The complete view for readers; rebuilt after each step. */
   private Snapshot view;
 
   /**
-   * How Corosync counts. Told to the epochs again with each node list, for it may only then be
-   * clear whom the votes are of; a change of members drops them.
+   * Corosync's votes. They are passed to the epochs again with each node list, since only then may
+   * it be clear which nodes they belong to. A change of members discards them.
    */
   private Optional<Input.VotesTold> votes = Optional.empty();
 
-  /** What somebody on this node wrote to the virtual file .debug. */
+  /** The value written to the virtual file .debug on this node. */
   private boolean debug;
 
   /** The first {@link Input.Tick} came, at which corosync.conf is offered once. */
   private boolean started;
 
-  /** Why the disk took no change; it stays, for the daemon goes on with a new machine. */
+  /**
+   * Why a write to disk failed; never cleared, because the daemon continues with a new state
+   * machine.
+   */
   private Optional<String> unwritable = Optional.empty();
 
   /**
@@ -192,12 +195,15 @@ public final class ClusterFs implements Machine {
     return view;
   }
 
-  /** Where this node stands in a group; for diagnosis. */
+  /** This node's state in a group; for diagnosis. */
   public Mode mode(Group group) {
     return in(group).mode();
   }
 
-  /** How many messages and requests this node keeps for later; bounded whatever others send. */
+  /**
+   * The number of messages and requests that this node has queued; bounded regardless of what other
+   * nodes send.
+   */
   public int queued() {
     return dcdb.queued() + kvstore.queued() + tree.epochs().waiting();
   }
@@ -266,7 +272,7 @@ public final class ClusterFs implements Machine {
     };
   }
 
-  /** Goes on with what waits for its turn. */
+  /** Advances the appends that wait for their turn. */
   private void append() {
     if (tree.appends().size() > 0) {
       refusal()
@@ -280,7 +286,7 @@ public final class ClusterFs implements Machine {
     }
   }
 
-  /** Whether changes are accepted now, or as soon as the members have found together. */
+  /** Whether changes are accepted now, or as soon as the members have synchronized. */
   private boolean writable() {
     return cluster.quorate() && !dcdb.closed();
   }
@@ -331,7 +337,7 @@ public final class ClusterFs implements Machine {
     send(id, new TreeMessage.SetMtime(times.path(), times.mtimeSeconds()));
   }
 
-  /** Orders a change, or applies it when there is nobody to order it with. */
+  /** Submits a change for ordering, or applies it directly on a standalone node. */
   private void send(long id, TreeMessage message) {
     Optional<Errno> refusal = refusal();
     if (refusal.isPresent()) {
@@ -347,7 +353,7 @@ public final class ClusterFs implements Machine {
   /** Why no change can be sent now. */
   private Optional<Errno> refusal() {
     if (dcdb.mode().isFinal()) {
-      return Optional.of(Errno.EROFS); // it goes to nobody
+      return Optional.of(Errno.EROFS); // the change is not sent to any node
     }
     if (!identity.clustered()) {
       return Optional.empty();
@@ -358,7 +364,7 @@ public final class ClusterFs implements Machine {
     return dcdb.canSend() ? Optional.empty() : Optional.of(Errno.EBUSY);
   }
 
-  /** A lock has expired: the lowest member says so to all (section 8). */
+  /** Handles an expired lock: the lowest member broadcasts its removal (section 8). */
   private void unlock(TreeMessage.Unlock unlock) {
     if (!identity.clustered()) {
       tree.apply(unlock, 0, now.wallSeconds(), true, now);

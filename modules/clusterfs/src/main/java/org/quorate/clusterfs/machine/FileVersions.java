@@ -25,7 +25,7 @@ record FileVersions(List<Long> versions) {
 
   static final FileVersions START = new FileVersions(PATHS.stream().map(path -> 1L).toList());
 
-  /** With these paths' numbers raised; others are not counted. */
+  /** Returns a copy with these paths' counters incremented; unlisted paths are not counted. */
   FileVersions changed(List<String> paths) {
     if (paths.stream().noneMatch(PATHS::contains)) {
       return this;

@@ -7,8 +7,8 @@ import org.quorate.clusterfs.Identity;
 import org.quorate.clusterfs.kvstore.StatusTable;
 
 /**
- * The parts that {@link ClusterInfo} is made of. Most steps change none of them, and making it anew
- * for each of thousands of messages a second costs more than the messages.
+ * The components of {@link ClusterInfo}. Most steps change none of them, and rebuilding it for each
+ * of thousands of messages per second would cost more than the messages.
  */
 record InfoParts(
     Cluster cluster,
@@ -16,7 +16,7 @@ record InfoParts(
     Durability durability,
     Set<Integer> online,
     StatusTable table) {
-  /** Parts that are replaced whole when they change are the same objects while they do not. */
+  /** Compares by identity: each part is replaced as a whole when it changes. */
   @SuppressWarnings("ReferenceEquality")
   boolean isSame(InfoParts other) {
     return cluster == other.cluster

@@ -70,7 +70,7 @@ final class LocalRules {
     };
   }
 
-  /** The root has the time of the last change. */
+  /** The root's mtime is always that of the last change, and cannot be set. */
   private static Optional<Errno> times(Operation.SetTimes times) {
     if (times.path().isEmpty()) {
       return Optional.of(Errno.EACCES);

@@ -7,9 +7,9 @@ import org.quorate.clusterfs.tree.Entry;
 import org.quorate.clusterfs.tree.Tree;
 
 /**
- * The room that this node's changes under way will take: they are not in the tree yet, and the
- * limits must hold when all of them are. Other nodes' are not known, so the limits can be exceeded
- * by what those have under way, never by more.
+ * The space reserved for this node's changes in flight. They are not in the tree yet, and the
+ * limits must hold once they all are. Other nodes' changes in flight are unknown, so the limits can
+ * be exceeded by that amount, but never by more.
  */
 final class Reservations {
   private static final Room NONE = new Room(0, 0);
@@ -17,7 +17,7 @@ final class Reservations {
   /** Bytes of files, and entries. */
   private record Room(long bytes, int entries) {}
 
-  /** Each leaves when its request ends. */
+  /** An entry is removed when its request completes. */
   private final Map<Long, Room> byRequest = new HashMap<>();
 
   /** The sum over all requests. */
@@ -51,7 +51,7 @@ final class Reservations {
     }
   }
 
-  /** The request has ended: what it took is in the tree. */
+  /** Releases a completed request's reservation; its usage is now part of the tree. */
   void release(long request) {
     Room room = byRequest.remove(request);
     if (room != null) {

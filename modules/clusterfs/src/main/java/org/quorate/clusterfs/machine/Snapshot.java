@@ -24,10 +24,10 @@ import org.quorate.clusterfs.tree.TreeRules;
 import org.quorate.clusterfs.tree.VmList;
 
 /**
- * The machine's immutable parts at one moment, as readers ask for them.
+ * A point-in-time view of the state machine's immutable parts, for readers.
  *
- * @param generated the virtual files' contents that somebody asked for: the kernel asks for them
- *     several times for each reader; many threads read them
+ * @param generated a cache of the virtual files' contents, which the kernel requests several times
+ *     per reader; read by many threads
  */
 record Snapshot(
     Tree tree,

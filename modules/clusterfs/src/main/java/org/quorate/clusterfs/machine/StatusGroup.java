@@ -32,7 +32,7 @@ import org.quorate.model.InvalidInput;
 
 /** The nodes' status values and the cluster log: applies the messages of the kvstore group. */
 final class StatusGroup implements Application {
-  /** Announced so that Quorate's nodes know each other from foreign ones. */
+  /** Announced so that Quorate's nodes can distinguish each other from foreign ones. */
   private static final byte[] QUORATE = "1".getBytes(StandardCharsets.US_ASCII);
 
   private final Identity identity;
@@ -41,15 +41,18 @@ final class StatusGroup implements Application {
   private final ClusterLog log = new ClusterLog();
 
   /**
-   * Values of all nodes. Other nodes' come by messages, this one's are set here and said again in
-   * each round.
+   * The values of all nodes. Other nodes' values arrive as messages; this node's are set here and
+   * resent in each round.
    */
   private StatusTable table = StatusTable.EMPTY;
 
   /** Node ids of the group's members; empty while this process is not in the group. */
   private Set<Integer> online = Set.of();
 
-  /** How many entries this process has written to the log: tells those of one second apart. */
+  /**
+   * The number of log entries that this process has written; distinguishes entries of the same
+   * second.
+   */
   private long logged;
 
   /**
@@ -136,7 +139,7 @@ final class StatusGroup implements Application {
     return Optional.empty();
   }
 
-  /** No leader here: everybody merges the logs and says its own values again. */
+  /** This group has no leader: every member merges the logs and resends its own values. */
   @Override
   public Round round(
       RoundId round, SortedMap<Member, byte[]> states, Map<Member, byte[]> pasts, Now now) {
@@ -199,7 +202,7 @@ final class StatusGroup implements Application {
             Level.WARN, "ignored a status message of node " + sender.nodeid() + ": " + why));
   }
 
-  /** The kvstore group has no leader, so nobody updates anybody. */
+  /** The kvstore group has no leader, so there are no updates. */
   @Override
   public void update(byte[] payload) {
     throw new InvalidInput("an update in the status group");

@@ -42,7 +42,7 @@ import org.quorate.clusterfs.wire.TreeMessage;
 import org.quorate.clusterfs.wire.UpdateEntry;
 import org.quorate.model.InvalidInput;
 
-/** The configuration files: what the messages of the dcdb group do to this node's tree. */
+/** The configuration files: applies the messages of the dcdb group to this node's tree. */
 final class TreeGroup implements Application {
   static final String COROSYNC_CONF = "corosync.conf";
 
@@ -54,11 +54,12 @@ final class TreeGroup implements Application {
   private final LockTimers timers = new LockTimers();
 
   /**
-   * What the leader sent since its update began; taken over together, or forgotten with the round.
+   * The entries received from the leader in the current update; committed together, or dropped with
+   * the round.
    */
   private final List<UpdateEntry> updates = new ArrayList<>();
 
-  /** Replaced by each applied change, and whole when the leader's is taken over. */
+  /** Replaced by each applied change, and entirely when the leader's tree is adopted. */
   private Tree tree;
 
   /** The guests of the tree; changes together with it. */
@@ -67,16 +68,19 @@ final class TreeGroup implements Application {
   /** Raised by changes, never reset while the process lives. */
   private FileVersions versions = FileVersions.START;
 
-  /** Corosync's last word. */
+  /** Corosync's last quorum state. */
   private boolean quorate;
 
   /**
-   * Quorum was lost since the members are together: what is delivered now counts for nobody. A
-   * membership change clears it.
+   * Whether quorum was lost during the current membership, in which case further deliveries count
+   * for no member. A membership change clears it.
    */
   private boolean lostQuorum;
 
-  /** The index of the tree that all take over; known from the last STATE until this node has it. */
+  /**
+   * The index of the tree that all members adopt; present from the last STATE until this node has
+   * that tree.
+   */
   private Optional<Index> leader = Optional.empty();
 
   /**
@@ -107,7 +111,7 @@ final class TreeGroup implements Application {
     return epochs;
   }
 
-  /** What this node wants to append. */
+  /** This node's pending appends. */
   Appends appends() {
     return appends;
   }
@@ -234,7 +238,7 @@ final class TreeGroup implements Application {
     out.accept(new Command.LogLine(Level.INFO, "all configuration files are up to date"));
   }
 
-  /** Corosync tells of a new ring in the group first, and of its quorum a moment later. */
+  /** Corosync reports a new ring to the group first, and its quorum shortly afterwards. */
   @Override
   public boolean awaitsQuorum() {
     return !quorate && !lostQuorum && epochs.rules().needsQuorum();
@@ -340,8 +344,8 @@ final class TreeGroup implements Application {
   }
 
   /**
-   * Holders refresh their locks every few seconds; after a crash of all nodes every lock starts its
-   * time anew anyway (section 8).
+   * Holders refresh their locks every few seconds; after a crash of all nodes every lock's timer
+   * restarts anyway (section 8).
    */
   private static boolean isRefresh(TreeMessage message) {
     return message instanceof TreeMessage.SetMtime set && Path.isLock(set.path());
@@ -355,7 +359,10 @@ final class TreeGroup implements Application {
     }
   }
 
-  /** What lies between two trees at a path: an ordered change's writer is the new root's. */
+  /**
+   * The difference between two trees at a path; the writer of an ordered change is that of the new
+   * root.
+   */
   private static FileChange between(Tree before, Tree after, String path, FileChange.Cause cause) {
     Entry now = after.find(path);
     boolean known = cause instanceof FileChange.Ordered || cause instanceof FileChange.Renamed;

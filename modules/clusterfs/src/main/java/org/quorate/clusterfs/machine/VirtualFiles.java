@@ -23,7 +23,7 @@ final class VirtualFiles {
   static final String RRD = ".rrd";
   static final String DEBUG = ".debug";
 
-  /** Quorate's own: what {@code .members} has no place for. */
+  /** A Quorate-specific file, for data that {@code .members} has no field for. */
   static final String QUORATE = ".quorate";
 
   static final List<String> FILES =
@@ -158,7 +158,7 @@ final class VirtualFiles {
     return on ? "1\n" : "0\n";
   }
 
-  /** A JSON string of what a peer sent: nothing in it can end the string. */
+  /** Quotes a peer's text as a JSON string, so that nothing in it can end the string. */
   private static String quoted(String text) {
     StringBuilder out = new StringBuilder("\"");
     for (char c : text.toCharArray()) {

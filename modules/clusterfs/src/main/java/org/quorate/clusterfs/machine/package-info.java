@@ -1,8 +1,8 @@
 /**
- * The machine of one node, put together: {@link org.quorate.clusterfs.machine.ClusterFs} gives each
- * input to the part it is for (the groups of {@code sync}, the tree, the epochs, the status values,
- * the log) and makes the view readers get. Its words, {@code Input} and {@code Command}, are those
- * of the package above.
+ * One node's assembled state machine. {@link org.quorate.clusterfs.machine.ClusterFs} dispatches
+ * each input to its component (the groups of {@code sync}, the tree, the epochs, the status values,
+ * the log) and builds the readers' view. Its {@code Input} and {@code Command} types are in the
+ * parent package.
  */
 @NullMarked
 package org.quorate.clusterfs.machine;

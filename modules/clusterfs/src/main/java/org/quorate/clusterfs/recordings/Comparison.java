@@ -22,9 +22,9 @@ import org.quorate.model.InvalidInput;
 import tools.jackson.core.JacksonException;
 
 /**
- * Compares the machine with everything in a directory of recordings: messages byte for byte,
- * databases to the last column, processes by what they said in sync rounds. A file that cannot be
- * read is a difference, and the others are compared all the same.
+ * Compares the state machine with a directory of recordings: messages byte for byte, databases
+ * column by column, and processes by what they sent in sync rounds. An unreadable file counts as a
+ * difference, and the others are still compared.
  */
 public final class Comparison {
   private final Recordings recordings;
@@ -157,7 +157,7 @@ public final class Comparison {
     tally.wrong("database " + database.name() + ": " + why);
   }
 
-  /** Opening may write; the recording stays as it is. */
+  /** Opening a database may write to it, and the recording must stay unchanged. */
   private static List<Row> rows(Path sqlite) throws IOException {
     Path directory = Files.createTempDirectory("quorate-recordings");
     try {

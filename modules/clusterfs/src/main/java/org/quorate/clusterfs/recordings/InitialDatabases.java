@@ -19,9 +19,9 @@ import org.quorate.clusterfs.wire.UpdateEntry;
 import org.quorate.model.InvalidInput;
 
 /**
- * The databases a recorded process may have started with. A trace does not hold them, so they are
- * taken from what else is known: recorded databases, what the node had when its last process ended,
- * what a replayed process had when it said the same STATE, and new databases with the cluster's
+ * The candidate initial databases of a recorded process. A trace does not contain them, so they
+ * come from other sources: recorded databases, the node's rows when its last process ended, the
+ * rows of a replayed process that sent the same STATE, and new databases with the cluster's
  * corosync.conf.
  */
 final class InitialDatabases {
@@ -72,15 +72,15 @@ final class InitialDatabases {
     said.putAll(replay.said());
   }
 
-  /** The disks belong to one trace. */
+  /** Forgets the nodes' databases, which belong to one trace. */
   void nextTrace() {
     disks.clear();
   }
 
   /**
-   * What a process of this node may have started with, likeliest first.
+   * The candidate initial databases of a process on this node, most likely first.
    *
-   * @param first its first STATE, if it said one before it changed anything
+   * @param first its first STATE, if it sent one before it changed anything
    */
   List<List<Row>> of(int nodeid, Optional<Index> first) {
     List<List<Row>> all = new ArrayList<>();

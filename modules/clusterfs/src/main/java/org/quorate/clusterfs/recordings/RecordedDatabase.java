@@ -12,11 +12,11 @@ import org.quorate.clusterfs.Row;
 import org.quorate.clusterfs.wire.Index;
 
 /**
- * A node's database at one moment and what pmxcfs made of it.
+ * A snapshot of a node's database, and the values that pmxcfs computed from it.
  *
  * @param sqlite the file itself, if it was kept
  * @param rows by ascending inode
- * @param index what the node said in STATE
+ * @param index the index that the node sent in STATE
  * @param checksum of the whole database
  */
 public record RecordedDatabase(

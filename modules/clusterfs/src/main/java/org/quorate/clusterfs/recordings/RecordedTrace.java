@@ -7,11 +7,11 @@ import org.quorate.clusterfs.Input;
 import org.quorate.clusterfs.Member;
 
 /**
- * Everything one node of a recorded cluster saw.
+ * All events that one node of a recorded cluster observed.
  *
  * @param name of the file
  * @param events in order
- * @param skipped events of a kind that says nothing to a receiver (what it sent itself)
+ * @param skipped events that are irrelevant to a receiver (the node's own sends)
  */
 public record RecordedTrace(String name, List<RecordedEvent> events, int skipped) {
   /** All nodes that were ever members. */

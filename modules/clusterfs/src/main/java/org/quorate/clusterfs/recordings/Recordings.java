@@ -94,7 +94,7 @@ public final class Recordings {
     return files(directory.resolve("db"), ".*\\.json");
   }
 
-  /** Databases without a description, for which nothing is known that they could be compared to. */
+  /** Databases without a description, which have no reference values to compare with. */
   public List<Path> undescribedDatabases() throws IOException {
     return files(directory.resolve("db"), ".*\\.sqlite").stream()
         .filter(file -> !Files.exists(file.resolveSibling(stem(file) + ".json")))

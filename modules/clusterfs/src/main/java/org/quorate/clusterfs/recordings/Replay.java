@@ -29,8 +29,8 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 
 /**
- * Lets the machine stand in for one process of a recorded cluster: it is given what the process
- * saw, and what it wants to send in a sync round must be what the process sent.
+ * Substitutes the state machine for one process of a recorded cluster. It receives the process's
+ * events, and must send the same messages in each sync round as the process did.
  */
 public final class Replay {
   private static final long JOIN_SECONDS = 6;
@@ -51,11 +51,11 @@ public final class Replay {
   /**
    * Starts the process shortly before its first event.
    *
-   * @param rows what it starts with
+   * @param rows its initial database
    * @param firstEvent seconds since 1970
-   * @param nodes everybody in the cluster
-   * @param sought recorded databases that it may have at some time
-   * @throws InvalidInput when the rows are no tree
+   * @param nodes all nodes of the cluster
+   * @param sought recorded databases that it may reach at some point
+   * @throws InvalidInput if the rows are not a valid tree
    */
   Replay(
       Member self,
@@ -87,7 +87,7 @@ public final class Replay {
         && isPlain(delivered.group(), delivered.message())) {
       compare(event.sequence(), Message.parse(delivered.message()));
     }
-    // The machine keeps what it is given; the event is played to other processes too.
+    // The machine takes ownership of its input, and the event is also replayed to other processes.
     Input input =
         event.input() instanceof Input.Delivered delivered
             ? new Input.Delivered(
@@ -198,7 +198,10 @@ public final class Replay {
     }
   }
 
-  /** No more events: the process went on, or it ended (then the machine may have left as well). */
+  /**
+   * Ends the replay. The process either kept running or exited; only in the latter case may the
+   * machine have left the group.
+   */
   void end(boolean alive) {
     if (alive && !left.isEmpty()) {
       tally.wrong(left);
@@ -210,12 +213,12 @@ public final class Replay {
     return List.copyOf(rows.values());
   }
 
-  /** What was compared and in what the machine differed from the recorded process. */
+  /** The comparisons made, and the differences from the recorded process. */
   Tally tally() {
     return tally;
   }
 
-  /** What it said in STATE, with the rows it had then. */
+  /** The indexes that it sent in STATE, with its rows at the time. */
   Map<Index, List<Row>> said() {
     return said;
   }

@@ -13,14 +13,14 @@ import org.quorate.clusterfs.wire.TreeMessage;
 import org.quorate.clusterfs.wire.UpdateEntry;
 import org.quorate.model.InvalidInput;
 
-/** A recorded message read to the last field and written again. */
+/** Fully parses a recorded message and re-encodes it. */
 final class RoundTrip {
   private static final int PAYLOAD = Header.BYTES + Long.BYTES;
   private static final int LOG = 3;
 
   private RoundTrip() {}
 
-  /** In what the message, written again, differs from the recorded bytes; empty is the aim. */
+  /** How the re-encoded message differs from the recorded bytes; empty = identical. */
   static Optional<String> difference(Group group, byte[] bytes) {
     try {
       byte[] written = rewritten(group, Message.parse(bytes)).encode();

@@ -22,7 +22,7 @@ public final class Tally {
       this.claim = claim;
     }
 
-    /** What is said of those that agree. */
+    /** The report's description of the matching items. */
     public String claim() {
       return claim;
     }
@@ -38,28 +38,28 @@ public final class Tally {
     agreed.merge(kind, 1, Integer::sum);
   }
 
-  /** One that does not agree, and why. */
+  /** Records a mismatch and its reason. */
   void differ(Kind kind, String why) {
     compared.merge(kind, 1, Integer::sum);
     differences.add(why);
   }
 
-  /** One that does not agree, for reasons already given. */
+  /** Records a mismatch whose reasons were already recorded. */
   void differ(Kind kind) {
     compared.merge(kind, 1, Integer::sum);
   }
 
-  /** Something wrong that is none of the kinds, like a file that cannot be read. */
+  /** Records an error that belongs to no kind, such as an unreadable file. */
   void wrong(String why) {
     differences.add(why);
   }
 
-  /** Something the reader must know though nothing is wrong. */
+  /** Records an informational note. */
   void note(String what) {
     notes.add(what);
   }
 
-  /** Adds another's; {@code whose} says whose differences and notes they are. */
+  /** Adds another tally; {@code whose} labels its differences and notes. */
   void add(String whose, Tally other) {
     other.compared.forEach((kind, count) -> compared.merge(kind, count, Integer::sum));
     other.agreed.forEach((kind, count) -> agreed.merge(kind, count, Integer::sum));

@@ -17,12 +17,12 @@ import org.quorate.clusterfs.wire.Message;
 import org.quorate.model.InvalidInput;
 
 /**
- * Replays every process of one trace, each from its first membership to its last. They all saw the
- * same events in the same order as the node whose trace it is, as long as that node was in the
- * group: what the others did while it was not is missing, so they begin anew when it comes back.
+ * Replays every process of one trace, each from its first membership to its last. All processes saw
+ * the same events in the same order as the traced node while that node was in the group. Their
+ * activity during its absence is missing, so they restart when it returns.
  */
 final class TraceReplay {
-  /** A process in the group without a break; {@code to} is excluded. */
+  /** A process's continuous membership in the group; {@code to} is exclusive. */
   private record Life(Member member, int from, int to, boolean alive) {}
 
   private final RecordedTrace trace;
@@ -37,7 +37,7 @@ final class TraceReplay {
     this.beginnings = beginnings;
   }
 
-  /** Plays everything; what differs is named with the process. */
+  /** Replays everything; each difference names its process. */
   Tally play() {
     beginnings.nextTrace();
     for (Life life : lives()) {
@@ -51,7 +51,7 @@ final class TraceReplay {
     return tally;
   }
 
-  /** The processes whose beginning was known. */
+  /** The processes whose initial database was known. */
   List<Replay> replayed() {
     return replayed;
   }
@@ -151,7 +151,7 @@ final class TraceReplay {
     return own;
   }
 
-  /** The index it started with: what it says in STATE before it sent a change. */
+  /** The process's initial index: the one it sends in STATE before its first change. */
   private static Optional<Index> firstState(List<Message> own) {
     for (Message message : own) {
       if (message instanceof Message.State state) {
@@ -164,7 +164,10 @@ final class TraceReplay {
     return Optional.empty();
   }
 
-  /** Lets the beginnings learn what leaders sent, before anything is replayed. */
+  /**
+   * Collects the entries that leaders sent as candidates for initial databases, before anything is
+   * replayed.
+   */
   static void learn(RecordedTrace trace, InitialDatabases beginnings) {
     for (RecordedEvent event : trace.events()) {
       if (event.input() instanceof Input.Delivered(Group group, Member _, byte[] bytes)
@@ -172,7 +175,7 @@ final class TraceReplay {
         try {
           beginnings.sent(Message.parse(bytes));
         } catch (InvalidInput notRead) {
-          // named as a message that cannot be read
+          // reported elsewhere as an unreadable message
           continue;
         }
       }

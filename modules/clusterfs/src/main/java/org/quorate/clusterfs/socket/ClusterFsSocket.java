@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Listens, answers and streams. Only processes of the daemon's own user (root) are answered: the
- * file's mode says so, and the kernel's word on the peer is checked again.
+ * The socket server for requests and watch streams. It serves only processes of the daemon's own
+ * user (root): the file mode enforces that, and the kernel's peer credentials are checked as well.
  */
 public final class ClusterFsSocket implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterFsSocket.class);
@@ -159,7 +159,7 @@ public final class ClusterFsSocket implements AutoCloseable {
     }
   }
 
-  /** Until the peer closes; what it says meanwhile is ignored. */
+  /** Streams events until the peer closes; its input is ignored meanwhile. */
   private void watch(SocketChannel peer, LineReader lines) throws IOException {
     Watcher watcher = new Watcher(peer);
     watchers.add(watcher);
@@ -196,14 +196,14 @@ public final class ClusterFsSocket implements AutoCloseable {
     return Lines.bytes(Lines.write(Lines.object().put("event", "info"), SocketRequests.info(view)));
   }
 
-  /** Quorum, membership or who is online changed: tells every watcher. Never waits. */
+  /** Notifies every watcher that quorum, membership or the online nodes changed. Never blocks. */
   public void infoChanged(View view) {
     if (!watchers.isEmpty()) {
       tell(info(view));
     }
   }
 
-  /** A change was applied: tells every watcher. Never waits. */
+  /** Notifies every watcher of an applied change. Never blocks. */
   public void changed(String changedPath, long version) {
     if (!watchers.isEmpty()) {
       tell(

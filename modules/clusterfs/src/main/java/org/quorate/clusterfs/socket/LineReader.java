@@ -18,9 +18,9 @@ final class LineReader {
   }
 
   /**
-   * The next line without its newline; empty at the end, also after a line that was not ended.
+   * The next line without its newline; empty at end of stream, even after an unterminated line.
    *
-   * @throws InvalidInput when a line is too long; the rest of the stream makes no sense then
+   * @throws InvalidInput if a line is too long; the rest of the stream is then unusable
    */
   Optional<byte[]> next() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();

@@ -10,8 +10,8 @@ import org.quorate.clusterfs.client.HistoryEntry;
 import org.quorate.clusterfs.client.WriteMetrics;
 
 /**
- * The node's own records (history, discarded changes, figures) as the socket needs them; each
- * answer may take a moment on the disk.
+ * The socket's interface to the node's local records (history, discarded changes, metrics); each
+ * call may block briefly on disk I/O.
  */
 public interface NodeRecords {
   /** The changes of a path, newest first. */
@@ -20,7 +20,7 @@ public interface NodeRecords {
   /** A file as it was after one of its changes. */
   Optional<HistoryContent> content(String path, long number) throws IOException;
 
-  /** What merges threw away, newest first. */
+  /** The merges that discarded changes, newest first. */
   List<DiscardedMerge> discarded() throws IOException;
 
   WriteMetrics figures();

@@ -4,7 +4,9 @@ import org.quorate.clusterfs.Digest;
 import org.quorate.clusterfs.FsException;
 import org.quorate.clusterfs.View;
 
-/** The node's engine as the sockets need it. Methods that change something wait for the end. */
+/**
+ * The sockets' interface to the node's engine. Methods that make a change block until it completes.
+ */
 public interface NodeRequests {
   View view();
 
@@ -15,6 +17,6 @@ public interface NodeRequests {
    */
   void log(int priority, String ident, String tag, long pid, String message) throws FsException;
 
-  /** Whether the lock was still in the state of the digest and is gone now. */
+  /** Returns whether the lock still matched the digest and has been removed. */
   boolean lockBreak(String path, Digest digest) throws FsException;
 }

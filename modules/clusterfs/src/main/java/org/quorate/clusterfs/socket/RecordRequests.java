@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The requests about the node's own records: history, discarded changes, what is written. */
+/** The requests about the node's local records: history, discarded changes and write metrics. */
 final class RecordRequests {
   private static final Logger LOG = LoggerFactory.getLogger(RecordRequests.class);
   private static final int ENTRIES_MAX = 1000;
@@ -67,7 +67,10 @@ final class RecordRequests {
     return ok;
   }
 
-  /** Without them where their directory cannot be read: the rest of the answer is more urgent. */
+  /**
+   * Omits the discarded changes if their directory is unreadable, since the rest of the response is
+   * more important.
+   */
   ObjectNode discarded(ObjectNode ok) {
     try {
       List<DiscardedMerge> merges = records.discarded();

@@ -2,16 +2,16 @@ package org.quorate.clusterfs.socket;
 
 import org.quorate.model.UserId;
 
-/** Threads of other programs that say for whom they change files. */
+/** Lets threads of other programs announce the user on whose behalf they change files. */
 public interface ThreadAuthors {
   /**
-   * Until the result is closed, what this thread changes is the user's doing.
+   * Attributes this thread's changes to the user until the result is closed.
    *
-   * @param thread its number for the kernel, in this daemon's PID namespace
+   * @param thread its kernel thread ID, in this daemon's PID namespace
    */
   Announced announce(long thread, UserId user);
 
-  /** An announcement that holds. */
+  /** An active announcement. */
   interface Announced extends AutoCloseable {
     @Override
     void close();

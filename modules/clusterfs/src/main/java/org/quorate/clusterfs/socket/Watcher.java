@@ -12,7 +12,10 @@ import org.slf4j.LoggerFactory;
 final class Watcher implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(Watcher.class);
 
-  /** A state transfer's worth of events; who is further behind is dropped and starts anew. */
+  /**
+   * The number of events in a state transfer; a watcher that falls further behind is dropped and
+   * must reconnect.
+   */
   static final int BEHIND_MAX = 4096;
 
   private final SocketChannel channel;

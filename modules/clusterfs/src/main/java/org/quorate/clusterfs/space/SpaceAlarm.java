@@ -27,7 +27,7 @@ final class SpaceAlarm {
   private Level logged = Level.OK;
 
   /**
-   * @param noReserve why the target is none; else empty
+   * @param noReserve why no reserve is kept; otherwise empty
    */
   SpaceAlarm(String directory, long totalBytes, Reserve target, String noReserve) {
     this.directory = directory;

@@ -28,7 +28,7 @@ public final class SpaceMonitor implements AutoCloseable {
   /** A refill that fails although there is free space (a quota, say) fails again. */
   private static final int CHECKS_AFTER_FAILURE = 150;
 
-  /** During a shortage the published figures are renewed once a minute. */
+  /** During a shortage the published metrics are renewed once a minute. */
   private static final int CHECKS_PER_PUBLICATION = 30;
 
   /** These write every change to new blocks, so blocks that a file holds guarantee nothing. */
@@ -61,8 +61,8 @@ public final class SpaceMonitor implements AutoCloseable {
    * @param directory of the database
    * @param reserve whether the settings allow a reserve
    * @param warn writes to the cluster log
-   * @param publish tells the other nodes
-   * @throws IOException when the file system cannot be determined
+   * @param publish publishes the state to the other nodes
+   * @throws IOException if the file system cannot be determined
    */
   public SpaceMonitor(
       SqliteStore store,

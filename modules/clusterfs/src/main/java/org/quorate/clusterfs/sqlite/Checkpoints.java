@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConfig.SynchronousMode;
 
 /**
- * Moves what was committed from the write-ahead log into the database, beside the commits and not
- * within one of them: a caller waits for its own change only (sqlite.org/wal.html, section 2.1).
+ * Checkpoints the write-ahead log into the database in the background rather than within a commit,
+ * so that a caller waits only for its own change (sqlite.org/wal.html, section 2.1).
  */
 final class Checkpoints implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
@@ -38,12 +38,12 @@ final class Checkpoints implements AutoCloseable {
     return checkpoints;
   }
 
-  /** There is something to move. */
+  /** Signals that the log has new commits. */
   void committed() {
     commits.release();
   }
 
-  /** Moves everything now, after a checkpoint that is under way. */
+  /** Checkpoints the whole log now, after any checkpoint in progress. */
   synchronized void restartLog() throws SQLException {
     restartLog(connection);
   }

@@ -12,9 +12,9 @@ import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
 
 /**
- * The database as it was at one moment, held by a read transaction (SQLite's write-ahead log keeps
- * it while the store goes on writing). Taking it costs a millisecond, copying it 10 ms a MB; its
- * thread may be another than the store's.
+ * A point-in-time snapshot of the database, held by a read transaction (SQLite's write-ahead log
+ * preserves it while the store keeps writing). Taking it costs a millisecond, and copying it 10 ms
+ * per MB. It may be used on a different thread than the store.
  */
 public final class DatabaseSnapshot implements AutoCloseable {
   private static final String MAIN = "main";

@@ -45,7 +45,7 @@ final class LogReserve {
       if (Files.exists(log) || !Files.exists(link) || !Files.exists(database)) {
         return;
       }
-      // With another name it is still the log of a database that was moved away.
+      // If it has another link, it is still the log of a database that was moved elsewhere.
       if (Files.getAttribute(link, "unix:nlink") instanceof Integer names && names == 1) {
         writeZeros(link, 0, HEADER_BYTES);
         Files.createLink(log, link);

@@ -14,7 +14,7 @@ import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 import org.sqlite.SQLiteOpenMode;
 
-/** Opens databases of this program's own: only root may read them, and readers never wait. */
+/** Opens this program's own databases: only root may read them, and readers never block. */
 public final class PrivateDatabase {
   private PrivateDatabase() {}
 
@@ -35,7 +35,7 @@ public final class PrivateDatabase {
     config.setJournalMode(JournalMode.WAL);
     config.setSynchronous(synchronous);
     config.setBusyTimeout(busyMillis);
-    config.setGetGeneratedKeys(false); // nobody asks, and it is another query behind each INSERT
+    config.setGetGeneratedKeys(false); // unused, and it costs another query after each INSERT
     return config.createConnection("jdbc:sqlite:" + file);
   }
 
@@ -73,7 +73,7 @@ public final class PrivateDatabase {
             || sqlite.getResultCode() == SQLiteErrorCode.SQLITE_IOERR_SHMSIZE);
   }
 
-  /** Closes one that cannot be used; what fails then goes along with its cause. */
+  /** Closes an unusable connection; a failure to close is attached to the cause. */
   public static void close(Connection connection, Exception cause) {
     try {
       connection.close();
@@ -82,7 +82,7 @@ public final class PrivateDatabase {
     }
   }
 
-  /** Takes back what a failed transaction did; what fails then goes along with its cause. */
+  /** Rolls back a failed transaction; a failure to roll back is attached to the cause. */
   public static void rollback(Connection connection, SQLException cause) {
     try {
       connection.rollback();

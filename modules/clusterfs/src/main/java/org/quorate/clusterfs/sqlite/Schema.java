@@ -18,9 +18,9 @@ final class Schema {
   private Schema() {}
 
   /**
-   * Looks at a database before anything is made in it.
+   * Checks a database before anything is created in it.
    *
-   * @throws IOException when it is another program's, or of another format
+   * @throws IOException if it belongs to another program or has another format
    */
   static void check(Path file, Statement statement) throws SQLException, IOException {
     List<String> tables =
@@ -62,7 +62,7 @@ final class Schema {
             + "): restore a backup of it, or move it aside to resynchronise from the cluster");
   }
 
-  /** A failure of SQLite: a broken file, or something the file is not to blame for. */
+  /** Translates an SQLite failure, distinguishing a corrupt file from other causes. */
   static IOException failed(String what, Path file, SQLException failure) {
     int code = failure.getErrorCode() & 0xFF; // without the extension
     boolean broken =

@@ -37,8 +37,8 @@ public final class SqliteStore implements AutoCloseable {
           + "  data BLOB);";
 
   /**
-   * Beside the tree, and pmxcfs does not know it: where the tree's changes come from, and of which
-   * root row that is said. When another program has written, the root row is another one.
+   * An additional table that pmxcfs does not know: the tree's epoch history, and the root row that
+   * it applies to. If another program has written since, the root row differs.
    */
   private static final String EPOCH_SCHEMA =
       "CREATE TABLE IF NOT EXISTS quorate_epoch ("
@@ -72,7 +72,7 @@ public final class SqliteStore implements AutoCloseable {
 
   private static final String REMOVE_PADDING = "DELETE FROM tree WHERE inode = -1";
 
-  /** Only when checkpoints of their own do not follow: 64 MiB. */
+  /** 64 MiB; reached only if the background checkpoints fall behind. */
   private static final int LOG_PAGES_MAX = 16_384;
 
   /** On a small file system the log reaches its limit at a sixth of it, with pages of 4 KiB. */
@@ -88,9 +88,9 @@ public final class SqliteStore implements AutoCloseable {
   /** Set by a failed write and by closing: another store may be using the files then. */
   private boolean retired;
 
-  /** When a commit is on the disk. */
+  /** When a commit becomes durable. */
   public enum Durability {
-    /** With the next checkpoint: a power cut may take the last commits (pmxcfs's choice). */
+    /** At the next checkpoint: a power failure may lose the last commits (as in pmxcfs). */
     NORMAL,
     /** When the commit returns. */
     FULL
@@ -150,9 +150,9 @@ public final class SqliteStore implements AutoCloseable {
   }
 
   /**
-   * Hands out all rows, one after the other, so that they need not all be held at once.
+   * Streams all rows, so that they need not all be in memory at once.
    *
-   * @throws IOException when the file is damaged
+   * @throws IOException if the file is damaged
    */
   public synchronized void load(Consumer<Row> to) throws IOException {
     try (Statement statement = connection.statement()) {
@@ -208,9 +208,9 @@ public final class SqliteStore implements AutoCloseable {
   }
 
   /**
-   * Stores the changes in one transaction, whole or not at all.
+   * Stores the changes atomically in one transaction.
    *
-   * @throws IOException when they were not stored
+   * @throws IOException if they were not stored
    */
   public synchronized void persist(List<RowChange> changes) throws IOException {
     write(
@@ -250,9 +250,9 @@ public final class SqliteStore implements AutoCloseable {
   }
 
   /**
-   * Stores a transaction that changes nothing.
+   * Tests the database with a transaction that changes nothing.
    *
-   * @throws IOException when the database takes none
+   * @throws IOException if it does not accept writes
    */
   public synchronized void prove() throws IOException {
     write(this::lockForWriting);
@@ -262,7 +262,7 @@ public final class SqliteStore implements AutoCloseable {
     connection.prepared(SAME_ROOT).executeUpdate();
   }
 
-  /** What is stored now, to be copied while the store goes on. */
+  /** A snapshot of the stored data, which can be copied while the store keeps writing. */
   public synchronized DatabaseSnapshot snapshot() throws IOException {
     if (connection.isExclusive()) {
       throw new IOException("cannot copy the database " + file + ": its file system is full");

@@ -13,11 +13,11 @@ import org.quorate.model.InvalidInput;
  * same one. It is emptied by every round, and members that still want to append ask again.
  */
 final class AppendQueues {
-  /** Who asks waits for the answer, so only a broken member ever asks for that many. */
+  /** A requester waits for its turn, so only a faulty member ever requests this many. */
   private static final int MAX = 10_000;
 
   /**
-   * Somebody's turn.
+   * One member's turn.
    *
    * @param after the last change that was ordered before it begins
    */
@@ -27,13 +27,13 @@ final class AppendQueues {
     }
   }
 
-  /** Who waits for each file, in the group's order; whose turn it is stands first. */
+  /** The waiting members of each file, in the group's order; the first has the turn. */
   private final Map<String, Deque<Place>> byPath = new HashMap<>();
 
-  /** How many asked and have not said that their turn is over, for all files. */
+  /** The number of requested turns that have not ended, for all files. */
   private int size;
 
-  /** A member wants its turn; {@code position} changes were delivered before. */
+  /** A member requests a turn; {@code position} changes were delivered before. */
   void asked(Member member, Turn turn, long position) {
     if (size >= MAX) {
       throw new InvalidInput("more than " + MAX + " members are waiting to append");
@@ -44,7 +44,7 @@ final class AppendQueues {
     size++;
   }
 
-  /** A member had its turn, or wants it no more; {@code position} changes were delivered before. */
+  /** A member ends or withdraws its turn; {@code position} changes were delivered before. */
   void over(Member member, Turn turn, long position) {
     Deque<Place> places = byPath.get(turn.path());
     if (places == null || !places.removeIf(place -> place.is(member, turn))) {

@@ -13,9 +13,9 @@ import org.quorate.clusterfs.wire.Message;
 import org.quorate.clusterfs.wire.RoundId;
 
 /**
- * The data that a group keeps equal on all members; {@link GroupMachine} calls it. Every method may
- * throw {@link org.quorate.model.InvalidInput}: then this node leaves the group and joins again,
- * which brings it a fresh state.
+ * The replicated data of a group; {@link GroupMachine} calls it. Every method may throw {@link
+ * org.quorate.model.InvalidInput}; this node then leaves and rejoins the group, which triggers a
+ * state transfer.
  */
 public interface Application {
   /** The nodes whose process is in the group now; a round follows. */
@@ -24,48 +24,51 @@ public interface Application {
   /** This process is no longer in the group. */
   void left();
 
-  /** What is to be said before the STATE, to members that know epochs; empty when nothing. */
+  /**
+   * The epoch history to send before the STATE, to members that support epochs; empty if there is
+   * none.
+   */
   Optional<byte[]> past();
 
   /** The payload of this node's STATE. */
   byte[] state();
 
   /**
-   * All members' states are here.
+   * Called when all members' states have arrived.
    *
-   * @param pasts what members said before theirs
+   * @param pasts the epoch histories that members sent before their states
    */
   Round round(RoundId round, SortedMap<Member, byte[]> states, Map<Member, byte[]> pasts, Now now);
 
   /**
-   * The leader says that changes are applied from here on.
+   * The leader has sent OPEN: changes are applied from here on.
    *
-   * @return what was never applied and is to be sent again
+   * @return the requests that were never applied and must be resent
    */
   List<SentRequest> opened(byte[] payload);
 
-  /** The leader says that changes are refused from here on. */
+  /** The leader has sent CLOSED: changes are refused from here on. */
   void closed();
 
   /** The leader sent one UPDATE. */
   void update(byte[] payload);
 
-  /** The leader has sent all: take it over, whole or not at all. */
+  /** The leader has sent all updates: apply them atomically. */
   void commit(Now now);
 
-  /** This node has what the cluster has. */
+  /** This node is in sync with the cluster. */
   void synced(Now now);
 
   /** Whether a gated group's messages may be applied at all now; else they wait. */
   boolean mayApply();
 
   /**
-   * Whether messages wait in a group that is not gated: there is quorum, but this node was not told
-   * yet.
+   * Whether messages wait in an ungated group, because there is quorum but this node has not been
+   * notified yet.
    */
   boolean awaitsQuorum();
 
-  /** Whether a gated group's messages wait for their leader's word about their order. */
+  /** Whether a gated group's messages wait for the leader to confirm their order. */
   boolean awaitsOrder();
 
   /** An ordered message of any member. */
@@ -76,24 +79,25 @@ public interface Application {
     return append;
   }
 
-  /** What members compare every hour, if they do. */
+  /** The checksum that members compare every hour, if the group has one. */
   Optional<Digest> checksum();
 
   /**
-   * What follows from the states, the same on every member.
+   * The result of comparing the states, identical on every member.
    *
    * @param synced members that need no update
-   * @param leader who sends the updates and their end; empty in a group without leader
-   * @param updates what to send when it is this node
-   * @param gated changes wait for the leader's word
+   * @param leader the member that sends the updates and their end marker; empty in a group without
+   *     leader
+   * @param updates what to send if this node is the leader
+   * @param gated changes wait for the leader's decision
    */
   record Round(Set<Member> synced, Optional<Member> leader, List<byte[]> updates, boolean gated) {}
 
   /**
-   * What a message did.
+   * The result of applying a message.
    *
-   * @param outcome what the sender on this node is told
-   * @param leave why this node must leave the group and synchronise again, if it must
+   * @param outcome the result for a local sender
+   * @param leave why this node must leave the group and resynchronize, if it must
    */
   record Delivery(Outcome outcome, Optional<String> leave) {
     public static Delivery done(int value) {

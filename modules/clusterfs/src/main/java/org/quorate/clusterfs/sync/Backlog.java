@@ -9,13 +9,13 @@ import org.quorate.clusterfs.sync.MessageQueue.Queued;
 import org.quorate.model.InvalidInput;
 
 /**
- * The changes that were delivered after the states and are not applied yet, in order, and what the
- * leader says of them.
+ * The changes delivered after the states and not yet applied, in order, and the leader's decisions
+ * about them.
  */
 final class Backlog {
-  /** Of the leader of a group with epochs. */
+  /** A decision of the leader of a group with epochs. */
   sealed interface LeaderDecision {
-    /** Changes are applied from here on, or not any more. */
+    /** Opens or closes the gate for changes from this point on. */
     record Pass(Gate gate, byte[] payload) implements LeaderDecision {}
 
     /** The order of the changes up to this place. */
@@ -24,16 +24,16 @@ final class Backlog {
 
   private record Placed(Queued change, ChangePosition place) {}
 
-  /** Delivered and not taken out yet; their places follow each other. */
+  /** Delivered and not yet dequeued; their places are consecutive. */
   private final Deque<Placed> changes = new ArrayDeque<>();
 
-  /** What the leader said and was not acted on yet. */
+  /** The leader's decisions that have not been processed yet. */
   private final Deque<LeaderDecision> decisions = new ArrayDeque<>();
 
-  /** Of the last change that was delivered in this round. */
+  /** The place of the last change delivered in this round. */
   private ChangePosition last = ChangePosition.START;
 
-  /** Up to which the leader has told the order; never goes back within a round. */
+  /** The place up to which the leader has confirmed the order; monotonic within a round. */
   private ChangePosition ordered = ChangePosition.START;
 
   /** The position of the last change that was taken out to be applied; 0 in a new round. */
@@ -93,8 +93,8 @@ final class Backlog {
   }
 
   /**
-   * The order is known up to this place; false when this node was delivered other changes: then it
-   * knows no more of the order than before.
+   * Confirms the order up to this place. Returns false, without advancing, if this node was
+   * delivered different changes.
    */
   boolean order(ChangePosition upTo) {
     if (upTo.equals(last)) {
@@ -113,7 +113,7 @@ final class Backlog {
     return false;
   }
 
-  /** Begins anew and gives the changes that were not applied. */
+  /** Resets the backlog and returns the changes that were not applied. */
   List<Queued> forget() {
     List<Queued> left = changes.stream().map(Placed::change).toList();
     changes.clear();

@@ -10,16 +10,16 @@ import org.quorate.clusterfs.wire.Message;
 import org.quorate.model.InvalidInput;
 
 /**
- * The changes of a round, from their delivery to their application: at once, or when the leader has
- * opened the gate and told their order (docs/internals/design/0006).
+ * Tracks a round's changes from delivery to application. They are applied immediately, or once the
+ * leader has opened the gate and confirmed their order (docs/internals/design/0006).
  */
 final class Changes {
-  /** A membership change follows what a node misses, sooner than this. */
+  /** When a node misses messages, a membership change follows within this time. */
   static final long STRAYED_MILLIS = 10_000;
 
-  /** The machine they belong to. */
+  /** The owning state machine. */
   interface Machine {
-    /** Whether this node has what the cluster has, so that changes can be applied. */
+    /** Whether this node is in sync with the cluster, so that changes can be applied. */
     boolean isSynced();
 
     boolean isLeader();
@@ -44,15 +44,14 @@ final class Changes {
   /** The round's changes that are not applied; emptied when the round ends. */
   private final Backlog backlog = new Backlog();
 
-  /** What this node said as the leader; begins anew with each round. */
+  /** The ORDER messages that this node sent as leader; reset in each round. */
   private final Ordering ordering = new Ordering();
 
-  /** What the leader lets through: its last word. FREE between rounds, and without epochs. */
+  /** The leader's last decision. FREE between rounds, and without epochs. */
   private Gate gate = Gate.FREE;
 
   /**
-   * Since when this node knows that it was delivered something else than its leader; empty in a new
-   * round.
+   * When this node detected that its deliveries diverge from the leader's; empty in a new round.
    */
   private Optional<Long> strayedMillis = Optional.empty();
 
@@ -69,12 +68,14 @@ final class Changes {
     this.machine = machine;
   }
 
-  /** The members' states are here. */
+  /** Called when all members' states have arrived. */
   void begin(boolean gated) {
     gate = gated ? Gate.UNDECIDED : Gate.FREE;
   }
 
-  /** The round is over: what was not applied here may have been where the membership is another. */
+  /**
+   * Ends the round. Changes that were not applied here may have been applied in another partition.
+   */
   void end() {
     for (Queued change : backlog.forget()) {
       long count = change.message().count();
@@ -87,7 +88,7 @@ final class Changes {
     reset();
   }
 
-  /** This node left the group; nobody is told anything of what was not applied. */
+  /** Drops the unapplied changes without notifying any caller, because this node left the group. */
   void forget() {
     backlog.forget();
     reset();
@@ -131,7 +132,7 @@ final class Changes {
     return backlog.taken();
   }
 
-  /** Whether this node has been delivered something else than its leader for too long. */
+  /** Whether this node's deliveries have diverged from the leader's for too long. */
   boolean haveStrayed(Now now) {
     return strayedMillis.filter(at -> now.monotonicMillis() - at > STRAYED_MILLIS).isPresent();
   }
@@ -148,7 +149,7 @@ final class Changes {
     }
   }
 
-  /** This node's own word about the order came back. */
+  /** Called when this node's own ORDER message is delivered. */
   void heardOwnOrder() {
     ordering.heard();
   }
@@ -192,7 +193,7 @@ final class Changes {
               ? application.atCurrentEnd(queued.message())
               : queued.message();
       delivery = application.deliver(queued.sender(), message, now);
-    } catch (InvalidInput refused) { // also of a queued message, whose round just ended
+    } catch (InvalidInput refused) { // this includes a queued message whose round just ended
       machine.leave(refused.getMessage() + ", from node " + queued.sender().nodeid());
       return;
     }

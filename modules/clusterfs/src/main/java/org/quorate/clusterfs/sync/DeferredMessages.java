@@ -7,8 +7,8 @@ import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.sync.MessageQueue.Queued;
 
 /**
- * Messages that came during a round and wait for its end, and which of this node's own must not be
- * sent again.
+ * Messages that arrived during a round and wait for its end, and the local messages that must not
+ * be resent.
  */
 final class DeferredMessages {
   private final Member self;
@@ -48,7 +48,7 @@ final class DeferredMessages {
     }
   }
 
-  /** Takes everything out; of it, in order, this node's own that are to be sent again. */
+  /** Drains the queue, and returns this node's own messages that must be resent, in order. */
   List<Queued> takeOwn() {
     List<Queued> own =
         queue.drain().stream()
@@ -59,7 +59,7 @@ final class DeferredMessages {
     return own;
   }
 
-  /** Takes everything out, in order. */
+  /** Drains the queue, in order. */
   List<Queued> take() {
     return queue.drain();
   }

@@ -9,7 +9,7 @@ public enum Gate {
   FREE,
   /** The members have not heard from their leader yet: messages wait. */
   UNDECIDED,
-  /** Messages are applied as soon as their leader has told their order. */
+  /** Messages are applied as soon as the leader has confirmed their order. */
   OPEN,
   /** Messages are queued; their senders are answered "unknown" at once. */
   CLOSED

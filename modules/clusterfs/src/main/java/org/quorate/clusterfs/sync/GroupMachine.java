@@ -21,7 +21,7 @@ import org.quorate.model.InvalidInput;
 
 /**
  * One node in one group (section 3). Every membership change, leaves included, starts a round: the
- * lowest node says SYNC_START, everybody sends its STATE, each node finds the same leader, and the
+ * lowest node sends SYNC_START, every member sends its STATE, each elects the same leader, and the
  * leader sends the others what they lack. TranscriptTest shows such a conversation in plain text;
  * GroupMachineTableTest plays every row of this table:
  *
@@ -66,7 +66,7 @@ public final class GroupMachine implements Participant {
   /** Between two attempts to join. */
   static final long REJOIN_MILLIS = 5_000;
 
-  /** The same when this node has refused the cluster's data again and again. */
+  /** The maximum interval, when this node has repeatedly rejected the cluster's data. */
   static final long REJOIN_MAX_MILLIS = 80_000;
 
   private final Group group;
@@ -76,27 +76,29 @@ public final class GroupMachine implements Participant {
   private final Outgoing outgoing;
   private final Members members;
 
-  /** Requests of this node whose messages are on their way; told when they come back, or cannot. */
+  /**
+   * Local requests whose messages are in flight; completed when the message is delivered or lost.
+   */
   private final Requests requests;
 
   /**
-   * Messages that came before the last STATE, and later those of members that are not in step yet
-   * (section 3.4).
+   * Messages that arrived before the last STATE, and later those of members that are not in sync
+   * yet (section 3.4).
    */
   private final DeferredMessages deferred;
 
   /** Messages that came after the last STATE, until they are applied. Ends with the round. */
   private final Changes changes;
 
-  /** Who may append next. Begins anew with each round. */
+  /** The queue of append turns. Reset in each round. */
   private final AppendQueues turns = new AppendQueues();
 
   private final DelayedAppends delayed = new DelayedAppends();
 
-  /** The hourly comparison; a membership change breaks it off. */
+  /** The hourly comparison; a membership change aborts it. */
   private final Verification verification = new Verification();
 
-  /** Where this node stands; the table says what changes it. */
+  /** This node's state; the table lists the transitions. */
   private Mode mode = Mode.START;
 
   /** This process has joined, or is joining; {@link #tick} sets it, {@link #detach} clears it. */
@@ -106,23 +108,22 @@ public final class GroupMachine implements Participant {
   private long lastAttemptMillis = Long.MIN_VALUE;
 
   /**
-   * Corosync went away, or did not answer: nobody else is disturbed by the next attempt, so it need
-   * not wait. Until this node is a member again.
+   * Whether Corosync exited or did not respond; set until this node is a member again. The next
+   * attempt then disturbs no other node, so it need not wait.
    */
   private boolean disconnected;
 
   /**
-   * How often in a row the leader's data could not be taken over; each time is a round for all. 0
-   * again when this node is in step.
+   * Consecutive failures to adopt the leader's data, each of which costs all members a round. Reset
+   * when this node is in sync.
    */
   private int refusals;
 
-  /** How many membership changes this process saw: makes the ids of its rounds different. */
+  /** The number of membership changes that this process has seen; makes its round ids unique. */
   private int rounds;
 
   /**
-   * Since when the members are together: this node's own id until the lowest node's SYNC_START
-   * brings the one that all use.
+   * The current round's id: this node's own until the lowest node's SYNC_START sets the shared one.
    */
   private RoundId round = RoundId.NONE;
 
@@ -153,7 +154,7 @@ public final class GroupMachine implements Participant {
     return changes.areRefused();
   }
 
-  /** How many messages, and requests whose messages are on their way, are kept for later. */
+  /** The number of queued messages and requests in flight. */
   public int queued() {
     return deferred.size() + changes.waiting() + requests.size() + turns.size();
   }
@@ -168,7 +169,7 @@ public final class GroupMachine implements Participant {
     return members.hasLowestNode(self);
   }
 
-  /** Sends a message nobody waits for. */
+  /** Sends a message that no caller waits for. */
   public void send(int subtype, byte[] payload, Now now) {
     outgoing.change(subtype, payload, now);
   }
@@ -183,7 +184,7 @@ public final class GroupMachine implements Participant {
     send(request.subtype(), request.payload(), now);
   }
 
-  /** The sync round since which the members are together. */
+  /** The sync round of the current membership. */
   public RoundId round() {
     return round;
   }
@@ -214,7 +215,7 @@ public final class GroupMachine implements Participant {
     outgoing.turn(Kind.TURN_OVER, turn, round, now);
   }
 
-  /** Joins, or joins again when the last attempt is long enough ago; starts verifications. */
+  /** Joins, or rejoins after the retry interval; starts verifications. */
   @Override
   public void tick(Now now) {
     boolean patient =
@@ -238,12 +239,12 @@ public final class GroupMachine implements Participant {
     }
   }
 
-  /** Doubles from the second refusal on: an administrator has to mend something first. */
+  /** Doubles from the second rejection on, since an administrator must repair something first. */
   private long pauseMillis() {
     return Math.min(REJOIN_MAX_MILLIS, REJOIN_MILLIS << Math.clamp(refusals - 1, 0, 10));
   }
 
-  /** The connection to the group is gone; whoever waits is told that the outcome is unknown. */
+  /** The connection to the group is lost; waiting callers get an unknown outcome. */
   @Override
   public void lost() {
     disconnected = true;
@@ -254,8 +255,8 @@ public final class GroupMachine implements Participant {
   }
 
   /**
-   * Nothing is applied for now; who waits cannot be told what becomes of it. Nor can who asked
-   * since the round began: when it is over there is still no quorum.
+   * Suspends applying changes, so waiting callers get an unknown outcome. That includes requests
+   * made since the round began, because there will still be no quorum when it ends.
    */
   public void suspend() {
     if (!changes.areFree() || mode != Mode.SYNCED) {
@@ -263,7 +264,7 @@ public final class GroupMachine implements Participant {
     }
   }
 
-  /** {@link Application#mayApply} again. */
+  /** Resumes applying changes once {@link Application#mayApply} is true again. */
   public void resume(Now now) {
     changes.apply(now);
   }
@@ -327,7 +328,7 @@ public final class GroupMachine implements Participant {
     }
   }
 
-  /** Alone there is nobody to compare with; with epochs the way is the same. */
+  /** A sole member has no states to compare; with epochs it still runs a normal round. */
   private void alone(Now now) {
     Optional<byte[]> past = application.past();
     if (past.isPresent()) {
@@ -495,7 +496,7 @@ public final class GroupMachine implements Participant {
     }
   }
 
-  /** All members' states are here. */
+  /** Compares the states once all have arrived. */
   private void compare(Now now) {
     Application.Round decided =
         application.round(round, members.takeStates(), members.pasts(), now);
@@ -514,13 +515,13 @@ public final class GroupMachine implements Participant {
 
   private void commit(Now now) {
     refusals++;
-    application.commit(now); // throws when it refuses
+    application.commit(now); // throws if it rejects the data
     become(Mode.SYNCED);
     application.synced(now);
     settle(now);
   }
 
-  /** The update has ended: what was deferred is applied in the order it came. */
+  /** After the update, applies the deferred messages in arrival order. */
   private void settle(Now now) {
     members.allSynced();
     takeQueue();
@@ -534,7 +535,7 @@ public final class GroupMachine implements Participant {
     changes.apply(now);
   }
 
-  /** Section 3.4: without epochs, what waits for its unsynced sender goes on waiting, in order. */
+  /** Section 3.4: without epochs, messages from unsynced senders keep waiting, in order. */
   private void takeQueue() {
     for (Queued queued : deferred.take()) {
       if (!members.include(queued.sender())) {
@@ -606,7 +607,7 @@ public final class GroupMachine implements Participant {
     out.accept(new Command.LogLine(level, group.groupName() + ": " + text));
   }
 
-  /** What the changes need of this machine. */
+  /** The view of this machine that the changes use. */
   private final class ForChanges implements Changes.Machine {
     @Override
     public boolean isSynced() {

@@ -13,30 +13,35 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.quorate.clusterfs.Member;
 
-/** The group's members, and what the round since they are together has told (section 3.2). */
+/** The group's members, and the data exchanged in the current round (section 3.2). */
 final class Members {
   private final Member self;
 
-  /** As CPG told last; empty while this process is not in the group. */
+  /** As last reported by CPG; empty while this process is not in the group. */
   private SortedSet<Member> present = new TreeSet<>();
 
-  /** Those with the cluster's data: by the states at first, all when the update has ended. */
+  /**
+   * The members in sync: initially according to their states, and all once the update has ended.
+   */
   private Set<Member> synced = new HashSet<>();
 
-  /** The STATEs of this round, until all are here and are taken out. */
+  /** The STATEs of this round, until all have arrived and are consumed. */
   private TreeMap<Member, byte[]> states = new TreeMap<>();
 
-  /** What members said of their past in this round; none of a foreign node. */
+  /** The epoch histories that members sent in this round; foreign nodes send none. */
   private Map<Member, byte[]> pasts = new HashMap<>();
 
-  /** Whose data all take over; empty until the states are here, and in a group without leader. */
+  /**
+   * The member whose data all adopt; empty until the states have arrived, and in a group without
+   * leader.
+   */
   private Optional<Member> leader = Optional.empty();
 
   Members(Member self) {
     this.self = self;
   }
 
-  /** Others, or in another order of coming and going: a round begins. */
+  /** Sets the new membership and begins a round. */
   void become(List<Member> now) {
     present = new TreeSet<>(now);
     synced = new HashSet<>();
@@ -67,22 +72,22 @@ final class Members {
     return present.stream().map(Member::nodeid).collect(Collectors.toSet());
   }
 
-  // ---- what they tell
+  // ---- state exchange
 
-  /** Everybody tells anew. */
+  /** Restarts the exchange: every member sends its state again. */
   void ask() {
     states.clear();
     pasts.clear();
   }
 
-  /** Where its tree comes from; of no account once its state is there. */
+  /** Records a member's epoch history; ignored once its state has arrived. */
   void tellPast(Member member, byte[] past) {
     if (!states.containsKey(member)) {
       pasts.put(member, past);
     }
   }
 
-  /** False when it is a stranger, or told before. */
+  /** Records a member's state; returns false for a non-member or a duplicate. */
   boolean tellState(Member member, byte[] state) {
     return present.contains(member) && states.putIfAbsent(member, state) == null;
   }
@@ -91,7 +96,7 @@ final class Members {
     return states.size() == present.size();
   }
 
-  /** Nobody needs them a second time. */
+  /** Removes and returns the states, which are needed only once. */
   SortedMap<Member, byte[]> takeStates() {
     SortedMap<Member, byte[]> all = states;
     states = new TreeMap<>();
@@ -102,7 +107,7 @@ final class Members {
     return pasts;
   }
 
-  // ---- what follows from it
+  // ---- results
 
   void decide(Application.Round round) {
     synced = new HashSet<>(round.synced());

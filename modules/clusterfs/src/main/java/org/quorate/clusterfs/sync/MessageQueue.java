@@ -49,7 +49,7 @@ final class MessageQueue {
         .toList();
   }
 
-  /** Takes everything out, in order. */
+  /** Drains the queue, in order. */
   List<Queued> drain() {
     List<Queued> all = queue;
     queue = new ArrayList<>();

@@ -1,14 +1,15 @@
 package org.quorate.clusterfs.sync;
 
 /**
- * The state of a node in a group, with the protocol's numbers. Of two failures the higher stays.
+ * The state of a node in a group, with the protocol's numbers. Of two failure states the higher one
+ * wins.
  */
 public enum Mode {
   /** Not (yet) a member. */
   START(0),
   /** The members are exchanging their states; changes wait. */
   START_SYNC(1),
-  /** This node has what the cluster has. */
+  /** This node is in sync with the cluster. */
   SYNCED(2),
   /** The leader is sending what this node lacks. */
   UPDATE(3),

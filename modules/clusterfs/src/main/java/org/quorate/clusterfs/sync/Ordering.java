@@ -3,19 +3,19 @@ package org.quorate.clusterfs.sync;
 import java.util.Optional;
 
 /**
- * Decides when a leader sends ORDER. Only few of these messages are on their way at a time: changes
- * that are delivered meanwhile are ordered together by the next.
+ * Decides when a leader sends ORDER. Only a few of these messages are in flight at a time; changes
+ * delivered meanwhile are batched into the next one.
  */
 final class Ordering {
   private static final int UNDER_WAY_MAX = 2;
 
-  /** The position up to which this leader has said the order; 0 in a new round. */
+  /** The position up to which this leader has sent ORDER; 0 in a new round. */
   private long said;
 
-  /** How many of its words were sent and did not come back; 0 in a new round. */
+  /** The number of its ORDER messages in flight; 0 in a new round. */
   private int underWay;
 
-  /** Up to which place to say the order now. */
+  /** The place up to which to send ORDER now, if one is due. */
   Optional<ChangePosition> due(ChangePosition last) {
     if (last.position() <= said || underWay >= UNDER_WAY_MAX) {
       return Optional.empty();
@@ -25,7 +25,7 @@ final class Ordering {
     return Optional.of(last);
   }
 
-  /** One of its words came back. */
+  /** Called when one of its ORDER messages is delivered. */
   void heard() {
     underWay--;
   }

@@ -39,7 +39,7 @@ final class Outgoing {
     sent++;
   }
 
-  /** The same bytes once more. */
+  /** Resends the same bytes. */
   void again(byte[] message) {
     out.accept(new Command.Multicast(group, message));
   }
@@ -60,7 +60,7 @@ final class Outgoing {
     say(new Message.State(group.protocolVersion(), now.wallSeconds(), round, state));
   }
 
-  /** What others lack, encoded while it is sent; then the end of it. */
+  /** Sends the entries that other members lack, encoded lazily, followed by the end marker. */
   void updates(List<byte[]> missing, RoundId round, Now now) {
     long version = group.protocolVersion();
     long time = now.wallSeconds();

@@ -4,7 +4,7 @@ import java.util.List;
 import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Now;
 
-/** This process in one group: what CPG tells it of the group. */
+/** This process's membership in one group; receives the group's CPG events. */
 public interface Participant {
   /** A membership change. */
   void change(List<Member> members, List<Member> joined, Now now);
@@ -15,12 +15,12 @@ public interface Participant {
   /** The connection to the group is gone. */
   void lost();
 
-  /** A message was surely not sent. */
+  /** A message was definitely not sent. */
   void multicastFailed(byte[] message);
 
-  /** Time passes; joins, or joins again. */
+  /** A timer tick; joins or rejoins the group. */
   void tick(Now now);
 
-  /** Where this process stands in the group. */
+  /** This process's state in the group. */
   Mode mode();
 }

@@ -3,12 +3,12 @@ package org.quorate.clusterfs.sync;
 import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.Outcome;
 
-/** Told how each request of this node ended, to answer its caller. */
+/** Receives the outcome of each local request, to answer its caller. */
 public interface RequestOutcomes {
-  /** The request's message was delivered, and this is what it did here. */
+  /** The request's message was delivered, with this local result. */
   void answer(long id, Outcome outcome);
 
-  /** It was surely not done anywhere. */
+  /** The request definitely had no effect on any node. */
   void refused(long id, Errno errno);
 
   /**
@@ -17,6 +17,6 @@ public interface RequestOutcomes {
    */
   void unordered(SentRequest sent);
 
-  /** It may have happened. */
+  /** The request's outcome is unknown. */
   void unknown(long id);
 }

@@ -6,9 +6,9 @@ import java.util.TreeMap;
 import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.Outcome;
 
-/** The local requests whose messages are on their way, by the message's count (section 3.5). */
+/** The local requests whose messages are in flight, by message count (section 3.5). */
 final class Requests {
-  /** Each leaves when its message is delivered, fails, or nobody can tell any more. */
+  /** An entry is removed when its message is delivered or fails, or its outcome becomes unknown. */
   private final TreeMap<Long, SentRequest> byCount = new TreeMap<>();
 
   private final RequestOutcomes outcomes;
@@ -25,7 +25,7 @@ final class Requests {
     byCount.put(count, sent);
   }
 
-  /** This count was delivered; whoever waits for an earlier one waits for nothing. */
+  /** This count was delivered; requests with earlier counts complete with an unknown outcome. */
   void delivered(long count, Outcome outcome) {
     while (!byCount.isEmpty() && byCount.firstKey() <= count) {
       var first = byCount.pollFirstEntry();
@@ -53,7 +53,7 @@ final class Requests {
     }
   }
 
-  /** Others may have applied this count; false when nobody waits for it. */
+  /** Other nodes may have applied this count; returns false if no caller waits for it. */
   boolean unknown(long count) {
     SentRequest sent = byCount.remove(count);
     if (sent != null) {
@@ -62,7 +62,7 @@ final class Requests {
     return sent != null;
   }
 
-  /** Nobody will learn any more what became of them. */
+  /** Completes all requests with an unknown outcome. */
   void abandon() {
     List<SentRequest> all = new ArrayList<>(byCount.values());
     byCount.clear();

@@ -1,4 +1,4 @@
 package org.quorate.clusterfs.sync;
 
-/** A request of this node that is on its way in a group. */
+/** A local request that is in flight in a group. */
 public record SentRequest(long id, int subtype, byte[] payload) {}

@@ -21,20 +21,23 @@ final class Verification {
   /** The round of the remembered checksum; {@link RoundId#NONE} after a membership change. */
   private RoundId round = RoundId.NONE;
 
-  /** This node's own when the comparison was asked for; empty after a membership change. */
+  /** This node's checksum at the time of the request; empty after a membership change. */
   private Optional<Digest> checksum = Optional.empty();
 
-  /** When this node last asked, on the monotonic clock; the first look starts the hour. */
+  /**
+   * When this node last requested a comparison, on the monotonic clock; the first check starts the
+   * hour.
+   */
   private long lastMillis = Long.MIN_VALUE;
 
-  /** A membership change: whatever was remembered is of no use. */
+  /** Discards the saved checksum after a membership change. */
   void forget() {
     id = counter;
     round = RoundId.NONE;
     checksum = Optional.empty();
   }
 
-  /** Whether the lowest member is to start one now; then the number it gets. */
+  /** The number of a new comparison, if the lowest member should start one now. */
   Optional<Long> due(Now now) {
     if (lastMillis == Long.MIN_VALUE) {
       lastMillis = now.monotonicMillis();

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.DiscardedFile;
 import org.quorate.clusterfs.DiscardedFile.Kind;
 
-/** Finds the changes that a node loses when it takes over another tree than its own. */
+/** Finds the changes that a node loses when it adopts another tree. */
 public final class DiscardFinder {
   private DiscardFinder() {}
 
   /**
-   * The node's changes since the common point that are not in the next tree in the same form, by
-   * path. Volatile and temporary files are left out: nobody misses them.
+   * The node's changes since the common version that the next tree does not contain in the same
+   * form, by path. Volatile and temporary files are omitted as irrelevant.
    *
    * @param commonVersion unsigned; up to it both trees come from the same changes
    */

@@ -15,7 +15,7 @@ import org.quorate.clusterfs.wire.UpdateEntry;
  * A directory or file of the tree. The root has inode 0, parent 0 and the empty name; its version
  * is the tree's.
  *
- * @param memory of what was computed
+ * @param memory a cache of computed values
  * @param data never changed after construction; empty for directories
  */
 public record Entry(
@@ -31,7 +31,7 @@ public record Entry(
     implements FileState {
   public static final long ROOT = 0;
 
-  /** The name under which the root's row stands in the database. */
+  /** The name of the root's row in the database. */
   public static final String ROOT_ROW = "__version__";
 
   private static final byte[] EMPTY = new byte[0];
@@ -76,7 +76,7 @@ public record Entry(
     return new Digest(sha.digest());
   }
 
-  /** Keeps what is costly to compute; the same for whoever computes it, so a race is harmless. */
+  /** Caches expensive values. They are deterministic, so a race is harmless. */
   private static final class Memory {
     private volatile @Nullable Digest digest;
 
@@ -89,7 +89,7 @@ public record Entry(
       return known;
     }
 
-    /** Two entries do not differ by what was computed of them. */
+    /** Cached values do not affect the equality of entries. */
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Memory;

@@ -7,14 +7,16 @@ import org.quorate.clusterfs.Now;
 
 /** Timers that tell how long each lock has not been refreshed, by this node's clock (section 8). */
 public final class LockTimers {
-  /** A lock not refreshed for longer than this may be removed by anyone who asks. */
+  /** A lock not refreshed for longer than this may be removed at any node's request. */
   public static final long EXPIRY_MILLIS = 120_000;
 
   private static final String LOCKS = "priv/lock";
 
   private record Timer(Digest digest, long sinceMillis) {}
 
-  /** By path, since when nobody refreshed the lock; all begin anew when a tree is taken over. */
+  /**
+   * By path, the time since each lock's last refresh; all timers restart when a tree is adopted.
+   */
   private final Map<String, Timer> timers = new HashMap<>();
 
   /** Start and commit: every lock is given its full time again. */
@@ -38,7 +40,7 @@ public final class LockTimers {
     }
   }
 
-  /** Whether this state of the lock is old enough; starts its time if it was not running. */
+  /** Whether this state of the lock has expired; starts its timer if it was not running. */
   public boolean expired(String path, Digest digest, Now now) {
     Timer timer = timers.get(path);
     if (timer == null || !timer.digest().equals(digest)) {

@@ -36,7 +36,7 @@ public final class Path {
     return isBelowLocks(path) && path.indexOf('/', LOCKS.length() + 1) < 0;
   }
 
-  /** Whether it lies in priv/lock, however deep: a directory there cannot be renamed. */
+  /** Whether the path is in priv/lock, at any depth; a directory there cannot be renamed. */
   static boolean isBelowLocks(String path) {
     return path.startsWith(LOCKS + "/");
   }
@@ -57,7 +57,10 @@ public final class Path {
         || inNode.startsWith("pveproxy-ssl.key");
   }
 
-  /** Status and locks: written all the time, worth nothing a minute later. */
+  /**
+   * Whether the path is a status file or lock, which is written constantly and obsolete a minute
+   * later.
+   */
   public static boolean isVolatile(String path) {
     return path.equals(MANAGER_STATUS)
         || isAtOrBelow(LOCKS, path)
@@ -69,7 +72,7 @@ public final class Path {
         && (path.length() == directory.length() || path.charAt(directory.length()) == '/');
   }
 
-  /** The part behind {@code nodes/NODE/}; empty when the path does not begin so. */
+  /** The part after {@code nodes/NODE/}; empty if the path lacks that prefix. */
   private static String ofNode(String path) {
     if (!path.startsWith(NODES)) {
       return "";
@@ -78,7 +81,7 @@ public final class Path {
     return end <= NODES.length() ? "" : path.substring(end + 1);
   }
 
-  /** A file on its way to its real name: {@code storage.cfg.tmp.4711}. */
+  /** Whether this is a temporary file that will be renamed: {@code storage.cfg.tmp.4711}. */
   public static boolean isTemporary(String path) {
     return name(path).contains(".tmp.");
   }

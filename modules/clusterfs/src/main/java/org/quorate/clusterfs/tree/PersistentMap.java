@@ -7,9 +7,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map: {@link #with} and {@link #without} give a new map that shares all but a few
- * nodes with the old one, so readers keep a moment of the tree while it changes. A hash array
- * mapped trie (Bagwell 2001), 32 ways.
+ * An immutable map. {@link #with} and {@link #without} return a new map that shares all but a few
+ * nodes with the old one, so readers keep a snapshot of the tree while it changes. It is a 32-way
+ * hash array mapped trie (Bagwell 2001).
  */
 public final class PersistentMap<K, V> {
   private static final int BITS = 5;

@@ -10,7 +10,7 @@ import org.quorate.clusterfs.wire.Index;
 import org.quorate.clusterfs.wire.Index.IndexEntry;
 
 /**
- * All entries at one moment, immutable. Built by {@link TreeLoader}, changed by {@link TreeRules}.
+ * An immutable snapshot of all entries. Built by {@link TreeLoader}, changed by {@link TreeRules}.
  */
 public final class Tree {
   private static final Comparator<Entry> BY_INODE =
@@ -57,7 +57,7 @@ public final class Tree {
     return entries.size();
   }
 
-  /** Whether it holds no file but what a first start puts in: nothing of a cluster. */
+  /** Whether the tree holds only the files of a first start, and no cluster data. */
   public boolean isFresh() {
     Entry conf = find("corosync.conf");
     return bytes == (conf == null ? 0 : conf.data().length);

@@ -19,7 +19,7 @@ public final class TreeLoader {
   private @Nullable Entry root;
   private int size;
 
-  /** What a node holds that has no database yet: a root of version 1, and its corosync.conf. */
+  /** The initial rows of a node without a database: a root of version 1, and its corosync.conf. */
   public static List<RowChange> firstStart(byte @Nullable [] corosyncConf, long nowSeconds) {
     Tree tree = Tree.ofRoot(Entry.root(1, 0, nowSeconds));
     if (corosyncConf != null) {
@@ -48,9 +48,9 @@ public final class TreeLoader {
   }
 
   /**
-   * One more row of the database, in any order.
+   * Adds a database row, in any order.
    *
-   * @throws InvalidInput when it can be in no tree; the daemon must not start then
+   * @throws InvalidInput if the row is invalid; the daemon must not start then
    */
   public void add(Row row) {
     if (row.inode() != Entry.ROOT) {
@@ -76,15 +76,15 @@ public final class TreeLoader {
     }
   }
 
-  /** Whether there was none: a new database. */
+  /** Whether no row was added, which means a new database. */
   public boolean isEmpty() {
     return size == 0;
   }
 
   /**
-   * Walks down from the root, so that whatever hangs on nothing, or on itself, is noticed.
+   * Builds the tree from the root down, so that orphans and cycles are detected.
    *
-   * @throws InvalidInput when what was added is no tree
+   * @throws InvalidInput if the rows are not a valid tree
    */
   public Tree tree() {
     if (root == null) {

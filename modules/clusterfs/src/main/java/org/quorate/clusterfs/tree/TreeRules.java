@@ -153,9 +153,9 @@ public record TreeRules(Tree tree, VmList guests, int writer, long mtime) {
   }
 
   /**
-   * The given mtime becomes the root's too, whose own cannot be set: a member that counted a
-   * version for it would lead the next merge with an older tree. A lock may be refreshed by its
-   * holder only.
+   * Sets an mtime, which also becomes the root's. The root's own mtime cannot be set: a member that
+   * incremented its version for that would lead the next merge with an older tree. Only a lock's
+   * holder may refresh it.
    */
   public Change setMtime(String path, long given) {
     Entry entry = tree.find(path);

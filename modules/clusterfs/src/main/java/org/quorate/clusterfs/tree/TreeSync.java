@@ -21,7 +21,7 @@ public final class TreeSync {
   /** A member's tree after the commit. */
   public record Committed(Tree tree, List<RowChange> rows, List<String> paths) {}
 
-  /** The leader's entries that some of these members lack or have otherwise. */
+  /** The leader's entries that are missing or different on some of these members. */
   public static List<UpdateEntry> missing(Tree leader, Index own, List<Index> others) {
     Set<Long> wanted = new LinkedHashSet<>();
     for (Index other : others) {

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Messages that are encoded when they are asked for, each time anew: of a whole tree's worth only
- * those exist that are just being sent.
+ * A list of messages that are encoded on each access, so that only those currently being sent are
+ * in memory, not a whole tree's worth.
  *
- * @param <T> immutable, for any thread may ask at any time
+ * @param <T> immutable, since any thread may access the list at any time
  */
 public final class Encoded<T> extends AbstractList<byte[]> {
   private final List<T> items;

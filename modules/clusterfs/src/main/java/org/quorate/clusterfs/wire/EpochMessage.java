@@ -15,17 +15,17 @@ public record EpochMessage(Kind kind, long time, RoundId round, byte[] payload) 
 
   /** Numbers far from those of pmxcfs's protocol. */
   public enum Kind {
-    /** Sent just before a member's STATE: where its tree comes from. */
+    /** Sent just before a member's STATE: its tree's epoch history. */
     STATE(0x5101),
     /** From here on changes are applied. */
     OPEN(0x5102),
     /** From here on changes are not applied. */
     CLOSED(0x5103),
-    /** Up to which change the leader's order is known. */
+    /** Confirms the leader's order up to a change. */
     ORDER(0x5104),
     /** A member wants to append to a file; {@link Turn}. */
     TURN(0x5105),
-    /** It has sent what it appends, or wants to no more. */
+    /** A member has sent its append, or withdraws its request. */
     TURN_OVER(0x5106),
     /** Sent before a member's STATE: its appends of earlier rounds; {@link AppendCounts}. */
     APPENDS(0x5107);
@@ -45,9 +45,9 @@ public record EpochMessage(Kind kind, long time, RoundId round, byte[] payload) 
   }
 
   /**
-   * Reads a message; empty when it is none of these: of pmxcfs's protocol, or one to ignore.
+   * Parses a message; empty if it belongs to pmxcfs's protocol or is to be ignored.
    *
-   * @throws InvalidInput when it is cut short
+   * @throws InvalidInput if it is truncated
    */
   public static Optional<EpochMessage> parse(byte[] bytes) {
     WireReader in = new WireReader(bytes, "an epoch message");

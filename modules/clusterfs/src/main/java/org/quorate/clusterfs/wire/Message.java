@@ -23,12 +23,12 @@ public sealed interface Message {
     }
   }
 
-  /** What belongs to one sync round. */
+  /** A message that belongs to one sync round. */
   sealed interface Sync extends Message {
     RoundId round();
   }
 
-  /** Everybody is to send {@link State}. */
+  /** Requests {@link State} from every member. */
   record SyncStart(long protocolVersion, long time, RoundId round) implements Sync {
     @Override
     public byte[] encode() {

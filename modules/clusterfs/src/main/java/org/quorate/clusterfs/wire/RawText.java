@@ -8,13 +8,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Names are bytes for the kernel, the database and pmxcfs, and strings here. What is not UTF-8
- * becomes one lone surrogate U+DC80 to U+DCFF a byte and turns into the same byte again (the scheme
- * of Python's PEP 383): a name some old program wrote in Latin-1 must not keep a node out of its
+ * Converts names between bytes, as the kernel, the database and pmxcfs use them, and strings. Each
+ * byte that is not valid UTF-8 maps to a lone surrogate from U+DC80 to U+DCFF and back (the scheme
+ * of Python's PEP 383). A Latin-1 name written by an old program must not keep a node out of its
  * cluster.
  */
 public final class RawText {
-  /** Of one char; four for a pair. */
+  /** The maximum per char; a surrogate pair takes four. */
   private static final int UTF8_BYTES_MAX = 3;
 
   private static final char ESCAPE = 0xDC00;
@@ -60,7 +60,7 @@ public final class RawText {
     return Arrays.copyOf(out.array(), out.position());
   }
 
-  /** For people and programs that want no other bytes: what is not ASCII as \xHH. */
+  /** Escapes non-ASCII bytes as \xHH, for display and for programs that accept only ASCII. */
   public static String ascii(String text) {
     StringBuilder out = new StringBuilder();
     for (byte b : encode(text)) {
@@ -73,7 +73,10 @@ public final class RawText {
     return c >= ESCAPED_MIN && c <= ESCAPED_MAX;
   }
 
-  /** Whether a string stands for bytes: no other lone surrogate, nothing that reads otherwise. */
+  /**
+   * Whether a string is a valid result of decoding: it has no other lone surrogates, and survives a
+   * round trip.
+   */
   public static boolean isText(String text) {
     return decode(encode(text)).equals(text);
   }

@@ -9,7 +9,7 @@ package org.quorate.clusterfs.wire;
 public record RoundId(int counter, int time, int nodeid, int pid) {
   public static final int BYTES = 16;
 
-  /** Of no round: "nothing remembered". */
+  /** A placeholder for no round. */
   public static final RoundId NONE = new RoundId(0, 0, 0, 0);
 
   public static RoundId parse(WireReader in) {

@@ -7,8 +7,8 @@ import java.util.function.Function;
 import org.quorate.model.InvalidInput;
 
 /**
- * Reads little-endian fields in order; asks for nothing that is not there, so a wrong length in a
- * message never allocates more than the message itself.
+ * Reads little-endian fields in order, with bounds checks, so that a wrong length in a message
+ * never allocates more than the message's size.
  */
 public final class WireReader {
   private final ByteBuffer buffer;
@@ -27,7 +27,7 @@ public final class WireReader {
         ByteBuffer.wrap(bytes, from, bytes.length - from).slice().order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /** What {@code read} makes of a whole message; empty when it is no such message. */
+  /** Parses a whole message with {@code read}; empty if it is malformed. */
   public static <T> Optional<T> tolerant(
       byte[] message, String what, Function<WireReader, T> read) {
     try {

@@ -15,7 +15,7 @@ import org.quorate.corosync.ffm.CsResult;
 import org.quorate.corosync.ffm.LargeStack;
 import org.quorate.corosync.ffm.NativeFunction;
 
-/** Questions and orders about nodes, links and configuration, for one life of corosync. */
+/** Queries and commands for nodes, links and configuration; valid for one corosync process. */
 public final class Cfg implements AutoCloseable {
   private final NativeFunction localGet =
       CFG.function("corosync_cfg_local_get", JAVA_LONG, ADDRESS);
@@ -61,8 +61,8 @@ public final class Cfg implements AutoCloseable {
   }
 
   /**
-   * Every member reads its own corosync.conf again, as by {@code corosync-cfgtool -R}. A file that
-   * is broken or of another version is refused by corosync, in its log.
+   * Makes every member re-read its own corosync.conf, like {@code corosync-cfgtool -R}. Corosync
+   * rejects a file that is invalid or has a different version, and logs that.
    */
   public void reload() throws CorosyncUnavailable {
     request(reload::call).orThrow(reload.name());

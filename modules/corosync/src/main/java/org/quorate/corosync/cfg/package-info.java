@@ -1,5 +1,5 @@
 /**
- * Corosync's state of links and its reload (libcfg). The door is {@link
+ * Corosync's link state and configuration reload (libcfg). The entry point is {@link
  * org.quorate.corosync.cfg.Cfg}.
  */
 @NullMarked

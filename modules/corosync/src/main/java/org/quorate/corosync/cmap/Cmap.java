@@ -17,8 +17,8 @@ import org.quorate.corosync.ffm.CorosyncHandle;
 import org.quorate.corosync.ffm.CsResult;
 
 /**
- * Reads the values of the running corosync, for one life of corosync. Numbers come as decimal text;
- * the named questions know their types.
+ * Reads the values of the running corosync; valid for one corosync process. Numbers are returned as
+ * decimal text, except by the typed accessors.
  */
 public final class Cmap implements AutoCloseable {
   private static final int KEY_BYTES = 256; // CMAP_KEYNAME_MAXLEN 255 and a NUL
@@ -26,7 +26,7 @@ public final class Cmap implements AutoCloseable {
 
   private static final int STATISTICS = 1; // CMAP_MAP_STATS
 
-  /** Nobody loads configurations one after the other for as long as these take. */
+  /** Configuration reloads do not follow each other for as long as this many attempts take. */
   private static final int CONSISTENT_TRIES = 5;
 
   private final CmapFunctions functions;
@@ -65,7 +65,7 @@ public final class Cmap implements AutoCloseable {
             functions.terminate()));
   }
 
-  /** How long a message to a node and back takes on a link, in ms; empty while nobody knows. */
+  /** The round-trip time to a node on a link, in ms; empty while unknown. */
   public OptionalDouble latencyMs(int node, int link) throws CorosyncUnavailable {
     return number("stats.knet.node" + node + ".link" + link + ".latency_ave")
         .map(microseconds -> OptionalDouble.of(microseconds / 1000.0))
@@ -87,9 +87,8 @@ public final class Cmap implements AutoCloseable {
   }
 
   /**
-   * The nodes as configured, running or not, ascending by node id. Every value is a request of its
-   * own, and a new configuration moves nodes to other keys: what was read while one was loaded is
-   * read again.
+   * The configured nodes, running or not, by ascending node id. Every value is a separate request,
+   * and a reload moves nodes to other keys, so values read during a reload are read again.
    */
   public List<CmapNode> nodes() throws CorosyncUnavailable {
     for (int tries = 1; true; tries++) {
@@ -111,7 +110,7 @@ public final class Cmap implements AutoCloseable {
       CsResult result =
           handle.requestPatiently(
               h -> {
-                bytes.set(JAVA_LONG, 0, VALUE_BYTES); // in: room, out: length
+                bytes.set(JAVA_LONG, 0, VALUE_BYTES); // in: buffer size, out: length
                 return functions.get().call(h, name, value, bytes, type);
               });
       if (result.equals(CsResult.NOT_EXIST)) {
@@ -132,7 +131,7 @@ public final class Cmap implements AutoCloseable {
     }
   }
 
-  /** All values whose keys begin so. A key that goes away meanwhile is left out. */
+  /** All values whose keys have this prefix. A key that is removed meanwhile is omitted. */
   public SortedMap<String, String> prefix(String prefix) throws CorosyncUnavailable {
     SortedMap<String, String> found = new TreeMap<>();
     for (String key : keys(prefix)) {

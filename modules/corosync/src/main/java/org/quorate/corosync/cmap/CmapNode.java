@@ -7,9 +7,9 @@ import java.util.TreeMap;
  * A node of the running node list.
  *
  * @param nodeId unsigned
- * @param name its name, or its first address when it has none
+ * @param name its name, or its first address if it has none
  * @param named whether it has a name
- * @param votes what it counts, by the configuration
+ * @param votes its configured votes
  * @param links link number to address, as configured
  */
 public record CmapNode(

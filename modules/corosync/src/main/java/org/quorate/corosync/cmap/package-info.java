@@ -1,5 +1,5 @@
 /**
- * Corosync's configuration and run time values (libcmap). The door is {@link
+ * Corosync's configuration and runtime values (libcmap). The entry point is {@link
  * org.quorate.corosync.cmap.Cmap}.
  */
 @NullMarked

@@ -24,7 +24,7 @@ sealed interface ConfItem {
   /**
    * {@code name: value}.
    *
-   * @param lineNumber from 1; 0 when made, not read
+   * @param lineNumber from 1; 0 if generated rather than parsed
    */
   record Key(String line, int lineNumber, String name, String value) implements ConfItem {
     @Override
@@ -37,7 +37,7 @@ sealed interface ConfItem {
    * A list of parts between braces.
    *
    * @param opening its first line
-   * @param lineNumber of the opening, from 1; 0 when made, not read
+   * @param lineNumber of the opening, from 1; 0 if generated rather than parsed
    * @param closing its last line
    */
   record Section(String opening, int lineNumber, String name, List<ConfItem> items, String closing)
@@ -48,7 +48,7 @@ sealed interface ConfItem {
       items = List.copyOf(items);
     }
 
-    /** An empty one at a depth, 0 being the top. */
+    /** An empty section at a nesting depth, 0 being the top level. */
     static Section empty(String name, int depth) {
       return new Section(
           INDENT.repeat(depth) + name + " {", 0, name, List.of(), INDENT.repeat(depth) + "}");
@@ -60,7 +60,7 @@ sealed interface ConfItem {
       return Stream.of(Stream.of(opening), inner, Stream.of(closing)).flatMap(s -> s);
     }
 
-    /** A key; the last one when it is repeated, as Corosync takes it. */
+    /** A key; the last occurrence if it is repeated, as in Corosync. */
     Optional<Key> key(String wanted) {
       return keys().filter(k -> k.name().equals(wanted)).reduce((a, b) -> b);
     }
@@ -88,9 +88,7 @@ sealed interface ConfItem {
       return with(key, Integer.toString(value));
     }
 
-    /**
-     * Replaces a key where it stands, every repetition of it too, or puts it after the last key.
-     */
+    /** Replaces every occurrence of a key in place, or appends it after the last key. */
     Section with(String key, String value) {
       Key made = new Key(childIndent() + key + ": " + value, 0, key, value);
       if (value(key).isPresent()) {
@@ -124,7 +122,7 @@ sealed interface ConfItem {
           items.stream().filter(i -> !(i instanceof Section s && unwanted.test(s))).toList());
     }
 
-    /** All sections of a name as one, which is how Corosync takes them. */
+    /** Merges all sections of a name, as Corosync does. */
     Section merged(String wanted) {
       return new Section(
           wanted + " {",
@@ -142,7 +140,9 @@ sealed interface ConfItem {
               .toList());
     }
 
-    /** Sets a key of the sections of that name: wherever it stands, else in the first of them. */
+    /**
+     * Sets a key in the sections of that name: wherever it occurs, or else in the first section.
+     */
     Section setting(String wanted, String key, String value) {
       if (merged(wanted).key(key).isPresent()) {
         return editing(wanted, s -> s.key(key).isPresent() ? s.with(key, value) : s);

@@ -51,7 +51,7 @@ public record ConfNode(
     }
   }
 
-  /** Refuses to stand beside a node that has its name, its id or one of its addresses. */
+  /** Refuses a node that has the same name, the same id or one of the same addresses. */
   void requireDistinctFrom(List<ConfNode> nodes) {
     for (ConfNode other : nodes) {
       if (other.name().equals(name)) {

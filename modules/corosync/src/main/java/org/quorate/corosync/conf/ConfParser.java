@@ -9,25 +9,28 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
 /**
- * Reads the lines of corosync.conf(5) into a tree, as Corosync's own parser does (its {@code
- * exec/coroparse.c}): what that refuses is refused, what that takes is taken. Every line is kept as
- * it is, so that an unchanged tree is written as the same text.
+ * Parses the lines of corosync.conf(5) into a tree, accepting and rejecting the same input as
+ * Corosync's own parser (its {@code exec/coroparse.c}). Every line is preserved, so an unchanged
+ * tree is written as the same text.
  */
 final class ConfParser {
-  /** corosync.conf has 3 levels; a limit keeps nonsense from filling memory. */
+  /** corosync.conf has 3 levels; the limit keeps malformed input from exhausting memory. */
   static final int DEPTH_MAX = 100;
 
   static final int LINES_MAX = 20_000;
 
-  /** A key behind the sections around it, joined by dots, is a key of cmap (cmap_overview(3)). */
+  /**
+   * A key prefixed with its enclosing sections, joined by dots, is a cmap key (cmap_overview(3)).
+   */
   private static final Pattern KEY = Pattern.compile("[A-Za-z0-9._/:-]{3,255}");
 
   private final Deque<Open> open = new ArrayDeque<>();
 
   /**
-   * A section whose closing brace is still to come.
+   * A section whose closing brace has not been read yet.
    *
-   * @param path its name behind those around it, with a dot at the end; empty at the top
+   * @param path its name prefixed with the enclosing sections, with a trailing dot; empty at the
+   *     top level
    */
   private record Open(
       String line, String name, String path, int lineNumber, List<ConfItem> items) {}
@@ -45,8 +48,8 @@ final class ConfParser {
   }
 
   /**
-   * As {@link #parse}, of any text: a broken line is left out, and the text's end closes what is
-   * open.
+   * Like {@link #parse}, but lenient: an invalid line is skipped, and the end of the text closes
+   * open sections.
    */
   static ConfItem.Section readable(String text) {
     ConfParser parser = new ConfParser();
@@ -56,7 +59,7 @@ final class ConfParser {
       try {
         parser.line(i + 1, lines.get(i));
       } catch (InvalidInput broken) {
-        continue; // the others still tell something
+        continue; // the other lines are still useful
       }
     }
     while (parser.open.size() > 1) {

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The settings in a section of corosync.conf (corosync.conf(5)), for readers that have to go on
- * with any text: what Corosync would refuse is left out. {@link CorosyncConf} judges the file.
+ * The settings in a section of corosync.conf (corosync.conf(5)), for readers that must accept any
+ * text: lines that Corosync would reject are skipped. {@link CorosyncConf} validates the file.
  */
 public final class ConfSettings {
   private final ConfItem.Section section;
@@ -19,9 +19,7 @@ public final class ConfSettings {
     return new ConfSettings(ConfParser.readable(text));
   }
 
-  /**
-   * All sections of that name as one, as Corosync takes them; without settings if there is none.
-   */
+  /** Merges all sections of that name, as Corosync does; the result is empty if there is none. */
   public ConfSettings section(String name) {
     return new ConfSettings(section.merged(name));
   }

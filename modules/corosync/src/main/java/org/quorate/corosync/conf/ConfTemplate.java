@@ -3,7 +3,7 @@ package org.quorate.corosync.conf;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** How Quorate writes the parts of corosync.conf that it makes. */
+/** Templates for the parts of corosync.conf that Quorate generates. */
 final class ConfTemplate {
   /** A node that loses power is out of the membership 2.2 token timeouts later. */
   static final int TOKEN_MILLIS = 1000;

@@ -16,14 +16,14 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.FileText;
 
 /**
- * A corosync.conf. What it does not understand stays where and as it is; an unedited one is written
- * as the bytes it was read from. Every edit returns a new one whose config_version is one higher.
+ * A corosync.conf. Unknown content is preserved in place, and an unedited file is written back byte
+ * for byte. Every edit returns a new instance with config_version increased by one.
  *
- * <p>Whatever Corosync takes can be read. A value that Quorate needs and cannot use is refused by
- * the method that asks for it, with its line.
+ * <p>Any file that Corosync accepts can be parsed. A value that Quorate needs but cannot use is
+ * rejected, with its line number, by the method that accesses it.
  */
 public final class CorosyncConf {
-  /** What a file in /etc/pve can hold is far more than any node list needs. */
+  /** The file size limit of /etc/pve, far more than any node list needs. */
   public static final int BYTES_MAX = 1 << 20;
 
   private final FileText file;
@@ -48,7 +48,7 @@ public final class CorosyncConf {
     return parse(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** As {@link #parse(String)}, from a file as people save it. */
+  /** As {@link #parse(String)}, from the bytes of a file that a user may have edited. */
   public static CorosyncConf parse(byte[] file) {
     if (file.length > BYTES_MAX) {
       throw new InvalidInput("corosync.conf is larger than " + BYTES_MAX + " bytes");
@@ -84,8 +84,8 @@ public final class CorosyncConf {
   }
 
   /**
-   * Whether this is no cluster's but what Debian's package corosync brings: one node that only it
-   * itself can reach, of no version.
+   * Whether this is the example from Debian's corosync package rather than a cluster's file: one
+   * node reachable only from itself, and no version.
    */
   public boolean isExample() {
     return listed.size() == 1
@@ -94,14 +94,14 @@ public final class CorosyncConf {
         && totem.key("config_version").isEmpty();
   }
 
-  /** How packets travel; knet when the file does not say. */
+  /** The transport; knet by default. */
   public String transport() {
     return totem.value("transport").orElse("knet");
   }
 
   /**
-   * Votes that a quorum device adds to the nodes'; 0 without one. Where the file does not say, as
-   * many as it may have with any algorithm: the nodes' less one (corosync-qdevice(8)).
+   * The votes that a quorum device adds to the nodes' votes; 0 without one. The default is the
+   * maximum for any algorithm: the nodes' votes minus one (corosync-qdevice(8)).
    */
   public int deviceVotes() {
     ConfItem.Section device = root.merged("quorum").merged("device");
@@ -119,14 +119,15 @@ public final class CorosyncConf {
     return root.merged("quorum").merged("device").merged("net").value("host");
   }
 
-  /** By what the witness gives its votes; empty where the file does not say. */
+  /** The witness's voting algorithm; empty if the file does not specify one. */
   public String witnessAlgorithm() {
     return root.merged("quorum").merged("device").merged("net").value("algorithm").orElse("");
   }
 
   /**
-   * With a quorum device that asks a witness. An even number of nodes gets one vote more, which
-   * goes to one half when they fall apart; an odd number as many as let a single node go on.
+   * Returns a copy with a quorum device that uses a witness. An even number of nodes gets one more
+   * vote, which goes to one half in a split; an odd number gets enough votes for a single node to
+   * keep quorum.
    */
   public CorosyncConf withWitness(String host) {
     boolean even = nodes().stream().filter(node -> node.votes() > 0).count() % 2 == 0;
@@ -141,7 +142,7 @@ public final class CorosyncConf {
         "quorum",
         r -> {
           ConfItem.Section bare = r.editing("quorum", CorosyncConf::withoutDevices);
-          // Two nodes that each may go on alone need no witness, and must not have one.
+          // two_node lets each node keep quorum alone, which must not be combined with a witness.
           ConfItem.Section counted =
               bare.merged("quorum").key("two_node").isPresent()
                   ? bare.setting("quorum", "two_node", "0")
@@ -340,7 +341,7 @@ public final class CorosyncConf {
     return text();
   }
 
-  /** Reads the edited text again: an edit can make nothing that could not be read. */
+  /** Re-parses the edited text, so that an edit cannot produce an unreadable file. */
   private CorosyncConf edited(String section, UnaryOperator<ConfItem.Section> edit) {
     if (root.sections(section).findFirst().isEmpty()) {
       throw new InvalidInput("corosync.conf has no section '" + section + "' to edit");
@@ -353,9 +354,9 @@ public final class CorosyncConf {
   }
 
   /**
-   * The lowest node id that no node has.
+   * The lowest unused node id.
    *
-   * @param avoided are not to be given either
+   * @param avoided further ids to skip
    */
   public int freeNodeId(Set<Integer> avoided) {
     Set<Integer> taken = nodes().stream().map(ConfNode::nodeId).collect(Collectors.toSet());

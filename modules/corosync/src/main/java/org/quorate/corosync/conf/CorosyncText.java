@@ -5,9 +5,9 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.config.FileText;
 
 /**
- * A corosync.conf as Corosync reads it (its {@code exec/coroparse.c}): bytes without meaning beyond
- * ASCII, lines that end with '\n' or "\r\n". A byte-order mark is to it a part of the first key,
- * and it does not start; UTF-16 is nothing at all.
+ * A corosync.conf as Corosync reads it (its {@code exec/coroparse.c}): bytes with no meaning beyond
+ * ASCII, in lines that end with '\n' or "\r\n". Corosync treats a byte-order mark as part of the
+ * first key and fails to start, and cannot read UTF-16 at all.
  */
 public final class CorosyncText {
   /** Corosync reads lines into a buffer of 512 bytes, with the line's end and a NUL. */

@@ -3,8 +3,8 @@ package org.quorate.corosync.conf;
 import org.quorate.model.NodeName;
 
 /**
- * The name by which Quorate knows a node of Corosync's list. Corosync takes any text there, and an
- * address where there is no name; Quorate's names are a host's without its domain.
+ * The name by which Quorate knows a node in Corosync's list. Corosync accepts any text as a name,
+ * and uses an address if there is none; Quorate uses host names without the domain.
  */
 public final class ListedName {
   private static final int NAME_MAX = 63;

@@ -10,12 +10,12 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 
-/** A {@code node} section as it stands in the file; each value is judged when it is asked for. */
+/** A {@code node} section as written in the file; each value is validated on access. */
 record ListedNode(ConfItem.Section section) {
   private static final long UNSIGNED_MAX = 0xffff_ffffL;
   private static final Pattern RING = Pattern.compile("ring([0-7])_addr");
 
-  /** What the file calls it: its name, else its first address; empty when it has neither. */
+  /** Its name in the file, or else its first address; empty if it has neither. */
   String called() {
     return section.value("name").or(() -> section.value("ring0_addr")).orElse("");
   }
@@ -51,9 +51,9 @@ record ListedNode(ConfItem.Section section) {
   }
 
   /**
-   * Everything about it.
+   * Reads all its values.
    *
-   * @throws InvalidInput naming the line of what is missing or broken
+   * @throws InvalidInput naming the line of a missing or invalid value
    */
   ConfNode read() {
     int votes = section.key("quorum_votes").map(key -> number(key, Integer.MAX_VALUE)).orElse(1);
@@ -88,7 +88,7 @@ record ListedNode(ConfItem.Section section) {
     }
   }
 
-  /** Names the line, unless the innermost one is named already. */
+  /** Adds the line number to an error, unless it already names the innermost line. */
   static InvalidInput at(int line, InvalidInput refused) {
     String why = String.valueOf(refused.getMessage());
     return why.startsWith("corosync.conf line ")

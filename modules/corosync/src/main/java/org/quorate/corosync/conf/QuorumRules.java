@@ -8,13 +8,13 @@ import java.util.Set;
 import org.quorate.model.NodeName;
 
 /**
- * Who keeps quorum when nodes are lost together: votequorum(5), corosync-qdevice(8). {@code
- * wait_for_all} is not looked at: it matters when nodes boot.
+ * The rules that determine quorum when nodes fail together: votequorum(5), corosync-qdevice(8).
+ * {@code wait_for_all} is ignored, since it matters only when nodes boot.
  *
- * @param expectedVotes as configured; 0 = those of all nodes and the device
- * @param twoNode each of two nodes may go on alone
- * @param lastManStanding nodes that are gone count no more when the next ones go
- * @param tieBreaker which half goes on; empty = neither
+ * @param expectedVotes as configured; 0 = the votes of all nodes and the device
+ * @param twoNode each of two nodes keeps quorum alone
+ * @param lastManStanding nodes that have left no longer count when the next ones leave
+ * @param tieBreaker which half keeps quorum; empty = neither
  * @param device a quorum device; empty = none
  */
 public record QuorumRules(
@@ -29,9 +29,9 @@ public record QuorumRules(
       new QuorumRules(0, false, false, Optional.empty(), Optional.empty());
 
   /**
-   * The half with this node goes on.
+   * The half with this node keeps quorum.
    *
-   * @param preferred the nodes that decide, the first that was there before the loss alone
+   * @param preferred the deciding nodes; only the first that was a member before the failure counts
    */
   public record TieBreaker(List<NodeName> preferred) {
     public TieBreaker {
@@ -48,19 +48,19 @@ public record QuorumRules(
   }
 
   /**
-   * A quorum device, which sides with those that are left.
+   * A quorum device, which votes for the remaining nodes.
    *
-   * @param fromHalf it does so only with half of the nodes or more (algorithm ffsplit)
-   * @param voting false while it is offline or unreachable: its votes are expected and missing
+   * @param fromHalf it does so only for half of the nodes or more (algorithm ffsplit)
+   * @param voting false while it is offline or unreachable: its votes are expected but missing
    */
   public record Device(int votes, boolean fromHalf, boolean voting) {
-    /** One that works. */
+    /** A device that is voting. */
     public Device(int votes, boolean fromHalf) {
       this(votes, fromHalf, true);
     }
   }
 
-  /** The same, where the device gives its votes or does not. */
+  /** Returns a copy in which the device does or does not vote. */
   public QuorumRules withDeviceVoting(boolean voting) {
     return new QuorumRules(
         expectedVotes,
@@ -76,10 +76,10 @@ public record QuorumRules(
   }
 
   /**
-   * A count.
+   * A vote count.
    *
-   * @param votes that are there
-   * @param quorum that are needed
+   * @param votes present
+   * @param quorum the votes required
    */
   public record Count(int votes, int quorum) {
     public boolean isQuorate() {
@@ -140,11 +140,11 @@ public record QuorumRules(
   }
 
   /**
-   * Counts the votes of those that are left.
+   * Counts the votes of the remaining nodes.
    *
    * @param votes of all nodes
-   * @param before the nodes that are there now
-   * @param left those of them that stay
+   * @param before the current members
+   * @param left those of them that remain
    */
   public Count count(Map<NodeName, Integer> votes, Set<NodeName> before, Set<NodeName> left) {
     int ofDevice = device.map(Device::votes).orElse(0);

@@ -8,7 +8,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 
 /**
- * Who votes, as {@code corosync.conf} says.
+ * The votes as configured in {@code corosync.conf}.
  *
  * @param nodes the votes of each configured node
  * @param rules by which they are counted

@@ -8,7 +8,10 @@ final class Whitespace {
     return strip(text, " \t");
   }
 
-  /** Without the colons and braces at its end too: {@code quorum: {} opens the section quorum. */
+  /**
+   * Also strips trailing colons and braces, since Corosync accepts a colon between a section's name
+   * and its opening brace.
+   */
   static String stripName(String text) {
     return strip(text, " \t:{");
   }

@@ -1,5 +1,5 @@
 /**
- * corosync.conf: read, edited and written without losing what is not understood. The door is {@link
+ * Reads, edits and writes corosync.conf, preserving unknown content. The entry point is {@link
  * org.quorate.corosync.conf.CorosyncConf}.
  */
 @NullMarked

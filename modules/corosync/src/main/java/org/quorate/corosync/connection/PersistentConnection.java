@@ -4,16 +4,16 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.corosync.CorosyncUnavailable;
 
 /**
- * A connection for questions that are asked again and again: opened by the first one, and anew
- * after corosync ended. Each opening maps memory here and in corosync, whose thread passes the
- * token on meanwhile; a question does not. For one thread.
+ * A reusable connection for repeated queries: opened by the first query, and reopened after
+ * corosync has exited. Opening a connection maps memory here and in corosync, on the thread that
+ * also forwards the token; a query does not. Not thread-safe.
  *
  * @param <C> the connection, for example {@link org.quorate.corosync.cmap.Cmap}
  */
 public final class PersistentConnection<C extends AutoCloseable> implements AutoCloseable {
   private final Opener<C> opener;
 
-  /** Set by the first question, cleared when one fails. */
+  /** Set by the first query, cleared when a query fails. */
   private @Nullable C connection;
 
   /** Makes one connection. */
@@ -21,7 +21,7 @@ public final class PersistentConnection<C extends AutoCloseable> implements Auto
     C open() throws CorosyncUnavailable;
   }
 
-  /** Asks by the connection. */
+  /** A query on the connection. */
   public interface Question<C, T> {
     T ask(C connection) throws CorosyncUnavailable;
   }
@@ -31,9 +31,9 @@ public final class PersistentConnection<C extends AutoCloseable> implements Auto
   }
 
   /**
-   * Asks, once more by a new connection when corosync has ended since the last question.
+   * Runs the query, and retries on a new connection if corosync has exited since the last one.
    *
-   * @throws CorosyncUnavailable when a new one brings no answer either
+   * @throws CorosyncUnavailable if the new connection fails too
    */
   public <T> T ask(Question<C, T> question) throws CorosyncUnavailable {
     C kept = connection;

@@ -26,18 +26,19 @@ public final class Reconnect<C extends AutoCloseable> implements AutoCloseable {
   /** Makes one connection. */
   public interface Opener<C> {
     /**
-     * @param lost to be told, once and from any thread, why the connection is gone
-     * @throws CorosyncUnavailable when there is none now; it is tried again
+     * @param lost must be called with the reason when the connection is lost, once and from any
+     *     thread
+     * @throws CorosyncUnavailable if no connection is possible now; it is retried
      */
     C open(Consumer<String> lost) throws CorosyncUnavailable;
   }
 
-  /** Called alternately, connected first, in the thread of the reconnecting. */
+  /** Its methods are called alternately, connected first, on the reconnecting thread. */
   public interface Listener<C> {
     /**
-     * The connection stands; here it is started ({@code join}, {@code start}).
+     * The connection is established; start it here ({@code join}, {@code start}).
      *
-     * @throws CorosyncUnavailable when it broke at once: {@code lost} follows and it is tried again
+     * @throws CorosyncUnavailable if it broke immediately: {@code lost} follows and it is retried
      */
     void connected(C connection) throws CorosyncUnavailable;
 
@@ -62,7 +63,7 @@ public final class Reconnect<C extends AutoCloseable> implements AutoCloseable {
     return reconnect;
   }
 
-  /** Closes the connection without telling the listener, and stops trying. */
+  /** Closes the connection without notifying the listener, and stops retrying. */
   @Override
   public void close() {
     closed = true;
@@ -86,7 +87,7 @@ public final class Reconnect<C extends AutoCloseable> implements AutoCloseable {
         log.info("{}: connected to corosync", name);
         told = "";
         use(connection, lost);
-        period = pause(RetryPeriod.first()); // it is never back sooner
+        period = pause(RetryPeriod.first()); // corosync never restarts faster
       } catch (CorosyncUnavailable unavailable) {
         String why = String.valueOf(unavailable.getMessage());
         if (!why.equals(told)) {

@@ -15,10 +15,10 @@ import org.quorate.corosync.ffm.UpcallGuard;
 
 /**
  * One process group on the local corosync: {@link #connect}, {@link #join}, {@link #mcast}. A
- * connection is for one group and one life of corosync; after {@link CpgListener#lost} make a new
+ * connection serves one group and one corosync process; after {@link CpgListener#lost} create a new
  * one (see {@link org.quorate.corosync.connection.Reconnect}).
  *
- * <p>Every method may be called from every thread.
+ * <p>All methods are thread-safe.
  */
 public final class Cpg implements AutoCloseable {
   private static final int CPG_MODEL_V1 = 1;
@@ -104,9 +104,9 @@ public final class Cpg implements AutoCloseable {
   }
 
   /**
-   * Sends a message to every member, this one included. A message of more than about 1 MB is split
-   * and joined by libcpg. Repeats for about 10 s while corosync is busy, less when the thread is
-   * interrupted; a listener that waits so long hears nothing meanwhile.
+   * Sends a message to every member, including this one. libcpg fragments and reassembles a message
+   * of more than about 1 MB. Retries for about 10 s while corosync is busy, or less if the thread
+   * is interrupted; a listener that blocks here receives nothing meanwhile.
    */
   public SendOutcome mcast(byte[] message) {
     try (Arena arena = Arena.ofConfined()) {
@@ -155,8 +155,8 @@ public final class Cpg implements AutoCloseable {
   }
 
   /**
-   * Ends the connection; after it returns nothing is called any more, except that a listener that
-   * calls it itself goes on to its end. The caller must not hold a lock that the listener takes.
+   * Closes the connection. No callback runs after this returns, except that a listener that calls
+   * it runs to completion. The caller must not hold a lock that the listener takes.
    */
   @Override
   public void close() {

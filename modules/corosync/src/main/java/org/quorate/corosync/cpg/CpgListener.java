@@ -3,12 +3,12 @@ package org.quorate.corosync.cpg;
 import java.util.List;
 
 /**
- * What happens in a group, in the same order in every member. All methods are called in one thread
- * of the connection (8 MiB stack), one at a time; it may send, and may close the connection, but
- * while it runs nothing else is delivered, so it must not wait for a delivery.
+ * Receives a group's events, in the same order on every member. All methods are called one at a
+ * time on the connection's thread (8 MiB stack). A listener may send and may close the connection,
+ * but nothing else is delivered while it runs, so it must not wait for a delivery.
  */
 public interface CpgListener {
-  /** A message, own ones included. The array is the listener's. */
+  /** Delivers a message, including this process's own. The listener owns the array. */
   void deliver(CpgMember sender, byte[] message);
 
   /**

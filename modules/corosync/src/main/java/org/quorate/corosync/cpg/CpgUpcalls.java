@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
-/** What libcpg calls, turned into calls of a {@link CpgListener}. Everything is copied out. */
+/** Translates libcpg's callbacks into calls of a {@link CpgListener}. All data is copied. */
 final class CpgUpcalls {
   private static final int CPG_MODEL_V1 = 1;
   private static final long MODEL_V1_BYTES = 40; // cpg_model_v1_data_t

@@ -5,10 +5,10 @@ public enum SendOutcome {
   /** Corosync has it and delivers it to every member, unless this node's corosync dies first. */
   SENT,
   /**
-   * Surely not sent: flow control or a membership change lasted longer than the retries, or the
-   * membership changed between the parts of a large message.
+   * Definitely not sent: flow control or a membership change lasted longer than the retries, or the
+   * membership changed between the fragments of a large message.
    */
   BUSY,
-  /** May have been sent: the connection broke. The listener is told {@code lost}. */
+  /** May have been sent: the connection broke. The listener receives {@code lost}. */
   LOST
 }

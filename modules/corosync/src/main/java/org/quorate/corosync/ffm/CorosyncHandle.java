@@ -9,16 +9,16 @@ import java.util.function.Function;
 import org.quorate.corosync.CorosyncUnavailable;
 
 /**
- * An open connection of one of the libraries, for requests: one at a time, because libqb's request
- * channel holds one request and its answer, and none once it is closed. Events go another way and
- * need no lock.
+ * An open connection of one of the libraries. Requests are serialized, because libqb's request
+ * channel holds one request and its response, and are refused once it is closed. Events use a
+ * separate channel and need no lock.
  */
 public final class CorosyncHandle implements AutoCloseable {
   private static final int CS_DISPATCH_ONE_NONBLOCKING = 4;
 
   /**
-   * One connection of this process is made at a time: of several made at once, one was now and then
-   * refused as if Corosync did not run.
+   * Serializes this process's connection attempts: concurrent attempts were occasionally refused as
+   * if Corosync were not running.
    */
   private static final Object CONNECTING = new Object();
 
@@ -66,7 +66,10 @@ public final class CorosyncHandle implements AutoCloseable {
     return closed ? CsResult.BAD_HANDLE : call.apply(handle);
   }
 
-  /** One request, repeated while corosync says TRY_AGAIN; other requests may pass in the pauses. */
+  /**
+   * One request, retried while corosync returns TRY_AGAIN; other requests may run between the
+   * retries.
+   */
   public CsResult requestPatiently(Function<Long, CsResult> call) {
     return Retries.patiently(() -> request(call));
   }

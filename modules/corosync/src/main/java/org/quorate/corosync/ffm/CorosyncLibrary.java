@@ -18,7 +18,7 @@ public enum CorosyncLibrary {
 
   private final String soName;
 
-  /** Each is made once: linking one takes longer than a thousand calls of it. */
+  /** Caches the functions: linking one takes longer than a thousand calls. */
   private final Map<String, NativeFunction> functions = new ConcurrentHashMap<>();
 
   private @Nullable SymbolLookup symbols;

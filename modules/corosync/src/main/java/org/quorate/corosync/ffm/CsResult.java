@@ -20,7 +20,10 @@ public record CsResult(int code) {
   public static final CsResult NOT_EXIST = new CsResult(12);
   public static final CsResult EXIST = new CsResult(14);
 
-  /** A membership change came between the parts of a large message: it is surely not delivered. */
+  /**
+   * The membership changed between the fragments of a large message, which is definitely not
+   * delivered.
+   */
   public static final CsResult INTERRUPT = new CsResult(16);
 
   /** Also what libcfg answers about a node that knet does not know. */
@@ -29,7 +32,7 @@ public record CsResult(int code) {
   /** Also "no more" at the end of an iteration. */
   public static final CsResult NO_SECTIONS = new CsResult(27);
 
-  /** Nobody listens where Corosync should, or it ended since. */
+  /** Whether Corosync is not listening, or has exited since the connection was made. */
   public boolean isGone() {
     return equals(LIBRARY) || equals(BAD_HANDLE);
   }

@@ -42,12 +42,12 @@ public final class DispatchLoop implements AutoCloseable {
 
   /**
    * @param name of the thread
-   * @param descriptor becomes readable when events wait ({@code *_fd_get})
-   * @param guard around the listener that hears the events
-   * @param dispatchOne delivers at most one event without waiting; TRY_AGAIN when there is none
-   * @param release frees the connection; called once, in the thread, when nothing is delivered any
-   *     more
-   * @param lost told why, after {@code release}, unless the loop ended by {@link #close}
+   * @param descriptor becomes readable when events are pending ({@code *_fd_get})
+   * @param guard wraps the listener that receives the events
+   * @param dispatchOne delivers at most one event without blocking; TRY_AGAIN if there is none
+   * @param release frees the connection; called once, on the thread, after the last delivery
+   * @param lost receives the reason, after {@code release}, unless the loop was ended by {@link
+   *     #close}
    */
   public static DispatchLoop create(
       String name,
@@ -73,7 +73,7 @@ public final class DispatchLoop implements AutoCloseable {
   public void close() {
     closed = true;
     guard.silence();
-    start(); // one that never ran only releases
+    start(); // a loop that never ran only releases the connection
     synchronized (this) {
       if (!ended) {
         LibC.signal(wakeUp);
@@ -114,7 +114,7 @@ public final class DispatchLoop implements AutoCloseable {
     }
   }
 
-  /** Delivers what waits. Returns why the connection is lost, null when it is not. */
+  /** Delivers the pending events. Returns why the connection was lost, or null if it is intact. */
   private @Nullable String drain() {
     while (!closed) {
       CsResult result = dispatchOne.get();

@@ -33,7 +33,7 @@ public final class NativeFunction {
     return new CsResult(callInt(arguments));
   }
 
-  /** Calls it and refuses every answer but OK. */
+  /** Calls it and throws on any result but OK. */
   public void require(Object... arguments) throws CorosyncUnavailable {
     call(arguments).orThrow(name);
   }

@@ -13,14 +13,14 @@ public final class Retries {
 
   static final long FAST_PAUSE_MICROS = 200;
 
-  /** As patient as pmxcfs, so that mixed clusters behave alike: 100 times 100 ms. */
+  /** The same retries as pmxcfs, so that mixed clusters behave alike: 100 times 100 ms. */
   static final int SLOW_TRIES = 100;
 
   static final long SLOW_PAUSE_MICROS = 100_000;
 
   /**
-   * A Corosync that is there may refuse a connection once; one that is not is found out about in a
-   * fifth of a second.
+   * A running Corosync may refuse a connection once; a stopped one is detected within a fifth of a
+   * second.
    */
   static final int CONNECT_TRIES = 10;
 
@@ -28,7 +28,10 @@ public final class Retries {
 
   private Retries() {}
 
-  /** As {@link #patiently}, and repeats a few times too when nobody seems to listen. */
+  /**
+   * Like {@link #patiently}, but also retries a few times if Corosync does not seem to be
+   * listening.
+   */
   public static CsResult connecting(Supplier<CsResult> connect) {
     CsResult result = patiently(connect);
     for (int tries = 1; tries < CONNECT_TRIES && result.equals(CsResult.LIBRARY); tries++) {

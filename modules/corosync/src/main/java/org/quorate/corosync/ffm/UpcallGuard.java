@@ -5,9 +5,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Between C code and a listener: nothing may be thrown through C code, it would end the JVM. A
- * listener that fails hears no more events and loses its connection, because a machine that missed
- * an event must start afresh.
+ * Shields C code from a listener's exceptions, which would terminate the JVM. A listener that fails
+ * receives no more events and loses its connection, because a state machine that missed an event
+ * must start afresh.
  */
 public final class UpcallGuard {
   private static final Logger log = LoggerFactory.getLogger(UpcallGuard.class);

@@ -14,7 +14,7 @@ import java.lang.invoke.MethodHandles;
 import java.util.Arrays;
 import org.quorate.corosync.ffm.UpcallGuard;
 
-/** What libquorum calls, turned into calls of a {@link QuorumListener}. */
+/** Translates libquorum's callbacks into calls of a {@link QuorumListener}. */
 final class QuorumUpcalls {
   private static final int QUORUM_MODEL_V1 = 1;
   private static final long MODEL_V1_BYTES = 24; // quorum_model_v1_data_t
@@ -72,7 +72,10 @@ final class QuorumUpcalls {
                         .toList())));
   }
 
-  @SuppressWarnings({"unused", "TooManyParameters"}) // called by libquorum; the above says it all
+  @SuppressWarnings({
+    "unused",
+    "TooManyParameters"
+  }) // called by libquorum; redundant with the callback above
   private void nodelistNotify(
       long handle,
       MemorySegment ring,

@@ -8,7 +8,10 @@ import org.quorate.corosync.ffm.CorosyncHandle;
 import org.quorate.corosync.ffm.DispatchLoop;
 import org.quorate.corosync.ffm.UpcallGuard;
 
-/** Streams quorum and membership of the local corosync to a listener, for one life of corosync. */
+/**
+ * Streams quorum and membership of the local corosync to a listener; valid for one corosync
+ * process.
+ */
 public final class QuorumWatch implements AutoCloseable {
   private static final int QUORUM_MODEL_V1 = 1;
   private static final int TRACK_CURRENT_AND_CHANGES = 1 | 2;
@@ -76,7 +79,7 @@ public final class QuorumWatch implements AutoCloseable {
     loop.start();
   }
 
-  /** Ends the connection; after it returns nothing is called any more. */
+  /** Closes the connection; no callback runs after this returns. */
   @Override
   public void close() {
     loop.close();

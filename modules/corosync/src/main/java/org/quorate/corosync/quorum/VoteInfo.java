@@ -5,13 +5,13 @@ import java.util.Set;
 /**
  * One node's votes, and the cluster's as the local corosync counts them.
  *
- * @param nodeId whose votes; 0 is the quorum device
- * @param nodeVotes what this node counts
- * @param nodeExpected expected votes as that node has them configured
- * @param highestExpected the largest expected votes any member has
+ * @param nodeId the node that this describes; 0 is the quorum device
+ * @param nodeVotes that node's votes
+ * @param nodeExpected the expected votes configured on that node
+ * @param highestExpected the highest expected votes of any member
  * @param totalVotes of the members
- * @param quorum votes needed to act
- * @param deviceVotes what the quorum device counts
+ * @param quorum the votes required for quorum
+ * @param deviceVotes the quorum device's votes
  * @param deviceName empty without a quorum device
  */
 public record VoteInfo(

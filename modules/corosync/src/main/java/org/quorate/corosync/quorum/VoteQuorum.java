@@ -14,7 +14,7 @@ import org.quorate.corosync.ffm.CsResult;
 import org.quorate.corosync.ffm.NativeFunction;
 import org.quorate.model.InvalidInput;
 
-/** Questions and orders about votes, to the local corosync, for one life of corosync. */
+/** Queries and sets votes on the local corosync; valid for one corosync process. */
 public final class VoteQuorum implements AutoCloseable {
   /** The node id under which the quorum device votes. */
   public static final int DEVICE_NODE_ID = 0;
@@ -49,9 +49,9 @@ public final class VoteQuorum implements AutoCloseable {
   }
 
   /**
-   * About a node that is or was a member, or the quorum device ({@link #DEVICE_NODE_ID}); empty
-   * when votequorum does not know it. The total counts the quorum device only when the node asked
-   * about has its vote: what Corosync itself goes by is the answer about the local node.
+   * The votes of a current or former member, or of the quorum device ({@link #DEVICE_NODE_ID});
+   * empty if votequorum does not know it. The total includes the quorum device only if the queried
+   * node has its vote; Corosync itself uses the result for the local node.
    */
   public Optional<VoteInfo> info(int nodeId) throws CorosyncUnavailable {
     try (Arena arena = Arena.ofConfined()) {
@@ -83,7 +83,7 @@ public final class VoteQuorum implements AutoCloseable {
     result.orThrow(setExpected.name());
   }
 
-  /** Sets what a node counts, until corosync restarts. */
+  /** Sets a node's votes until corosync restarts. */
   public void setVotes(int nodeId, int votes) throws CorosyncUnavailable {
     handle.requestPatiently(h -> setVotes.call(h, nodeId, votes)).orThrow(setVotes.name());
   }

@@ -1,6 +1,6 @@
 /**
- * Who is a member and whether this side may act: quorum notifications (libquorum) and votes
- * (libvotequorum). The doors are {@link org.quorate.corosync.quorum.QuorumWatch} and {@link
+ * Membership and quorum: quorum notifications (libquorum) and votes (libvotequorum). The entry
+ * points are {@link org.quorate.corosync.quorum.QuorumWatch} and {@link
  * org.quorate.corosync.quorum.VoteQuorum}.
  */
 @NullMarked

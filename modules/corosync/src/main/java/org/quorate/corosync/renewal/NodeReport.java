@@ -5,11 +5,11 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.model.NodeName;
 
 /**
- * What another node of the cluster answered, whose certificate proved its name.
+ * The response of another cluster node, authenticated by its certificate.
  *
- * @param nodeId its number in Corosync
+ * @param nodeId its Corosync node ID
  * @param quorate whether its Corosync has quorum
- * @param members node ids in its quorum membership; empty while its Corosync does not run
+ * @param members node ids in its quorum membership; empty while its Corosync is not running
  * @param conf the corosync.conf that its Corosync reads
  */
 public record NodeReport(

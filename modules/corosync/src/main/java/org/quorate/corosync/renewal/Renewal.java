@@ -11,8 +11,8 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.model.NodeName;
 
 /**
- * Judges which corosync.conf a node takes that was off while the cluster changed its own. Corosync
- * itself lets no node in that has an older one than the others.
+ * Decides which corosync.conf a node adopts if it was off while the cluster changed the file.
+ * Corosync itself does not admit a node whose configuration is older than the others'.
  *
  * <table>
  *   <caption>The answers of the nodes that could be asked</caption>
@@ -28,10 +28,10 @@ import org.quorate.model.NodeName;
  *   <tr><td>nobody</td><td>has this node, and they are fewer</td><td>undecided</td></tr>
  * </table>
  *
- * <p>With quorum, the newest of a membership counts: a change is on its way to the others. Without,
- * a configuration may be what one side of a split made for itself; where more than half of its
- * votes answer and have no quorum, no other side has any either. This is what comes up after a
- * power cut of the whole house, when nobody could form a quorum with the nodes that are behind.
+ * <p>With quorum, the membership's newest file counts, since a change is still propagating.
+ * Without, a configuration may be what one side of a split made for itself; where more than half of
+ * its votes answer and have no quorum, no other side has any either. This case arises after a
+ * site-wide power failure, when no quorum could form with the nodes that are out of date.
  */
 public final class Renewal {
   private static final Comparator<NodeReport> BY_VERSION =
@@ -42,8 +42,9 @@ public final class Renewal {
   /**
    * @param own this node's configuration
    * @param self this node's name
-   * @param selfId its number in Corosync
-   * @param reports of nodes that are or were in one cluster with it; other clusters' are ignored
+   * @param selfId its Corosync node ID
+   * @param reports of nodes that are or were in the same cluster; those of other clusters are
+   *     ignored
    */
   public static Verdict judge(
       CorosyncConf own, NodeName self, int selfId, List<NodeReport> reports) {

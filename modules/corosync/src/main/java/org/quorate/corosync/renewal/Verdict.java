@@ -5,10 +5,12 @@ import org.quorate.model.NodeName;
 
 /** What a node without quorum is to do about its corosync.conf. */
 public sealed interface Verdict {
-  /** Keep it: nobody has a newer one, so this is not what keeps the node outside. */
+  /**
+   * Keep the file: no node has a newer one, so it is not what keeps this node out of the cluster.
+   */
   record Current() implements Verdict {}
 
-  /** Take this one over and start Corosync with it. */
+  /** Adopt this file and start Corosync with it. */
   record Take(CorosyncConf conf, NodeName from) implements Verdict {}
 
   /**
@@ -20,9 +22,9 @@ public sealed interface Verdict {
   record Removed(long version, NodeName from) implements Verdict {}
 
   /**
-   * Keep it for now, and ask again.
+   * Keep the file for now, and ask again later.
    *
-   * @param why a part of a sentence: what speaks against the newer one
+   * @param why a phrase that gives the objection to the newer file
    */
   record Undecided(long newest, String why) implements Verdict {}
 }

@@ -1,6 +1,6 @@
 /**
- * Whether a node without quorum takes over a newer corosync.conf from the others. The door is
- * {@link org.quorate.corosync.renewal.Renewal}; nothing here touches files or nodes.
+ * Decides whether a node without quorum adopts a newer corosync.conf from other nodes. The entry
+ * point is {@link org.quorate.corosync.renewal.Renewal}; nothing here accesses files or nodes.
  */
 @NullMarked
 package org.quorate.corosync.renewal;

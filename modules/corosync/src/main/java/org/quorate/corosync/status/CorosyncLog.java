@@ -58,7 +58,7 @@ final class CorosyncLog {
     }
   }
 
-  /** Syslog has everybody's lines; those of Corosync name a subsystem in brackets. */
+  /** Syslog mixes all programs' lines; Corosync's name a subsystem in brackets. */
   private static List<String> corosync(String text) {
     return text.lines().filter(line -> line.matches(".*\\[[A-Z]+ *\\] .*")).toList();
   }

@@ -6,13 +6,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What Corosync wrote to its log before it ended. */
+/** Extracts from Corosync's log the reason why it exited. */
 final class ExitLog {
   private static final Pattern OTHER_VERSION =
       Pattern.compile(
           "Received config version \\((\\d+)\\) is different than my config version \\((\\d+)\\)");
 
-  /** Before the message stand time, host and process, or a level, and the subsystem. */
+  /** The message is preceded by time, host and process, or by a level, and by the subsystem. */
   private static final Pattern MESSAGE = Pattern.compile(".*?\\[[A-Z]+ *\\] (.*)");
 
   private static final Pattern STARTS = Pattern.compile("Corosync Cluster Engine .*starting up");
@@ -20,10 +20,10 @@ final class ExitLog {
 
   private String before = "";
 
-  /** Why the run that the log is at ended or will; null when it does not say. */
+  /** Why the run currently being parsed exited or will exit; null if the log gives no reason. */
   private @Nullable String why;
 
-  /** The same of the run before. */
+  /** The corresponding reason for the previous run. */
   private @Nullable String whyBefore;
 
   private boolean ended = true;
@@ -31,8 +31,8 @@ final class ExitLog {
   private ExitLog() {}
 
   /**
-   * Why the last Corosync ended, as a part of a sentence; empty when its log does not say. While
-   * one is just starting, why the one before did.
+   * Why Corosync last exited, as a phrase; empty if its log gives no reason. While Corosync is
+   * starting, this is the reason for the previous run.
    *
    * @param log the newest lines last
    */

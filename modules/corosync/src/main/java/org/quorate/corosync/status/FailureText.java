@@ -7,8 +7,8 @@ import org.quorate.corosync.quorum.VoteInfo;
 import org.quorate.corosync.quorum.VoteQuorum;
 
 /**
- * Says in words why a cluster is quorate or not, and how many more nodes may fail at once. No line
- * of it reads like one of {@link StatusText}, for scripts search those.
+ * Explains why a cluster is or is not quorate, and how many more simultaneous node failures it
+ * tolerates. No line resembles a line of {@link StatusText}, because scripts search for those.
  */
 public final class FailureText {
   private FailureText() {}
@@ -19,9 +19,9 @@ public final class FailureText {
   }
 
   /**
-   * How many more nodes may fail at once, whichever they are.
+   * How many more arbitrary nodes may fail at once.
    *
-   * @param witness whether the quorum device goes on giving its votes
+   * @param witness whether the quorum device keeps voting
    */
   static int bearable(ClusterStatus status, boolean witness) {
     List<Integer> nodes =

@@ -8,15 +8,16 @@ import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * What keeps this node outside its cluster, as quorate-api found out, for {@code pvecm status}: a
- * sentence in a file below /run/quorate, so that it is there when quorate-api does not run.
+ * Why this node cannot join its cluster, as determined by quorate-api, for {@code pvecm status}.
+ * The sentence is stored in a file below /run/quorate, so it is available when quorate-api is not
+ * running.
  */
 public final class IsolationReason {
   private static final Path RUN = Path.of("/run/quorate");
 
   private final Path file;
 
-  /** Is there while the cluster does not have this node any more. */
+  /** A marker file that exists while this node is removed from the cluster. */
   private final Path removed;
 
   /**
@@ -41,12 +42,12 @@ public final class IsolationReason {
     }
   }
 
-  /** Whether the cluster does not have this node any more. */
+  /** Whether this node has been removed from the cluster. */
   public boolean isRemoved() {
     return Files.exists(removed);
   }
 
-  /** As {@link #because}, when the cluster does not have this node any more. */
+  /** As {@link #because}, for a node that has been removed from the cluster. */
   public boolean becauseRemoved(String sentence) throws IOException {
     boolean news = because(sentence);
     Files.write(removed, new byte[0]);

@@ -60,7 +60,7 @@ public final class StatusReader {
             "start it with 'systemctl start corosync'; if it exits again, see 'journalctl -u corosync'");
   }
 
-  /** Without a configuration, or with nothing but the example that Debian's package brings. */
+  /** Whether the node has no configuration, or only the example from Debian's package. */
   private static boolean standsAlone() {
     try {
       return CorosyncConf.parse(ReadLimit.DEFAULT.readBytes(CONFIGURATION)).isExample();
@@ -145,7 +145,7 @@ public final class StatusReader {
     return new ClusterStatus.Member(VoteQuorum.DEVICE_NODE_ID, counted, name, name, false, "");
   }
 
-  /** What a node says of the quorum device. */
+  /** A node's quorum device flags. */
   static String device(VoteInfo info) {
     if (!info.has(VoteFlag.DEVICE_REGISTERED)) {
       return "NR";

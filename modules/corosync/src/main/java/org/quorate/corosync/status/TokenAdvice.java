@@ -8,26 +8,26 @@ import org.quorate.corosync.cmap.Cmap;
 import org.quorate.corosync.cmap.CmapNode;
 
 /**
- * Whether Corosync's token timeout suits the distance between the nodes. The token visits every
- * node in turn; one that is late is sent again after a fraction of the timeout, and when it stays
- * away for all of it, a node is taken for lost (corosync.conf(5)). A timeout that is longer than
- * needed only delays the news of a loss.
+ * Checks whether Corosync's token timeout suits the latency between the nodes. The token visits
+ * every node in turn. A late token is retransmitted after a fraction of the timeout, and a node is
+ * declared lost when the whole timeout expires (corosync.conf(5)). An unnecessarily long timeout
+ * only delays failure detection.
  *
- * @param latencyMs how long a message to the farthest node and back takes
- * @param runtimeMs the timeout in force, with what it grows by for each node
- * @param grownMs how much of it that growth is
+ * @param latencyMs the round-trip time to the farthest node
+ * @param runtimeMs the effective timeout, including the per-node increment
+ * @param grownMs the per-node increment's share of it
  */
 public record TokenAdvice(double latencyMs, long runtimeMs, long grownMs) {
-  /** Nearer nodes are in one room: nothing is to be said. */
+  /** Nodes with less latency are on one local network and need no advice. */
   private static final double NEAR_MS = 1;
 
-  /** Corosync sends a token again four times within the timeout. */
+  /** Corosync retransmits a token four times within the timeout. */
   private static final double RESENDS = 4.2;
 
-  /** How much longer than the way there and back the token is under way while all nodes write. */
+  /** The token's rotation time as a multiple of the round-trip time, while all nodes write. */
   private static final double BUSY = 5;
 
-  /** So that one that is late all the same is not sent twice. */
+  /** A safety factor, so that a token that is still late is not retransmitted. */
   private static final double MARGIN = 2;
 
   private static final long STEP_MS = 100;
@@ -54,7 +54,9 @@ public record TokenAdvice(double latencyMs, long runtimeMs, long grownMs) {
     }
   }
 
-  /** What 'token' in corosync.conf should be at least; empty when it is enough. */
+  /**
+   * The minimum recommended value of 'token' in corosync.conf; empty if the current value suffices.
+   */
   Optional<Long> longer() {
     double needed = RESENDS * MARGIN * BUSY * latencyMs;
     return needed <= runtimeMs
@@ -62,7 +64,7 @@ public record TokenAdvice(double latencyMs, long runtimeMs, long grownMs) {
         : Optional.of((long) Math.ceil((needed - grownMs) / STEP_MS) * STEP_MS);
   }
 
-  /** A section of {@code pvecm status}; empty for nodes in one room. */
+  /** A section of {@code pvecm status}; empty for nodes on one local network. */
   String text() {
     if (latencyMs < NEAR_MS || runtimeMs == 0) {
       return "";

@@ -1,5 +1,5 @@
 /**
- * What {@code pvecm status} and {@code pvecm nodes} show. The doors are {@link
+ * The output of {@code pvecm status} and {@code pvecm nodes}. The entry points are {@link
  * org.quorate.corosync.status.ClusterStatus} and {@link org.quorate.corosync.status.StatusText}.
  */
 @NullMarked

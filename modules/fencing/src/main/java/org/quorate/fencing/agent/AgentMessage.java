@@ -5,7 +5,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Picks from an agent's output, whose secrets are masked, what an administrator needs. */
+/**
+ * Extracts the message that an administrator needs from an agent's output, whose secrets are
+ * already masked.
+ */
 final class AgentMessage {
   /** Enough for an error with a URL; the text goes into the ledger and into status lines. */
   private static final int LENGTH_MAX = 160;

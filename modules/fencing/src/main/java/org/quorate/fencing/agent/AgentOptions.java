@@ -17,20 +17,21 @@ import org.quorate.model.config.FileText;
 import org.quorate.model.config.Flag;
 import org.quorate.model.io.ReadLimit;
 
-/** What an agent is given: its standard input and environment. */
+/** The input of an agent: its standard input and environment. */
 final class AgentOptions {
   private static final int SECRET_FILE_MAX = 4096;
 
-  /** Keys that would change what is done, or write somewhere; an agent's other options pass. */
+  /** Keys that would change the action or write to a file; all other options are passed through. */
   private static final Set<String> REFUSED = Set.of("action", "option", "debug", "debug_file");
 
   /**
-   * {@code quiet} hides the reason of a failure, which tells an agent that failed from one that
-   * says "off". With the others an agent asks no device and exits with 0, which would read as "on".
+   * {@code quiet} hides the reason of a failure, which distinguishes a failed agent from one that
+   * reports "off". With the other options an agent queries no device and exits with 0, which would
+   * read as "on".
    */
   private static final Set<String> LEFT_OUT = Set.of("quiet", "help", "version");
 
-  /** Flags that are off by default, and that the agents take for on with any value, 0 too. */
+  /** Flags that are off by default, and that the agents treat as on with any value, even 0. */
   private static final Set<String> ON_IF_PRESENT =
       Set.of(
           "missing_as_off",
@@ -59,7 +60,7 @@ final class AgentOptions {
   private static final Map<String, String> ENVIRONMENT =
       Map.of("PATH", "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL", "C");
 
-  /** Asks an agent of what it can do; it needs no device for that. */
+  /** Requests an agent's metadata, which needs no device. */
   static final Prepared METADATA = new Prepared("action=metadata\n", ENVIRONMENT);
 
   Prepared prepare(FenceSwitch device, FenceAction action) throws IOException {
@@ -85,7 +86,7 @@ final class AgentOptions {
     return new Prepared(input.toString(), environment);
   }
 
-  /** What nobody may set, whoever writes the file. */
+  /** Refuses options that are never allowed, regardless of who wrote the file. */
   static void refuse(Map<String, String> options) {
     for (String key : options.keySet()) {
       if (REFUSED.contains(SwitchTarget.canonicalName(key))) {
@@ -100,8 +101,8 @@ final class AgentOptions {
   }
 
   /**
-   * Agents strip blanks at the end of a line, and one pair of quotes around a value: such a value
-   * is given in quotes, so that it arrives as it is.
+   * Quotes a value that the agent would otherwise alter: agents strip trailing blanks, and one pair
+   * of quotes around a value.
    */
   private static String kept(String value) {
     boolean quoted = value.length() > 1 && value.startsWith("\"") && value.endsWith("\"");

@@ -7,12 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Reads all that an agent says, so that it never blocks, and keeps the beginning. */
+/** Drains an agent's output, so that the agent never blocks, and keeps the beginning. */
 final class AgentOutput {
   /** The longest metadata of the package has 20 KiB. */
   private static final int KEPT_MAX = 128 << 10;
 
-  /** A child that the agent left behind may hold its output open for ever. */
+  /** An orphaned child of the agent may hold its output open indefinitely. */
   private static final long REST_MS = 200;
 
   private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
@@ -33,7 +33,7 @@ final class AgentOutput {
         keep(chunk, n);
       }
     } catch (IOException closed) {
-      // What came until then is what there is.
+      // Use the output received so far.
     } finally {
       ended.countDown();
     }
@@ -43,7 +43,7 @@ final class AgentOutput {
     kept.write(chunk, 0, Math.min(length, KEPT_MAX - kept.size()));
   }
 
-  /** All that an agent said which has ended. */
+  /** The output of an agent that has exited. */
   String text() throws InterruptedException {
     var unused = ended.await(REST_MS, TimeUnit.MILLISECONDS);
     synchronized (this) {

@@ -4,8 +4,8 @@ import java.time.Duration;
 import org.quorate.fencing.ledger.AgentOutcome;
 
 /**
- * How one run of an agent ended.
+ * The result of one agent run.
  *
- * @param detail a few words for the administrator, without secrets
+ * @param detail a short text for the administrator, without secrets
  */
 public record AgentResult(AgentOutcome said, String detail, Duration took) {}

@@ -31,29 +31,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs fence agents by their common interface: options as {@code key=value} lines on standard
- * input, so that no secret stands in an argument list; the exit code is the answer ("off" and "on":
- * 0 done; "status": 0 on, 2 off). An agent whose "off" proves nothing is not run. Each run has a
- * thread of its own.
+ * Runs fence agents through their common interface. Options are passed as {@code key=value} lines
+ * on standard input, so that no secret appears in an argument list. The exit code is the result
+ * ("off" and "on": 0 done; "status": 0 on, 2 off). An agent whose "off" proves nothing is not run.
+ * Each run has its own thread.
  */
 public final class AgentRunner {
   private static final Logger LOG = LoggerFactory.getLogger(AgentRunner.class);
 
-  /** Where the package fence-agents has them. */
+  /** The directory into which the package fence-agents installs the agents. */
   public static final Path PROGRAMS = Path.of("/usr/sbin");
 
-  /** What an agent may be called: the name becomes a path. */
+  /** Valid agent names; the name becomes part of a path. */
   static final Pattern AGENT = Pattern.compile("fence_[a-z0-9_]{1,50}");
 
   private static final int STATUS_ON = 0;
   private static final int STATUS_OFF = 2;
 
-  /** 2 is also what agents and Python's libraries end with when their arguments are wrong. */
+  /** Agents and Python's libraries also exit with 2 when their arguments are wrong. */
   private static final Pattern SAID_OFF = Pattern.compile("(?im)^\\s*status:\\s*off\\s*$");
 
   private static final Duration METADATA_LIMIT = Duration.ofSeconds(20);
 
-  /** A killed process ends at once, unless it waits for a disk. */
+  /** A killed process exits immediately, unless it is blocked on disk I/O. */
   private static final Duration KILL_LIMIT = Duration.ofSeconds(2);
 
   private static final byte[] PYTHON = "#!/usr/bin/python3".getBytes(StandardCharsets.US_ASCII);
@@ -64,10 +64,10 @@ public final class AgentRunner {
   private final PrestartedAgents readyAgents;
   private final IpmiSessions sessions;
 
-  /** Whether an agent's "off" is proof, by its program; judged anew when the file changed. */
+  /** Whether an agent's "off" is proof, by program path; re-evaluated when the file changes. */
   private final Map<Path, Judged> judged = new ConcurrentHashMap<>();
 
-  /** What the metadata of a program said; an update of the package makes it another one. */
+  /** The verdict from a program's metadata; a package update invalidates it. */
   private record Judged(FileTime modified, Optional<NoProof> objection) {}
 
   /**
@@ -90,8 +90,7 @@ public final class AgentRunner {
   }
 
   /**
-   * Reads the metadata of these agents now, so that no time is lost when a node is. Whatever is
-   * wrong with one is logged.
+   * Reads the metadata of these agents now, to save time when a node fails. Problems are logged.
    */
   public void learn(FenceConfig devices) {
     devices.switches().values().stream()
@@ -111,8 +110,8 @@ public final class AgentRunner {
   }
 
   /**
-   * These devices may be asked soon: their sessions begin, or agents for them are started and wait.
-   * Those of other devices are ended.
+   * Prepares for imminent requests to these devices by opening their sessions or pre-starting their
+   * agents. Sessions and agents of other devices are closed.
    */
   public void expect(Set<FenceSwitch> devices) {
     devices.stream().filter(this::hasSession).forEach(sessions::begin);
@@ -122,12 +121,15 @@ public final class AgentRunner {
             .collect(Collectors.toUnmodifiableSet()));
   }
 
-  /** Only of the package's agents is it known what they do. */
+  /** Only the behavior of the packaged agents is known. */
   private boolean hasSession(FenceSwitch device) {
     return agents.equals(PROGRAMS) && IpmiSession.standsFor(device);
   }
 
-  /** Python's last "action" counts; other programs may take the first, and start quickly. */
+  /**
+   * Python agents use the last "action"; other programs may use the first, and start quickly
+   * anyway.
+   */
   private boolean startsSlowly(FenceSwitch device) {
     try (InputStream in = Files.newInputStream(program(device.agent()))) {
       return Arrays.equals(in.readNBytes(PYTHON.length), PYTHON);
@@ -136,7 +138,7 @@ public final class AgentRunner {
     }
   }
 
-  /** A run that goes on; cancelling kills the agent. */
+  /** A run in progress; cancelling kills the agent. */
   public interface Running {
     void cancel();
   }
@@ -214,7 +216,10 @@ public final class AgentRunner {
     return new AgentResult(said, detail, Duration.ofNanos(System.nanoTime() - began));
   }
 
-  /** An agent that says nothing at all is taken by its exit code; no other may say "off" so. */
+  /**
+   * An agent without any output is judged by its exit code alone; for any other agent the exit code
+   * does not suffice for "off".
+   */
   private static AgentOutcome meaning(FenceAction action, int exitCode, String output) {
     return switch (action) {
       case OFF -> exitCode == 0 ? AgentOutcome.OFF : AgentOutcome.UNKNOWN;
@@ -253,7 +258,7 @@ public final class AgentRunner {
     }
   }
 
-  /** Empty where an agent of somebody's own has none. */
+  /** Empty for a custom agent without metadata. */
   private String metadata(String agent, Duration limit, AtomicReference<@Nullable Process> process)
       throws IOException, InterruptedException {
     Process asked =
@@ -299,7 +304,7 @@ public final class AgentRunner {
     try (var in = process.getOutputStream()) {
       in.write(options.getBytes(StandardCharsets.UTF_8));
     } catch (IOException gone) {
-      // An agent may end without reading; its exit code tells what came of it.
+      // An agent may exit without reading its input; its exit code gives the result.
       return process;
     }
     return process;
@@ -330,7 +335,7 @@ public final class AgentRunner {
 
   private static void kill(@Nullable Process process) {
     if (process != null && process.isAlive()) {
-      // The agent first: it would go on to its next step when a child ends.
+      // Kill the agent first: it would proceed to its next step when a child exits.
       List<ProcessHandle> children = process.descendants().toList();
       process.destroyForcibly();
       children.forEach(ProcessHandle::destroyForcibly);

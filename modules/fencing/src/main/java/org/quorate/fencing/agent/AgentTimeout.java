@@ -5,8 +5,8 @@ import java.util.Map;
 import org.quorate.fencing.ledger.FenceAction;
 
 /**
- * How long one run of an agent may take before it is killed. The agents' own time-outs do not
- * suffice: fence_redfish waits for ever on a silent device.
+ * How long one agent run may take before it is killed. The agents' own timeouts do not suffice:
+ * fence_redfish waits indefinitely on an unresponsive device.
  */
 public final class AgentTimeout {
   /**
@@ -35,7 +35,10 @@ public final class AgentTimeout {
         .plusSeconds(Math.max(0, seconds(options, "power_timeout") - POWER_TIMEOUT_SECONDS));
   }
 
-  /** 0 for what is no number of up to four digits; the agent reports such a value. */
+  /**
+   * Returns 0 unless the value is a number of up to four digits; the agent reports an invalid
+   * value.
+   */
   private static long seconds(Map<String, String> options, String key) {
     String value = options.getOrDefault(key, options.getOrDefault(key.replace('_', '-'), ""));
     return value.matches("[0-9]{1,4}") ? Long.parseLong(value) : 0;

@@ -23,7 +23,7 @@ import org.quorate.model.NodeName;
  *
  * The number after the colon is the priority, 1 if there is none: the smallest is tried first,
  * switches of one priority (two power supplies) must all go off, larger numbers are the fallback.
- * It may stand at the device or at the connection; the connection's counts. All other words are
+ * It may be given on the device or on the connection, which takes precedence. All other words are
  * options of the agent. The file of a {@link SecretOption} is read by the runner, relative to
  * {@code /etc/pve/priv}, which only root can read, while fence.cfg itself is readable by the group
  * www-data.
@@ -43,7 +43,7 @@ public record FenceConfig(
   public static final int MAX_CHARS = 512 << 10;
 
   /**
-   * A line that is not obeyed.
+   * A line that is ignored.
    *
    * @param line counted from 1
    * @param reason without a final full stop; never quotes an option's value
@@ -77,9 +77,9 @@ public record FenceConfig(
   }
 
   /**
-   * Reads any text. A bad {@code connect} line disables that connection, any other bad line its
-   * device. The node's other switches of the same priority are disabled too, since a part of the
-   * power supplies proves nothing.
+   * Parses any text without failing. A bad {@code connect} line disables that connection, and any
+   * other bad line its device. The node's other switches of the same priority are disabled too,
+   * since switching off only some power supplies proves nothing.
    */
   public static FenceConfig parse(String text) {
     return parse(text, node -> true);
@@ -98,7 +98,7 @@ public record FenceConfig(
     return new FenceFile(text).read().result(known);
   }
 
-  /** The same with one switch more for a node. */
+  /** Returns a copy with one more switch for a node. */
   public FenceConfig with(NodeName node, FenceSwitch more) {
     Map<NodeName, List<FenceSwitch>> all = new TreeMap<>(switches);
     List<FenceSwitch> its = new ArrayList<>(of(node));
@@ -111,7 +111,7 @@ public record FenceConfig(
     return switches.getOrDefault(node, List.of());
   }
 
-  /** Those that are tried first. */
+  /** The switches that are tried first. */
   public List<FenceSwitch> firstOf(NodeName node) {
     int first = of(node).stream().mapToInt(FenceSwitch::priority).min().orElse(0);
     return of(node).stream().filter(its -> its.priority() == first).toList();

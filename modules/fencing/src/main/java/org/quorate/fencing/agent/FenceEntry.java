@@ -9,7 +9,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 
 /**
- * One device of fence.cfg with its connections, as people write it.
+ * One device of fence.cfg with its connections, as configured.
  *
  * @param agent program name, {@code fence_ipmilan}
  * @param options those of the device's own line, in their order; may hold secrets
@@ -22,9 +22,9 @@ public record FenceEntry(
     List<Connection> connections) {
 
   /**
-   * A node that hangs on the device.
+   * A node that is connected to the device.
    *
-   * @param options mostly the plug
+   * @param options usually the plug
    */
   public record Connection(NodeName node, OptionalInt priority, Map<String, String> options) {
     /** "node1", or "node1/3" on plug 3. */
@@ -39,7 +39,7 @@ public record FenceEntry(
       return plug == null ? device : device + "/" + plug;
     }
 
-    /** The connection that {@link #place} tells of. */
+    /** Parses a connection in the format of {@link #place}. */
     public static Connection at(String place) {
       int slash = place.indexOf('/');
       return slash < 0
@@ -53,7 +53,7 @@ public record FenceEntry(
 
   private static final String PLUG = "plug";
 
-  /** Whether an option's value is to be shown to nobody. */
+  /** Whether an option's value must never be displayed. */
   public static boolean isSecret(String option) {
     return AgentOptions.SECRETS.matcher(option).matches();
   }
@@ -63,12 +63,12 @@ public record FenceEntry(
     return SwitchTarget.canonicalName(option);
   }
 
-  /** {@code key="value"} words, as a line of the file has them. */
+  /** Parses {@code key="value"} words, as in a line of the file. */
   public static Map<String, String> options(String text) {
     return FenceReader.options(FenceTokenizer.split(text));
   }
 
-  /** The opposite of {@link #options(String)}. */
+  /** The inverse of {@link #options(String)}. */
   public static String words(Map<String, String> options) {
     StringBuilder words = new StringBuilder();
     options.forEach(

@@ -10,12 +10,12 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 
 /**
- * The text of fence.cfg while people change it: only the lines of the device that changes are
- * written anew, comments and all others stay as they are.
+ * Edits the text of fence.cfg. Only the lines of the changed device are rewritten; comments and all
+ * other lines are preserved.
  */
 public record FenceFile(String text) {
 
-  /** What can be read of it, also devices that are not obeyed for a bad line elsewhere. */
+  /** The readable devices, including those disabled by a bad line elsewhere. */
   public List<FenceEntry> entries() {
     return read().entries();
   }
@@ -30,9 +30,9 @@ public record FenceFile(String text) {
   }
 
   /**
-   * With the device in its old place, or at the end.
+   * Returns a copy with the device replaced in place, or appended.
    *
-   * @throws InvalidInput when it would not be obeyed
+   * @throws InvalidInput if the device would be disabled
    */
   public FenceFile with(FenceEntry entry) {
     AgentOptions.refuse(entry.options());
@@ -63,7 +63,7 @@ public record FenceFile(String text) {
     return checked(lines, lines.size() - 1, 1);
   }
 
-  /** Refuses a problem in the new lines, also one that they have only together with others. */
+  /** Refuses a problem in the new lines, including a conflict with other lines. */
   private static FenceFile checked(List<String> lines, int first, int count) {
     String text = String.join("\n", lines) + "\n";
     for (FenceConfig.Problem problem : FenceConfig.parse(text).problems()) {

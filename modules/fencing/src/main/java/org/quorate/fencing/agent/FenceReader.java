@@ -42,7 +42,7 @@ final class FenceReader {
   /** Connections read so far, in the file's order. */
   private final List<Connection> connections = new ArrayList<>();
 
-  /** Devices with a line that cannot be used: none of theirs is. */
+  /** Devices with an invalid line; all their lines are disabled. */
   private final Set<String> disabled = new TreeSet<>();
 
   /** What is wrong with the lines read so far. */
@@ -85,7 +85,7 @@ final class FenceReader {
     }
   }
 
-  /** Disables what a bad line is about, and says so. */
+  /** Disables the subject of a bad line, and returns a text that says so. */
   private String disable(int number, @Nullable Name name, String line) {
     Optional<NodeName> node = line.matches("device\\s.*") ? Optional.empty() : nodeIn(line);
     if (node.isPresent()) {
@@ -190,7 +190,7 @@ final class FenceReader {
     connections.add(connection);
   }
 
-  /** Most likely a slip that leaves a second power supply out, so it is not merely ignored. */
+  /** Most likely a typo that omits a second power supply, so it is not merely ignored. */
   private static boolean samePlug(Connection one, Connection other) {
     return one.node().equals(other.node()) && switchName(one).equals(switchName(other));
   }

@@ -10,12 +10,12 @@ import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.fencing.ledger.FenceDevice;
 
 /**
- * One switch of one node's power: a device and the plug the node hangs on.
+ * One power switch of one node: a device and the plug that the node is connected to.
  *
  * @param name unique among the node's switches: the device's name, with {@code /plug} if there is
  *     one
- * @param agent program name, {@code fence_ipmilan}; another word for what cuts no power
- * @param options the agent's, device's and connection's together; may hold secrets
+ * @param agent program name, {@code fence_ipmilan}; a placeholder for a switch that cuts no power
+ * @param options the agent options of device and connection combined; may hold secrets
  * @param priority the smallest is tried first, equal ones must all go off
  */
 public record FenceSwitch(String name, String agent, Map<String, String> options, int priority) {
@@ -27,7 +27,7 @@ public record FenceSwitch(String name, String agent, Map<String, String> options
   }
 
   /**
-   * What decisions need of it.
+   * The switch as input for fencing decisions.
    *
    * @param verified whether its checks allow it to be used; a storage needs none
    */
@@ -40,7 +40,7 @@ public record FenceSwitch(String name, String agent, Map<String, String> options
         isStorage() ? 0 : AgentTimeout.of(this, FenceAction.OFF).toMillis());
   }
 
-  /** Whether it cuts the node off from a storage instead of its power. */
+  /** Whether it fences the node at a storage instead of cutting its power. */
   public boolean isStorage() {
     return !agent.startsWith("fence_");
   }

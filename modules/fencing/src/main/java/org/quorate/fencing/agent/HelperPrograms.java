@@ -45,7 +45,9 @@ final class HelperPrograms {
   private static final String IPMITOOL = "ipmitool";
   private static final List<String> SNMP_PROGRAMS = List.of("snmpget", "snmpset", "snmpwalk");
 
-  /** Stands for a secret: the agents choose the SNMP version by the options that are present. */
+  /**
+   * A placeholder for a secret: the agents choose the SNMP version by the options that are present.
+   */
   private static final String HIDDEN = "hidden";
 
   /** At most 20 octets (IPMI 2.0), none of which is NUL before the zeros at the end. */
@@ -165,7 +167,7 @@ final class HelperPrograms {
     return first;
   }
 
-  /** Without the zeros at its end, which fill a short key up anyway. */
+  /** Omits trailing zeros, with which a short key is padded anyway. */
   private static String octal(String hexadecimal) {
     StringBuilder escapes = new StringBuilder();
     for (byte octet : HexFormat.of().parseHex(hexadecimal.replaceFirst("(?:00)+$", ""))) {

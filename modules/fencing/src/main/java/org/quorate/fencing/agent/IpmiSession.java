@@ -18,21 +18,29 @@ import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.model.config.Flag;
 
 /**
- * One login to a BMC, kept by ipmitool(1), which reads its commands from a pipe. The IPMI agents
- * run that program anew for each question, and log in each time. Every answer here is the BMC's own
- * to that question: after a late one, or one that is not understood, nothing more is asked.
+ * One session with a BMC, held by ipmitool(1), which reads its commands from a pipe. The IPMI
+ * agents instead run that program and log in for every request. Every response here belongs to its
+ * own request: after a late or unparsable response the session sends nothing more.
  */
 final class IpmiSession implements AutoCloseable {
   /** ipmitool repeats a lost request within this time. After it the agent takes over. */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
-  /** Without {@code cipher} ipmitool first asks for the suites: 14 s where the BMC ignores that. */
+  /**
+   * Without {@code cipher} ipmitool first requests the cipher suites, which takes 14 s if the BMC
+   * ignores the request.
+   */
   private static final Duration NEGOTIATION_LIMIT = Duration.ofSeconds(16);
 
-  /** Between two queries while the power changes: a tenth of the time so far, at least this. */
+  /**
+   * The minimum poll interval during a power change; the interval is a tenth of the elapsed time.
+   */
   private static final Duration POLL_GAP_MIN = Duration.ofMillis(100);
 
-  /** ipmitool is killed if it has not logged out by then; it gives a silent BMC up after 20 s. */
+  /**
+   * ipmitool is killed if it has not logged out by then; it gives up on an unresponsive BMC after
+   * 20 s.
+   */
   private static final long LOGOUT_LIMIT_SECONDS = 30;
 
   /** A logout is one request. */
@@ -44,7 +52,9 @@ final class IpmiSession implements AutoCloseable {
 
   private static final int LINES_MAX = 16;
 
-  /** The agents' options that are ipmitool's. A device with others is left to its agent. */
+  /**
+   * The agent options that map to ipmitool flags. A device with other options is left to its agent.
+   */
   private static final Map<String, String> FLAGS =
       Map.of(
           "ip",
@@ -77,13 +87,13 @@ final class IpmiSession implements AutoCloseable {
   /** Set from sending "off" or "on" until the BMC has answered it. */
   private volatile boolean switching;
 
-  /** Set when the answer to the question that began the session was read. */
+  /** Set when the response to the session's first request has been read. */
   private boolean loggedIn;
 
-  /** Set by the first failure, and at its end. */
+  /** Set by the first failure, and when the session is closed. */
   private volatile boolean closed;
 
-  /** Whether a session does all that the device's agent would. */
+  /** Whether a session can fully replace the device's agent. */
   static boolean standsFor(FenceSwitch device) {
     Map<String, String> options = device.options();
     return HelperPrograms.IPMI.contains(device.agent())
@@ -132,16 +142,17 @@ final class IpmiSession implements AutoCloseable {
         }
       }
     } catch (IOException ended) {
-      // As its ordinary end.
+      // Treat it as a normal exit.
     }
     close();
   }
 
   /**
-   * Does what the agent would. After "off" or "on" the BMC is polled for as long as it answers.
+   * Performs the action as the agent would. After "off" or "on" the BMC is polled for as long as it
+   * responds.
    *
    * @param deadlineNanos of {@link System#nanoTime}
-   * @return unknown after any failure; the session is closed then
+   * @return unknown after any failure, which also closes the session
    */
   synchronized AgentOutcome ask(FenceAction action, long deadlineNanos)
       throws InterruptedException {
@@ -232,8 +243,8 @@ final class IpmiSession implements AutoCloseable {
   }
 
   /**
-   * Has ipmitool log out and end, since a BMC has few sessions. It is killed instead while an "off"
-   * or "on" is unanswered, which it would send again later.
+   * Makes ipmitool log out and exit, since a BMC has few sessions. It is killed instead while an
+   * "off" or "on" is unanswered, because it would resend that command later.
    */
   @Override
   public void close() {

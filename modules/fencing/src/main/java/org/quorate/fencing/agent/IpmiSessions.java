@@ -15,19 +15,25 @@ import org.slf4j.LoggerFactory;
 final class IpmiSessions {
   private static final Logger LOG = LoggerFactory.getLogger(IpmiSessions.class);
 
-  /** From a silent link to the last read-back; a BMC drops an idle session after a minute. */
+  /**
+   * Covers the time from link failure to the last read-back; a BMC drops an idle session after a
+   * minute.
+   */
   private static final long LIFE_SECONDS = 15;
 
   private final AgentOptions options;
 
-  /** An entry stays for its life, also after a failure: wrong logins in a row lock a BMC's user. */
+  /**
+   * An entry stays for its lifetime even after a failure, since repeated failed logins lock a BMC's
+   * user.
+   */
   private final Map<FenceSwitch, IpmiSession> open = new ConcurrentHashMap<>();
 
   IpmiSessions(AgentOptions options) {
     this.options = options;
   }
 
-  /** Begins one unless the device has one. */
+  /** Opens a session unless the device has one. */
   synchronized void begin(FenceSwitch device) {
     if (open.containsKey(device)) {
       return;
@@ -48,8 +54,8 @@ final class IpmiSessions {
   }
 
   /**
-   * As {@link IpmiSession#ask}. A lone question for the status begins none: it is a test of the
-   * device, and the agent has to pass it.
+   * As {@link IpmiSession#ask}. A standalone status query opens no session: it tests the device, so
+   * it must go through the agent.
    */
   AgentOutcome ask(
       FenceSwitch device, FenceAction action, long deadlineNanos, CompletableFuture<Void> cancelled)

@@ -9,16 +9,17 @@ import java.util.regex.Pattern;
 import org.quorate.model.Quoted;
 
 /**
- * Why an agent's "off" does not prove that a node writes no more. Agents tell what they can do as
- * XML (Fence Agent API, "metadata"); those of the package fence-agents that prove nothing are known
- * by name as well, so that {@code ha/fence.cfg} is judged where none is installed.
+ * Reasons why an agent's "off" does not prove that a node has stopped writing. Agents describe
+ * their capabilities as XML (Fence Agent API, "metadata"). The affected agents of the package
+ * fence-agents are also known by name, so that {@code ha/fence.cfg} can be validated where they are
+ * not installed.
  */
 enum NoProof {
-  /** The agent's "off" has to be undone by an "on": the node runs on behind a closed port. */
+  /** The agent's "off" must be undone by an "on": the node keeps running behind a closed port. */
   KEEPS_RUNNING("disconnects a node from a network or storage instead of powering it off"),
-  /** One of the two that a proof needs is missing. */
+  /** The agent lacks one of the two actions that a proof needs. */
   CANNOT_TELL("cannot both power a node off and confirm that it is off"),
-  /** Its answer is made up, guessed, or about something else. */
+  /** The agent's result is fabricated, guessed, or unrelated to the node's power. */
   DOES_NOT_LOOK("does not check the node's power state");
 
   private static final Map<String, NoProof> BY_NAME =
@@ -35,7 +36,7 @@ enum NoProof {
           Map.entry("fence_ovh", CANNOT_TELL),
           Map.entry("fence_rcd_serial", CANNOT_TELL),
           Map.entry("fence_ack_manual", DOES_NOT_LOOK), // asks a person at a terminal
-          Map.entry("fence_crosslink", DOES_NOT_LOOK), // a silent node is "off"
+          Map.entry("fence_crosslink", DOES_NOT_LOOK), // reports an unresponsive node as "off"
           Map.entry("fence_dummy", DOES_NOT_LOOK), // writes a file
           Map.entry("fence_evacuate", DOES_NOT_LOOK)); // tells OpenStack to move guests
 
@@ -49,12 +50,12 @@ enum NoProof {
     this.reason = reason;
   }
 
-  /** What is known of an agent of the package without asking it. */
+  /** The known verdict for a packaged agent, without running it. */
   static Optional<NoProof> named(String agent) {
     return Optional.ofNullable(BY_NAME.get(agent));
   }
 
-  /** What an agent's metadata says; any text without actions says nothing. */
+  /** The verdict from an agent's metadata; text without actions is inconclusive. */
   static Optional<NoProof> in(String metadata) {
     Set<String> actions = new HashSet<>();
     Matcher action = ACTION.matcher(metadata);
@@ -72,7 +73,7 @@ enum NoProof {
         : Optional.of(CANNOT_TELL);
   }
 
-  /** For people, with the remedy. */
+  /** A message for users, with the remedy. */
   String sentence(String agent) {
     return ("'%s' %s, so its 'off' status cannot be trusted: use a power fence agent, such as"
             + " fence_ipmilan")

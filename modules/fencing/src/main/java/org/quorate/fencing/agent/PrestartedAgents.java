@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Agents that have started and wait for their options: the start of a Python program takes longer
- * than the question it is to ask.
+ * Pre-started agents that wait for their options: starting a Python program takes longer than the
+ * request that it makes.
  *
- * <p>Should this process die, they read the end of their input and do nothing: no address was
- * given, and the action so far is "status".
+ * <p>If this process dies, they read end of input and do nothing: they have no address, and their
+ * action so far is "status".
  */
 final class PrestartedAgents {
   private static final Logger LOG = LoggerFactory.getLogger(PrestartedAgents.class);
@@ -36,7 +36,7 @@ final class PrestartedAgents {
    */
   private record Ready(Process process, Map<String, String> environment) {}
 
-  /** Starts an agent's program without telling it anything. */
+  /** Starts an agent's program without sending its options. */
   @FunctionalInterface
   interface Launcher {
     Process launch(String agent, Map<String, String> environment) throws IOException;
@@ -45,7 +45,10 @@ final class PrestartedAgents {
   private final AgentOptions options;
   private final Launcher launcher;
 
-  /** Of each expected device, what nobody took yet; an entry goes when the device does. */
+  /**
+   * The unused agents of each expected device; an entry is removed when the device is no longer
+   * expected.
+   */
   private final Map<FenceSwitch, Deque<Ready>> waiting = new HashMap<>();
 
   PrestartedAgents(AgentOptions options, Launcher launcher) {
@@ -53,7 +56,7 @@ final class PrestartedAgents {
     this.launcher = launcher;
   }
 
-  /** Has agents ready for these devices, and ends those that wait for others. */
+  /** Pre-starts agents for these devices, and stops the waiting agents of other devices. */
   synchronized void expect(Set<FenceSwitch> devices) {
     waiting.forEach(
         (device, ready) -> {

@@ -31,7 +31,10 @@ record SwitchTarget(String controller, Map<String, String> selectors) {
   /** SSH, Telnet, HTTP, SNMP, HTTPS and IPMI: the same controller with or without them. */
   private static final Set<String> STANDARD_PORTS = Set.of("22", "23", "80", "161", "443", "623");
 
-  /** Options that only say how to talk to the controller. Any other may select something. */
+  /**
+   * Options that only configure the connection to the controller. Any other option may select a
+   * target.
+   */
   private static final Pattern CONNECTION_OPTIONS =
       Pattern.compile(
           "username|lanplus|cipher|auth|privlvl|method|delay|quiet|verbose.*|retry_on|secure"

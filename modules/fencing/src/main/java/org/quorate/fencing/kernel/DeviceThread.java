@@ -18,14 +18,15 @@ import org.quorate.model.kernel.DeviceCalls;
 import org.quorate.model.kernel.SystemCalls;
 
 /**
- * Makes calls to devices on a thread that has its open files to itself. A killed process closes
- * what its threads share when the last of them has ended, and one that waits in the kernel, for a
- * file system that does not answer say, may take long. What this thread opened is closed when this
- * thread has ended, which waits for nothing. Real-time priority has it do so at once on a busy
- * host.
+ * Makes device calls on a thread with a private file descriptor table. A killed process closes its
+ * shared descriptors only when its last thread has exited, which may take long if a thread is
+ * blocked in the kernel, for example on an unresponsive file system. This thread's descriptors are
+ * closed as soon as it exits, and it blocks on nothing. Real-time priority makes it exit
+ * immediately even on a busy host.
  *
- * <p>It keeps what was open when it was started, from which the virtual machine loads its classes,
- * and lacks what others open later. So start it first, and let it do nothing else.
+ * <p>The thread keeps the descriptors that were open when it started, from which the JVM loads its
+ * classes, and lacks those that other threads open later. So start it first, and use it for nothing
+ * else.
  */
 public final class DeviceThread implements DeviceCalls {
   private static final MethodHandle UNSHARE =
@@ -34,7 +35,7 @@ public final class DeviceThread implements DeviceCalls {
       SystemCalls.call(
           "sched_setscheduler", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS));
 
-  /** The table of open files: a copy for the calling thread (unshare(2)). */
+  /** Gives the calling thread its own copy of the file descriptor table (unshare(2)). */
   private static final int CLONE_FILES = 0x400;
 
   /** SCHED_RR, and SCHED_RESET_ON_FORK: no child inherits it. */
@@ -51,7 +52,7 @@ public final class DeviceThread implements DeviceCalls {
   /**
    * Starts the thread; it ends with the process.
    *
-   * @throws IOException when it cannot be had with files and a priority of its own
+   * @throws IOException if it cannot get a private descriptor table and its priority
    */
   public static DeviceThread start() throws IOException {
     DeviceThread made = new DeviceThread();

@@ -14,8 +14,8 @@ import java.util.OptionalLong;
 import org.quorate.model.kernel.SystemCalls;
 
 /**
- * Has the kernel kill this process at a moment that is set beforehand, whatever it does then: a
- * process that is stopped or gets no processor is killed as well (timer_create(2) with SIGKILL).
+ * Makes the kernel kill this process at a preset time, even if the process is stopped or gets no
+ * CPU time (timer_create(2) with SIGKILL).
  */
 public final class KillTimer {
   private static final MethodHandle CREATE =
@@ -37,9 +37,9 @@ public final class KillTimer {
   }
 
   /**
-   * A timer that is not set.
+   * Creates a disarmed timer.
    *
-   * @throws IOException when the kernel has none, or would not kill this process by it
+   * @throws IOException if the kernel provides none, or would not kill this process with it
    */
   public static KillTimer create() throws IOException {
     if (ProcessHandle.current().pid() == 1) {
@@ -63,7 +63,7 @@ public final class KillTimer {
   }
 
   /**
-   * Sets the moment in place of the one before; one that has passed is now.
+   * Sets the deadline, replacing the previous one; a past deadline fires immediately.
    *
    * @param bootMs by the clock of {@link SystemCalls#bootMs}; empty = never
    */
@@ -72,7 +72,7 @@ public final class KillTimer {
       MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
       MemorySegment time = arena.allocate(JAVA_LONG, 4); // struct itimerspec: interval, value
       if (bootMs.isPresent()) {
-        long ms = Math.max(1, bootMs.getAsLong()); // 0 would be never
+        long ms = Math.max(1, bootMs.getAsLong()); // 0 would disarm the timer
         time.setAtIndex(JAVA_LONG, 2, ms / 1_000);
         time.setAtIndex(JAVA_LONG, 3, ms % 1_000 * 1_000_000);
       }

@@ -1,4 +1,4 @@
-/** The kernel's calls that Java has no word for: ioctl(2), pidfd_open(2), the clock since boot. */
+/** System calls that Java has no API for: ioctl(2), pidfd_open(2), and the boot-time clock. */
 @NullMarked
 package org.quorate.fencing.kernel;
 

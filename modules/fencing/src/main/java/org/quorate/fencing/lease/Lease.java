@@ -3,58 +3,62 @@ package org.quorate.fencing.lease;
 import java.util.OptionalLong;
 
 /**
- * What a node may do, by the age of its lease: the time since it <em>began</em> the last refresh of
- * its lock that succeeded. All numbers are milliseconds of that node's own clock, which counts on
- * while the host sleeps. {@code docs/internals/design/0010-leases.md} proves that a node is past
- * its {@link #victimEndMs} before anybody else acts in its place.
+ * What a node may do, depending on the age of its lease: the time since it <em>began</em> its last
+ * successful lock refresh. All values are milliseconds of that node's own clock, which keeps
+ * counting during suspend. {@code docs/internals/design/0010-leases.md} proves that a node is past
+ * its {@link #victimEndMs} before any other node acts in its place.
  *
- * @param renewMs the lock is refreshed at least so often
+ * @param renewMs the maximum interval between lock refreshes
  * @param startMs a guest's start may begin below this age
- * @param stopGuestsMs from this age on the node's HA guests are stopped, if guests go before hosts
+ * @param stopGuestsMs from this age on the node's HA guests are stopped, if guests are stopped
+ *     before the host is reset
  * @param feedMs the watchdog may be fed below this age
- * @param grantMs the host runs at most so long after the watchdog was fed
- * @param pauseMs the longest time from {@code feedMs} to the last feed, which a paused loop may
- *     send late, and the kernel when it closes the device of a process that ended. {@link
- *     #KILLED_MS} where the kernel kills the process in time. Else a watchdog of our own bounds it:
- *     unfed for {@code grantMs}, it has reset the host. So long the loop may pause before it feeds,
- *     and so long again the process may live before it ends
+ * @param grantMs how long the host can keep running after the watchdog was fed
+ * @param pauseMs the longest time from {@code feedMs} to the last feed. A paused loop may feed
+ *     late, and the kernel feeds when it closes the device of an exited process. It is {@link
+ *     #KILLED_MS} if the kernel kills the process in time. Otherwise our own watchdog bounds it,
+ *     since it resets the host when unfed for {@code grantMs}: the loop may pause that long before
+ *     it feeds, and the process may live that long again before it exits
  */
 public record Lease(
     long renewMs, long startMs, long stopGuestsMs, long feedMs, long grantMs, long pauseMs) {
 
-  /** Two clocks may differ from true time by so much each: parts per million. */
+  /** The maximum drift of each of two clocks from true time, in parts per million. */
   public static final long DRIFT_PPM = 200;
 
-  /** The cluster file system keeps a lock that nobody refreshes for so long. */
+  /** How long the cluster file system keeps a lock that is not refreshed. */
   public static final long LOCK_LIFETIME_MS = 120_000;
 
-  /** From the end of the watchdog's time to a host that writes no more; coarse timers included. */
+  /** The time from watchdog expiry until the host stops writing, including coarse timers. */
   public static final long RESET_MS = 2_000;
 
   /** With a slower watchdog little of the lock's lifetime would be left for the lease. */
   public static final int WATCHDOG_MAX_SECONDS = 28;
 
   /**
-   * From {@code feedMs} on until the kernel kills a process that still has the device open: it may
-   * be a little late.
+   * The time from {@code feedMs} until the kernel kills a process that still has the device open;
+   * the process may be slightly late.
    */
   private static final long KILL_MS = 400;
 
   /** From the kill until the thread that has the device open has ended. */
   private static final long ENDED_MS = 500;
 
-  /** The last feed of a process that the kernel kills in time comes so long after feeding ended. */
+  /**
+   * The maximum delay of the last feed after feeding has ended, if the kernel kills the process in
+   * time.
+   */
   public static final long KILLED_MS = KILL_MS + ENDED_MS;
 
   /**
-   * In the compatible profile, from the guests' stop to the end of feeding. To prove them gone
-   * takes milliseconds; storage that stands still takes longer.
+   * In the compatible profile, the time from stopping the guests to the end of feeding. Proving
+   * them gone takes milliseconds, but longer if storage hangs.
    */
   public static final long PROOF_MS = 10_000;
 
   /**
-   * The same in the fast profile: the proof may go on for the whole time that the watchdog grants
-   * after its last feed.
+   * The corresponding time in the fast profile, where the proof may also use the whole watchdog
+   * timeout after the last feed.
    */
   static final long STOP_MS = 1_000;
 
@@ -70,7 +74,10 @@ public record Lease(
   /** Corosync's token time-out, its consensus (1.2 of it) and a share for the synchronisation. */
   static final long TOKENS = 3;
 
-  /** After the last look: the loop's own, and the kernel's for a process that was killed. */
+  /**
+   * The possible feeds after the last lease check: the loop's own, and the kernel's for a killed
+   * process.
+   */
   private static final long FEEDS = 2;
 
   /** What the multiplexer of foreign installations grants: its client's 60 s, then the device's. */
@@ -94,10 +101,10 @@ public record Lease(
   }
 
   /**
-   * Timing that foreign managers expect: locks of 120 s are all that counts. With a slow watchdog
-   * feeding ends earlier.
+   * The timing that foreign managers expect, which rely only on the 120 s locks. With a slow
+   * watchdog, feeding ends earlier.
    *
-   * @param watchdogMs the watchdog's time-out
+   * @param watchdogMs the watchdog's timeout
    */
   public static Lease compatible(long watchdogMs) {
     long leftMs = slow(LOCK_LIFETIME_MS) - RESET_MS - (FEEDS + 1) * watchdogMs;
@@ -117,11 +124,11 @@ public record Lease(
   }
 
   /**
-   * As short as the watchdog and the cluster's own reformation allow.
+   * The shortest lease that the watchdog and the formation of a new membership allow.
    *
-   * @param feedMs as configured; more when the membership needs more
-   * @param watchdogMs the watchdog's time-out
-   * @param tokenMs Corosync's token time-out in this cluster
+   * @param feedMs as configured; increased if the membership needs more
+   * @param watchdogMs the watchdog's timeout
+   * @param tokenMs Corosync's token timeout in this cluster
    * @param killed the kernel kills the process that feeds the watchdog at {@link #killMs}
    */
   public static Lease fast(long feedMs, long watchdogMs, long tokenMs, boolean killed) {
@@ -156,7 +163,7 @@ public record Lease(
     return ageMs < startMs;
   }
 
-  /** Guests that could be recovered elsewhere must go now. */
+  /** Whether guests that could be recovered elsewhere must be stopped now. */
   public boolean mustStopGuests(long ageMs) {
     return ageMs >= stopGuestsMs;
   }
@@ -167,38 +174,38 @@ public record Lease(
   }
 
   /**
-   * The age at which the kernel has to kill the process that has the watchdog open; empty when
-   * nobody counts on that.
+   * The age at which the kernel must kill the process that has the watchdog open; empty if the
+   * lease does not rely on that.
    */
   public OptionalLong killMs() {
     return pauseMs == KILLED_MS ? OptionalLong.of(feedMs + KILL_MS) : OptionalLong.empty();
   }
 
   /**
-   * The node's last possible write, counted from the beginning of its last successful refresh:
-   * feeding ends, the last feed may come so much later than the last look, and it grants its time.
+   * The time of the node's last possible write, from the start of its last successful refresh: the
+   * end of feeding, plus the maximum delay of the last feed, plus the time that this feed grants.
    */
   public long victimEndMs() {
     return feedMs + pauseMs + grantMs;
   }
 
-  /** Whether the node is past its end when its lock is free by lifetime alone. */
+  /** Whether the node has stopped writing by the time its lock expires. */
   public boolean fitsTheLock() {
     return deadlineMs(victimEndMs()) <= LOCK_LIFETIME_MS;
   }
 
   /**
-   * How long others wait, on their own clocks, from the moment they are a quorate membership
-   * without the node.
+   * How long other nodes wait, on their own clocks, after forming a quorate membership without the
+   * node.
    *
-   * @param victimEndMs what the node promised
+   * @param victimEndMs the node's published promise
    */
   public static long deadlineMs(long victimEndMs) {
     long trueMs = ceil(victimEndMs * MILLION, MILLION - DRIFT_PPM) + RESET_MS;
     return ceil(trueMs * (MILLION + DRIFT_PPM), MILLION);
   }
 
-  /** True time that has surely passed when a clock shows this, and a slow one has counted of it. */
+  /** The minimum that a slow clock counts while a fast clock counts this duration. */
   private static long slow(long shownMs) {
     return shownMs * (MILLION - DRIFT_PPM) / (MILLION + DRIFT_PPM);
   }

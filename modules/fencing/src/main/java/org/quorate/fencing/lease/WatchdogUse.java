@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
 /**
- * Who relies on the node's watchdog, and what its loop has to do. The loop looks after waking and
+ * The holders of the node's watchdog, and the duty of its loop. The loop checks after waking and
  * right before feeding, never the other way round.
  *
  * <pre>
@@ -17,20 +17,20 @@ import java.util.stream.LongStream;
  * | any from feedMs on                  | OVER: never fed again, the host is reset |
  * </pre>
  *
- * <p>From OVER only {@link #guestsGone} leads back, and only where nobody but the LRM relied on the
+ * <p>From OVER only {@link #guestsGone} leads back, and only if the LRM was the sole holder of the
  * watchdog.
  *
  * @param beganMs when each holder began the last refresh of its lock that succeeded
- * @param over feeding ended for good: others may count on the reset
+ * @param over feeding has ended permanently, so other nodes may count on the reset
  */
 public record WatchdogUse(Map<Holder, Long> beganMs, boolean over) {
-  /** Who relies on the watchdog. */
+  /** A user of the watchdog. */
   public enum Holder {
     CRM,
     LRM
   }
 
-  /** What to do now. */
+  /** The action that the loop must take now. */
   public enum Duty {
     IDLE,
     FEED,
@@ -38,7 +38,7 @@ public record WatchdogUse(Map<Holder, Long> beganMs, boolean over) {
     OVER
   }
 
-  /** The duty, and the use as it is from now on. */
+  /** The duty, and the updated state. */
   public record Look(WatchdogUse use, Duty duty) {}
 
   public WatchdogUse {
@@ -50,8 +50,8 @@ public record WatchdogUse(Map<Holder, Long> beganMs, boolean over) {
   }
 
   /**
-   * The holder refreshed its lock. An older refresh than the one known changes nothing, and neither
-   * does any when it is over.
+   * Records that the holder refreshed its lock. A refresh is ignored if it is older than the known
+   * one, or if feeding has ended.
    */
   public WatchdogUse renewed(Holder holder, long renewedBeganMs) {
     Map<Holder, Long> changed = copy();
@@ -59,7 +59,7 @@ public record WatchdogUse(Map<Holder, Long> beganMs, boolean over) {
     return new WatchdogUse(changed, over);
   }
 
-  /** The holder needs the watchdog no more. */
+  /** Ends the holder's use of the watchdog. */
   public WatchdogUse released(Holder holder) {
     Map<Holder, Long> changed = copy();
     changed.remove(holder);
@@ -67,8 +67,8 @@ public record WatchdogUse(Map<Holder, Long> beganMs, boolean over) {
   }
 
   /**
-   * It is proven that none of the node's HA guests runs or is about to: the LRM needs the watchdog
-   * no more, also when feeding has ended. Another holder still does.
+   * Records the proof that none of the node's HA guests runs or is about to. The LRM then no longer
+   * needs the watchdog, even if feeding has ended. Other holders still do.
    */
   public WatchdogUse guestsGone() {
     WatchdogUse rest = released(Holder.LRM);
@@ -80,16 +80,16 @@ public record WatchdogUse(Map<Holder, Long> beganMs, boolean over) {
   }
 
   /**
-   * The age of the holder's lease; empty when it has none.
+   * The age of the holder's lease; empty if it has none.
    *
-   * @param nowMs on the same clock as the beginnings
+   * @param nowMs on the same clock as the refresh times
    */
   public OptionalLong ageMs(Holder holder, long nowMs) {
     Long began = beganMs.get(holder);
     return began == null ? OptionalLong.empty() : OptionalLong.of(nowMs - began);
   }
 
-  /** What to do at this moment. */
+  /** Evaluates the duty at this time. */
   public Look look(Lease lease, boolean guestsFirst, long nowMs) {
     if (beganMs.isEmpty() && !over) {
       return new Look(this, Duty.IDLE);
@@ -109,7 +109,7 @@ public record WatchdogUse(Map<Holder, Long> beganMs, boolean over) {
     return beganMs.values().stream().mapToLong(began -> began + lease.feedMs() - nowMs).min();
   }
 
-  /** When the kernel has to kill whoever feeds the watchdog; empty = never. */
+  /** When the kernel must kill the process that feeds the watchdog; empty = never. */
   public OptionalLong killAtMs(Lease lease) {
     OptionalLong age = lease.killMs();
     return age.isEmpty()
@@ -118,9 +118,9 @@ public record WatchdogUse(Map<Holder, Long> beganMs, boolean over) {
   }
 
   /**
-   * Until the next look is due.
+   * The time until the next check.
    *
-   * @param mostMs the usual time; less when a duty changes before
+   * @param mostMs the usual interval; shortened if the duty changes earlier
    */
   public long lookAgainMs(Lease lease, long nowMs, long mostMs) {
     return beganMs.values().stream()

@@ -1,7 +1,7 @@
 /**
- * How long a node that lost its cluster may still act, and how long the others wait for it. Pure:
- * no clock, thread, file or socket; {@link org.quorate.fencing.lease.Lease} has the arithmetic,
- * {@code docs/internals/design/0010-leases.md} the proof.
+ * How long a node that has lost the cluster may still act, and how long the other nodes wait for
+ * it. Pure: no clock, thread, file or socket. {@link org.quorate.fencing.lease.Lease} has the
+ * arithmetic, and {@code docs/internals/design/0010-leases.md} the proof.
  */
 @NullMarked
 package org.quorate.fencing.lease;

@@ -4,11 +4,11 @@ import java.util.OptionalLong;
 import org.quorate.fencing.lease.Lease;
 
 /**
- * How long a node has been missing from this node's quorate memberships without a break.
+ * A node's continuous absence from this node's quorate memberships.
  *
- * @param sinceMs monotonic; the node's last successful refresh of its lock began before this
- * @param victimEndMs how long after the beginning of that refresh the node may act at most, by its
- *     own promise; empty = it gave none that counts
+ * @param sinceMs monotonic; the node's last successful lock refresh began before this
+ * @param victimEndMs how long the node may act after the start of that refresh, according to its
+ *     own promise; empty = it published no valid promise
  */
 public record Absence(long sinceMs, OptionalLong victimEndMs) {
   Absence promised(OptionalLong promise) {

@@ -1,11 +1,11 @@
 package org.quorate.fencing.ledger;
 
-/** What is known after an agent ran. */
+/** The power state that an agent run reported. */
 public enum AgentOutcome {
   /** The power is off: "off" reported success, or the status read "off". */
   OFF,
   /** The status read "on". */
   ON,
-  /** Anything else: failed, timed out, not understood. Never treated as off. */
+  /** Anything else: failure, timeout or unparsable output. Never treated as off. */
   UNKNOWN
 }

@@ -19,12 +19,12 @@ import java.util.Locale;
  * @param checkedMs when it was last checked, milliseconds since 1970; 0 = never
  * @param failures checks in a row that did not report "on"
  * @param by the node that checked last; empty = none
- * @param detail the agent's words at that check, without secrets
+ * @param detail the agent's message at that check, without secrets
  */
 public record DeviceCheck(State state, long checkedMs, int failures, String by, String detail) {
   public static final DeviceCheck NEVER = new DeviceCheck(State.UNVERIFIED, 0, 0, "", "");
 
-  /** A changed password or address shows within a day, and the device's own log stays readable. */
+  /** Detects a changed password or address within a day, without flooding the device's own log. */
   public static final long INTERVAL_MS = 24 * 3_600_000L;
 
   /** After one failure; doubled for each further one. */
@@ -40,16 +40,16 @@ public record DeviceCheck(State state, long checkedMs, int failures, String by, 
     VERIFIED,
     /** It reported "off" while its node was a member. */
     LYING,
-    /** It was switched off and its node kept running: its "on" is about something else. */
+    /** It was switched off and its node kept running, so it controls something else. */
     INEFFECTIVE;
 
-    /** The word in files and in the API. */
+    /** The value in files and in the API. */
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
-  /** What was observed of a switch whose node was a member. */
+  /** An observation of a switch whose node was a member. */
   public enum Result {
     ON,
     /** It reported "off", and the node stayed a member for longer than a dead node can. */

@@ -1,10 +1,10 @@
 package org.quorate.fencing.ledger;
 
 /**
- * One device's way to a proof.
+ * One device's progress towards a proof.
  *
- * @param failures in a row, at most the policy's attempts
- * @param offSeen read-backs in a row that said "off" since the agent's own success
+ * @param failures consecutive failures, at most the policy's attempts
+ * @param offSeen consecutive read-backs that reported "off" since the agent's own success
  */
 public record DeviceRun(FenceDevice device, Stage stage, int failures, int offSeen) {
 
@@ -34,7 +34,7 @@ public record DeviceRun(FenceDevice device, Stage stage, int failures, int offSe
     return new DeviceRun(device, next, failures, offSeen);
   }
 
-  /** The same with another time limit for the run that goes on. */
+  /** Returns a copy with another deadline for the current run. */
   DeviceRun until(long deadlineMs) {
     return at(
         stage instanceof Stage.OffRunning
@@ -42,7 +42,7 @@ public record DeviceRun(FenceDevice device, Stage stage, int failures, int offSe
             : new Stage.ReadRunning(running(), deadlineMs));
   }
 
-  /** The run going on, or -1. */
+  /** The number of the current run, or -1. */
   long running() {
     return switch (stage) {
       case Stage.OffRunning(long run, long ignored) -> run;
@@ -54,7 +54,7 @@ public record DeviceRun(FenceDevice device, Stage stage, int failures, int offSe
     };
   }
 
-  /** When time alone changes something, or {@link Long#MAX_VALUE}. */
+  /** The time of the next timer event, or {@link Long#MAX_VALUE}. */
   long wakeAtMs() {
     return switch (stage) {
       case Stage.OffDue(long at) -> at;

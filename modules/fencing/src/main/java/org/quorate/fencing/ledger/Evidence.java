@@ -11,24 +11,26 @@ import org.quorate.model.NodeName;
  */
 public record Evidence(Kind kind, Timestamp at, NodeName by, String detail) {
 
-  /** What was observed; {@link #label} is the word in files and in the API. */
+  /** The kind of observation; {@link #label} is the value in files and in the API. */
   public enum Kind {
     /** Corosync's quorum membership no longer has the node. */
     MEMBERSHIP_LOST("membership-lost"),
-    /** A fence agent was told "off" and reported success. Alone it proves nothing. */
+    /** A fence agent executed "off" and reported success. This alone proves nothing. */
     FENCE_AGENT_OFF("fence-agent-off"),
     /**
-     * The storage was asked to refuse the node; told before, for the node has to undo it when it is
-     * back, whatever became of the request.
+     * The storage was asked to fence the node. Recorded before the request, because the node must
+     * lift the fencing when it returns, whatever the request's outcome.
      */
     STORAGE_FENCE("storage-fence"),
-    /** The device, asked again after that, said "off"; the detail counts. */
+    /** A subsequent status query reported "off"; the detail holds the count. */
     READ_BACK_OFF("read-back-off"),
-    /** A fence agent failed, timed out, or the device did not say "off". Counts start again. */
+    /**
+     * A fence agent failed or timed out, or the device did not report "off". The counts restart.
+     */
     FENCE_FAILED("fence-failed"),
-    /** The node's lock outlived its lifetime, by which time its watchdog has fired. */
+    /** The node's lock expired, by which time its watchdog has fired. */
     LEASE_EXPIRED("lease-expired"),
-    /** A person vouched that the node is off. */
+    /** An operator confirmed that the node is off. */
     OPERATOR_CONFIRMED("operator-confirmed"),
     /** The node was switched on again after the proof, which stays valid while it boots. */
     POWER_ON("power-on"),

@@ -3,14 +3,14 @@ package org.quorate.fencing.ledger;
 import java.util.List;
 
 /**
- * One way to keep a node from writing, as far as decisions go.
+ * One way to keep a node from writing, as input for fencing decisions.
  *
  * @param name unique among the node's devices
  * @param priority the smallest is tried first; devices of one priority (two power supplies) must
  *     all be proven off; larger ones are the fallback
- * @param storage it does not cut the node's power, but the node off from its guests' disks
+ * @param storage it cuts the node off from its guests' disks instead of cutting its power
  * @param verified see {@link DeviceCheck}; a storage needs no check
- * @param offTimeoutMs how long "off" may take, where that is longer than the policy allows
+ * @param offTimeoutMs how long "off" may take, if that is longer than the policy allows
  */
 public record FenceDevice(
     String name, int priority, boolean storage, boolean verified, long offTimeoutMs) {

@@ -1,21 +1,21 @@
 package org.quorate.fencing.ledger;
 
 /**
- * Every number of the fencing decisions, milliseconds unless named otherwise.
+ * The parameters of fencing decisions, in milliseconds unless named otherwise.
  *
- * @param settleMs a node must be missing this long before it is shot: Corosync may form two
- *     memberships in a row after one failure. One that no link reaches need not be waited for
- * @param returnMs the same for a node that links still reach: Corosync needs some seconds for a
- *     restart, as after an update of its package
- * @param readBacks successive "off" answers after the agent's success that make a proof; two,
+ * @param settleMs how long a node must be missing before it is fenced, since Corosync may form two
+ *     memberships in a row after one failure. There is no wait for a node whose links are all down
+ * @param returnMs the corresponding time for a node that links still reach: Corosync needs a few
+ *     seconds for a restart, as after a package update
+ * @param readBacks consecutive "off" results after the agent's success that make a proof; two,
  *     because one may come from a BMC's cache
- * @param readBackGapMs from one read-back's question to the next one's, at least
- * @param agentTimeoutMs an agent without answer for so long is counted as failed
- * @param attempts tries of one device before the next priority's turn
- * @param patienceMs a try that failed after so long is the last one before that turn: it is a
- *     controller without power, or behind a link that is cut
- * @param backoffMs pause after a failure, doubled for each further one
- * @param backoffMaxMs the longest pause; trying never ends, since a lost node is never safe
+ * @param readBackGapMs the minimum interval between two read-back requests
+ * @param agentTimeoutMs an agent that does not respond within this time has failed
+ * @param attempts the attempts on one device before the next priority's turn
+ * @param patienceMs an attempt that fails after this long is the last before that turn: the
+ *     controller has no power, or its link is down
+ * @param backoffMs the pause after a failure, doubled for each further one
+ * @param backoffMaxMs the longest pause; retries never end, since a lost node is never safe
  */
 public record FencePolicy(
     long settleMs,
@@ -47,7 +47,7 @@ public record FencePolicy(
     }
   }
 
-  /** How long a node must be missing before it is shot. */
+  /** How long a node must be missing before it is fenced. */
   long settleMs(LedgerInput.View view) {
     return Math.max(view.delayMs(), settleMs(view.reach()));
   }
@@ -61,8 +61,8 @@ public record FencePolicy(
   }
 
   /**
-   * How long devices may be silent before this fallback starts beside them. A storage waits twice
-   * as long: its proof leaves the node running, so a slow power switch is worth waiting for.
+   * How long devices may be unresponsive before this fallback starts in parallel. Storage fencing
+   * waits twice as long: it leaves the node running, so a slow power switch is worth waiting for.
    */
   long fallbackMs(FenceDevice fallback) {
     return fallback.storage() ? 2 * patienceMs : patienceMs;

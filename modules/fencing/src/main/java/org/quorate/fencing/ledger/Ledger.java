@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
 
 /**
- * Everything one node knows about another one's loss.
+ * One node's complete state about the loss of another node.
  *
  * @param view the last {@link LedgerInput.View}
  * @param evidence entries since the node was lost, oldest first; empty while it is a member
  * @param history evidence of earlier losses that ended with a return, oldest first
  * @param nextRun number for the next agent run
- * @param absence null while the node is a member or nothing is judged
+ * @param absence null while the node is a member or the ledger is suspended
  */
 public record Ledger(
     NodeName node,
@@ -25,10 +25,13 @@ public record Ledger(
     long nextRun,
     @Nullable Absence absence) {
 
-  /** Entries kept of one loss: the first ones tell how it began, the last ones where it stands. */
+  /**
+   * The entries kept per loss: the first ones show how it began, and the last ones its current
+   * state.
+   */
   public static final int EVIDENCE_MAX = 48;
 
-  /** Of those, how many of the beginning survive when more come in. */
+  /** How many of the first entries are kept when the limit is reached. */
   static final int EVIDENCE_HEAD = 8;
 
   /** Earlier losses kept. */

@@ -1,6 +1,6 @@
 package org.quorate.fencing.ledger;
 
-/** What a ledger wants done. */
+/** A command of a ledger. */
 public sealed interface LedgerCommand {
 
   /**
@@ -12,9 +12,9 @@ public sealed interface LedgerCommand {
   record RunAgent(long run, String device, FenceAction action, long timeoutMs)
       implements LedgerCommand {}
 
-  /** End this run if it still goes on; its answer no longer matters. */
+  /** Cancel this run if it is still in progress; its result no longer matters. */
   record CancelAgent(long run) implements LedgerCommand {}
 
-  /** Write the ledger where the cluster and the administrator see it; this entry is new. */
+  /** Publish the ledger to the cluster and the administrator; this entry is new. */
   record Record(Evidence evidence) implements LedgerCommand {}
 }

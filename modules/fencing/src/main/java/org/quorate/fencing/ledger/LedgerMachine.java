@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 import org.quorate.model.NodeName;
 
 /**
- * Decides for one lost node: whom to ask to switch it off, and when it is proven off.
+ * Decides for one lost node which devices are to switch it off, and when it is proven off.
  *
  * <p>Phases and every legal change between them ({@code LedgerTransitionsTest} reads this table):
  *
@@ -39,16 +39,16 @@ import org.quorate.model.NodeName;
  * No other device is switched or counts as proof. Time that a run spends waiting for its device is
  * not counted against it.
  *
- * <p>The lease expires when this node's survivor took its lock of 120 s, or, sooner, when the node
- * has been missing for longer than its own promise and the arithmetic of {@link
- * org.quorate.fencing.lease.Lease} ask for.
+ * <p>The lease expires when a surviving node has acquired its lock of 120 s, or, sooner, when the
+ * node has been missing for longer than its own promise and the arithmetic of {@link
+ * org.quorate.fencing.lease.Lease} require.
  *
  * <p>A device is proven when its agent reported success for "off" <em>and then</em> as many
- * read-backs in a row as the policy asks said "off". Any other answer, silence included, sets the
+ * read-backs in a row as the policy requires said "off". Any other result, or a timeout, sets the
  * device back to "off" after a pause; after the policy's attempts, or one that failed slowly, the
  * next priority's devices have their turn, after the last priority the first again, without end. A
  * silent device is not waited for that long: when none has said "off" for the policy's patience,
- * the next priority starts beside it, and the first complete priority is the proof. The last
+ * the next priority starts in parallel, and the first complete priority is the proof. The last
  * read-back of each power switch begins after all of its priority were switched off.
  *
  * <p>Holds no state of its own: one instance serves all ledgers of a daemon.
@@ -63,7 +63,7 @@ public final class LedgerMachine {
   }
 
   /**
-   * @param commands to carry out in this order
+   * @param commands to execute in this order
    */
   public record Step(Ledger ledger, List<LedgerCommand> commands) {
     public Step {
@@ -79,7 +79,7 @@ public final class LedgerMachine {
       case LedgerInput.View view -> turn.view = view;
       case LedgerInput.Devices devices -> {
         turn.devices(devices.devices());
-        decides = false; // by a view that may be older: the next one follows at once
+        decides = false; // the view may be stale; the next one follows immediately
       }
       case LedgerInput.AgentQueued(long run) -> turn.queued(run);
       case LedgerInput.AgentStarted(long run) -> turn.started(run);

@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.ledger.DeviceRun.Stage;
 import org.quorate.model.NodeName;
 
-/** One step of {@link LedgerMachine}: the ledger taken apart, changed and put together again. */
+/** One step of {@link LedgerMachine}, working on a mutable copy of the ledger's fields. */
 final class LedgerStep {
   private final NodeName self;
   private final FencePolicy policy;
   private final Timestamp now;
   private final NodeName node;
 
-  /** Where the node's absence stands; changed by this step. */
+  /** The state of the node's absence; changed by this step. */
   private Phase phase;
 
   /** How this node sees the cluster; replaced by each {@link LedgerInput.View}. */
@@ -24,25 +24,31 @@ final class LedgerStep {
   /** The node's fence devices as last configured. */
   private List<FenceDevice> devices;
 
-  /** Of the present absence, oldest first; moved to {@link #history} when it is over. */
+  /**
+   * The evidence of the current absence, oldest first; moved to {@link #history} when the absence
+   * ends.
+   */
   private List<Evidence> evidence;
 
   /** Evidence of absences that are over. */
   private List<List<Evidence>> history;
 
-  /** The number of the next run of an agent; counts up, so that late answers are told apart. */
+  /** The number of the next agent run; increases, so that late results can be recognized. */
   private long nextRun;
 
   /**
-   * Since when the node is missing and what it promised; null while it is here or nothing can be
-   * judged.
+   * When the node went missing, and its lease promise; null while it is a member or the ledger is
+   * suspended.
    */
   private @Nullable Absence absence;
 
-  /** Whether this step found the node missing; how it goes on is for the next one, at once. */
+  /**
+   * Whether this step found the node missing; the next step, which follows immediately, decides how
+   * to proceed.
+   */
   private boolean lostNow;
 
-  /** What this step wants done, in order. */
+  /** The commands of this step, in order. */
   final List<LedgerCommand> commands = new ArrayList<>();
 
   LedgerStep(NodeName self, FencePolicy policy, Ledger ledger, Timestamp now) {
@@ -63,7 +69,10 @@ final class LedgerStep {
     return new Ledger(node, phase, view, devices, evidence, history, nextRun, absence);
   }
 
-  /** Changed devices end what runs: the old ones may belong to another node by now. */
+  /**
+   * A change of devices cancels the current runs: the old devices may belong to another node by
+   * now.
+   */
   void devices(List<FenceDevice> known) {
     if (phase instanceof Phase.Fencing fencing && !sameSoFar(fencing, known)) {
       stop(fencing);
@@ -72,7 +81,7 @@ final class LedgerStep {
     devices = known;
   }
 
-  /** A fallback that comes or goes does not disturb what is under way. */
+  /** Adding or removing a fallback does not disturb the runs in progress. */
   private boolean sameSoFar(Phase.Fencing fencing, List<FenceDevice> known) {
     int priority = fencing.priority();
     return FenceDevice.usable(known).stream()
@@ -115,7 +124,7 @@ final class LedgerStep {
     }
   }
 
-  /** Evidence from outside that proves the node off by itself. */
+  /** Records external evidence that proves the node off by itself. */
   void vouched(Evidence.Kind kind, Proof proof, String detail) {
     switch (phase) {
       case Phase.Settling ignored -> prove(kind, proof, detail);
@@ -195,7 +204,7 @@ final class LedgerStep {
     };
   }
 
-  /** When a run that goes on began; now for one that is still queued. */
+  /** When the current run began; now for a run that is still queued. */
   private long askedAtMs(DeviceRun run) {
     return Math.min(now.monotonicMs(), run.wakeAtMs() - timeoutMs(run));
   }
@@ -218,7 +227,7 @@ final class LedgerStep {
     return new DeviceRun(run.device(), next, failures, 0);
   }
 
-  /** Follows the table until nothing more changes at this moment. */
+  /** Applies the transition table until no further transition is due. */
   void advance() {
     for (Phase before = null; before != phase; ) {
       before = phase;
@@ -306,7 +315,7 @@ final class LedgerStep {
     return mayFence() ? level(0, 0, now.monotonicMs(), List.of()) : waiting;
   }
 
-  /** Tells the administrator once why configured devices are not used. */
+  /** Records once, for the administrator, why configured devices are not used. */
   private void recordUnverified() {
     List<String> names =
         devices.stream().filter(device -> !device.verified()).map(FenceDevice::name).toList();
@@ -328,7 +337,9 @@ final class LedgerStep {
     return usable().stream().map(FenceDevice::priority).distinct().sorted().toList();
   }
 
-  /** Starts what is due, gives up what is overdue, and sees whether a priority is decided. */
+  /**
+   * Starts due runs, abandons overdue ones, and checks whether a priority has succeeded or failed.
+   */
   private Phase drive(Phase.Fencing fencing) {
     for (DeviceRun run : fencing.runs()) {
       List<DeviceRun> peers = peers(fencing.runs(), run);

@@ -1,16 +1,16 @@
 package org.quorate.fencing.ledger;
 
 /**
- * What Corosync's links told of a node when it was missed. A link is given up sooner than a member,
- * so that a node which lost power is reached by none by then.
+ * The state of Corosync's links to a node when it was found missing. Links are marked down sooner
+ * than a member is dropped, so no link reaches a node that has lost power by then.
  */
 public enum LinkReachability {
   /** No link reached it: the next membership will not have it either. */
   NONE,
   /**
-   * A link reached it: its Corosync ended in order, as for a restart, or it is back in a moment.
+   * A link reached it: its Corosync stopped cleanly, as for a restart, or it will be back shortly.
    */
   SOME,
-  /** Nobody could tell. */
+  /** The link state could not be determined. */
   UNKNOWN
 }

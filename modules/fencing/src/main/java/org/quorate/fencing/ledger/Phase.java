@@ -3,19 +3,22 @@ package org.quorate.fencing.ledger;
 import java.util.Comparator;
 import java.util.List;
 
-/** Where a ledger stands; {@link LedgerMachine} has the transitions. */
+/** The state of a ledger; {@link LedgerMachine} has the transitions. */
 public sealed interface Phase {
 
-  /** The node is a member: nothing to know. */
+  /** The node is a member. */
   record Present() implements Phase {}
 
-  /** This node has no quorum and judges nothing. */
+  /** This node has no quorum and decides nothing. */
   record Suspended() implements Phase {}
 
   /** Missing since {@code sinceMs} (monotonic), not yet for the settle time. */
   record Settling(long sinceMs) implements Phase {}
 
-  /** Lost; not this node's duty, no need or no device. The lease or a person may prove it off. */
+  /**
+   * The node is lost, but this node is not on duty, no proof is needed, or there is no device.
+   * Lease expiry or an operator may prove it off.
+   */
   record Waiting() implements Phase {}
 
   /**
@@ -39,7 +42,9 @@ public sealed interface Phase {
       return runs.getLast().device().priority();
     }
 
-    /** When the next priority starts beside the present ones, or {@link Long#MAX_VALUE}. */
+    /**
+     * When the next priority starts in parallel with the current ones, or {@link Long#MAX_VALUE}.
+     */
     long fallbackAtMs(List<FenceDevice> devices, FencePolicy policy) {
       return FenceDevice.usable(devices).stream()
           .filter(device -> device.priority() > priority())

@@ -1,10 +1,13 @@
 package org.quorate.fencing.ledger;
 
-/** Which complete set of evidence proved a node off; {@link #label} is the word in files. */
+/** The complete set of evidence that proved a node off; {@link #label} is the value in files. */
 public enum Proof {
-  /** An agent said "off" and the device then read "off" as often as the policy asks. */
+  /** An agent reported "off", and the device then read "off" as often as the policy requires. */
   FENCE_AGENT("fence-agent"),
-  /** The storage that holds all its guests' disks refuses the node; it may run on without them. */
+  /**
+   * The storage that holds all its guests' disks has fenced the node, which may keep running
+   * without them.
+   */
   STORAGE("storage"),
   LEASE("lease"),
   OPERATOR("operator");

@@ -1,10 +1,11 @@
 package org.quorate.fencing.ledger;
 
 /**
- * One instant on both clocks of the node that observed it.
+ * One instant on both clocks of the observing node.
  *
- * @param monotonicMs decides; never steps, but means nothing on another node or after a restart
- * @param wallMs milliseconds since 1970, for people only
+ * @param monotonicMs used for decisions; never jumps, but is meaningless on another node or after a
+ *     restart
+ * @param wallMs milliseconds since 1970, for display only
  */
 public record Timestamp(long monotonicMs, long wallMs) {
   /** Milliseconds from an earlier moment of the same daemon to this one. */

@@ -1,6 +1,6 @@
 /**
- * What is known about a lost node, and when that is proof that it is off. Pure: no clock, thread,
- * file or socket; {@link org.quorate.fencing.ledger.LedgerMachine} is the door.
+ * The evidence about a lost node, and when it proves that the node is off. Pure: no clock, thread,
+ * file or socket. {@link org.quorate.fencing.ledger.LedgerMachine} is the entry point.
  */
 @NullMarked
 package org.quorate.fencing.ledger;

@@ -19,18 +19,21 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Ceph's blocklist (ceph(8), "osd blocklist"): OSDs refuse clients from an address on it. A whole
- * address is put there, not single clients, so that a guest that is just being started on the lost
- * node is refused, too. The OSDs and monitors on that host are no clients and go on.
+ * Ceph's blocklist (ceph(8), "osd blocklist"): OSDs refuse clients from a listed address. The whole
+ * address is listed rather than single clients, so that a guest that is just starting on the lost
+ * node is refused too. The OSDs and monitors on that host are not clients and keep running.
  */
 public final class CephBlocklist implements StorageFence {
-  /** Longer than anybody leaves a node away; it is taken off the list when it is back. */
+  /** Longer than any node stays offline; the entry is removed when the node returns. */
   private static final String FOR_SECONDS = Integer.toString(365 * 86_400);
 
-  /** OSDs forget the clients when they hear of it; the host, when it is back, is taken again. */
+  /**
+   * A short entry: OSDs drop the clients when they see it, and the host is accepted again when it
+   * returns.
+   */
   private static final String FOR_A_MOMENT = "10";
 
-  /** Each costs a program's start, and a fence agent's time is limited. */
+  /** Each sample costs a program start, and a fence agent's time is limited. */
   private static final int SAMPLES = 2;
 
   /** {@code [v2:10.0.3.1:6800/77,v1:10.0.3.1:6801/77]}, {@code 10.0.3.1:0/1234}. */
@@ -40,7 +43,7 @@ public final class CephBlocklist implements StorageFence {
   private final StoragePrograms programs;
   private final List<String> login;
 
-  /** What was put on the list for a node; without it nothing can be read back. */
+  /** The addresses blocklisted for each node; required for the read-back. */
   private final Map<String, Set<String>> refused = new ConcurrentHashMap<>();
 
   /**
@@ -85,7 +88,8 @@ public final class CephBlocklist implements StorageFence {
     if (addresses.isEmpty()) {
       throw new IOException("no OSD or monitor reports the address of " + node);
     }
-    // A host speaks to Ceph from one address: a few disks tell whether it is one that is known.
+    // A host connects to Ceph from one address, so a few disks suffice to show whether it is a
+    // known one.
     for (String volume : volumes.stream().sorted().limit(SAMPLES).toList()) {
       Set<String> users = new TreeSet<>();
       for (JsonNode lock : json("rbd", "lock", "ls", volume, "--format", "json")) {
@@ -107,8 +111,8 @@ public final class CephBlocklist implements StorageFence {
   }
 
   /**
-   * Ceph would look for the host's OSDs for 20 s, wait for as long again whether they still answer
-   * reads, and keep its guests' images locked for 30 s: who starts a guest meanwhile waits.
+   * Without this, Ceph would wait 20 s for the host's OSDs, wait as long again in case they still
+   * serve reads, and keep its guests' images locked for 30 s, which delays guest starts.
    */
   @Override
   public void release(String node) throws IOException {
@@ -129,7 +133,10 @@ public final class CephBlocklist implements StorageFence {
     }
   }
 
-  /** Each host's in Ceph's network, by what its daemons told when they started. */
+  /**
+   * Each host's addresses in Ceph's network, from the metadata that its daemons reported at
+   * startup.
+   */
   private Map<String, Set<String>> addresses(JsonNode osds) throws IOException {
     Map<String, Set<String>> hosts = new HashMap<>();
     collect(osds, "front_addr", hosts);
@@ -157,7 +164,7 @@ public final class CephBlocklist implements StorageFence {
     return addresses != null && blocked().containsAll(addresses);
   }
 
-  /** Addresses of which every client is refused. */
+  /** The addresses whose clients are all blocklisted. */
   private Set<String> blocked() throws IOException {
     Set<String> blocked = new TreeSet<>();
     // 'osd blocklist ls' of Ceph 16 prints two values for JSON.

@@ -7,14 +7,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Who may write to a disk, as sg_persist(8) of sg3-utils tells it (SPC-4, 5.13). With a reservation
- * "write exclusive, registrants only" these are the hosts whose keys are registered.
+ * The hosts that may write to a disk, as reported by sg_persist(8) of sg3-utils (SPC-4, 5.13). With
+ * a reservation of type "write exclusive, registrants only" these are the hosts whose keys are
+ * registered.
  *
- * @param keys that are registered, {@code 0x71756f7200000001}
- * @param type of the reservation that is held; empty without one
+ * @param keys the registered keys, {@code 0x71756f7200000001}
+ * @param type of the current reservation; empty if there is none
  */
 public record Reservation(Set<String> keys, String type) {
-  /** Its number in the commands. */
+  /** The reservation type's number in the commands. */
   static final String TYPE = "5";
 
   public static final String REGISTRANTS_ONLY = "write exclusive, registrants only";
@@ -47,12 +48,12 @@ public record Reservation(Set<String> keys, String type) {
     return type.equals(REGISTRANTS_ONLY);
   }
 
-  /** Whether others hold one that lets nodes fence nobody. */
+  /** Whether a third party holds a reservation with which the nodes cannot fence. */
   boolean foreign() {
     return !type.isEmpty() && !guards();
   }
 
-  /** Without the reservation a missing key proves nothing: then everybody writes. */
+  /** Without the reservation a missing key proves nothing, because every host can write. */
   public boolean refuses(String key) {
     return guards() && !keys.contains(key);
   }

@@ -48,7 +48,7 @@ public final class ScsiDisks {
     return ISCSI + name;
   }
 
-  /** Their paths, in a fixed order; empty when none is here. */
+  /** The disks' paths, in a fixed order; empty if none is attached to this host. */
   List<String> of(Set<String> storages) throws IOException {
     Set<String> disks = new TreeSet<>();
     for (String storage : storages) {
@@ -63,8 +63,8 @@ public final class ScsiDisks {
   }
 
   /**
-   * Each way to a disk has a registration of its own: those of one with several (multipath) are
-   * told, as far as they work. A key that is taken away is gone for all of them.
+   * Each path to a disk has its own registration, so this returns the working paths of a multipath
+   * disk. Removing a key removes it for all paths.
    */
   private List<String> paths(String storage, Path disk) throws IOException {
     String name = String.valueOf(disk.getFileName());

@@ -9,31 +9,32 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Persistent reservations of SCSI disks that all nodes share, on iSCSI or Fibre Channel. Each node
- * registers a key of its own with each disk; a lost node's key is taken away, and the disk's server
- * refuses what that node still writes.
+ * Persistent reservations of shared SCSI disks, on iSCSI or Fibre Channel. Each node registers its
+ * own key with each disk. A lost node's key is removed, and the target then rejects that node's
+ * writes.
  *
- * <p>A host registers by itself only while nobody is refused, which is so until the keys of all
- * nodes are there: only then the disk is reserved. From then on a host without its key was fenced,
- * or is new, and nothing of old may run there when it registers. fence_scsi(8) registers whoever
- * asks, also a host that sleeps while it is fenced and then goes on.
+ * <p>A host registers automatically only while no host is fenced. That holds until the keys of all
+ * nodes are registered, since only then is the disk reserved. From then on a host without its key
+ * is either fenced or new, and no process from before may still run on it when it registers. In
+ * contrast, fence_scsi(8) registers any host, even one that is suspended while it is fenced and
+ * then resumes.
  */
 public final class ScsiReservations implements StorageFence {
-  /** "quor", and then the node's number in corosync.conf. */
+  /** The key prefix "quor", which the node ID from corosync.conf follows. */
   private static final long KEYS = 0x71756f72L << 32;
 
-  /** Exit code of sg_persist: another host's reservation, or no key of one's own. */
+  /** Exit code of sg_persist: another host holds the reservation, or this host has no key. */
   private static final int CONFLICT = 24;
 
-  /** Exit code of sg_persist: the disk's server does not know this. */
+  /** Exit code of sg_persist: the target does not support the command. */
   private static final int ILLEGAL = 5;
 
-  /** What the cluster's files say. */
+  /** The settings from the cluster's files. */
   public interface Setup {
     /** Storages whose disks are reserved; see {@link ScsiDisks}. */
     Set<String> storages() throws IOException;
 
-    /** All nodes, with their numbers in corosync.conf. */
+    /** All nodes, with their IDs in corosync.conf. */
     Map<String, Integer> nodes() throws IOException;
 
     /** This node. */
@@ -44,12 +45,12 @@ public final class ScsiReservations implements StorageFence {
   private final ScsiDisks disks;
   private final StoragePrograms programs;
 
-  /** Disks of each lost node whose key was taken away; without it nothing can be read back. */
+  /** For each lost node, the disks from which its key was removed; required for the read-back. */
   private final Map<String, List<String>> refused = new ConcurrentHashMap<>();
 
   /**
-   * Disks that took this host's key over the path in use; another path than the one that once
-   * registered is found when the daemon starts.
+   * Disks on which this host's key is registered over the path in use; a change of path since the
+   * registration is detected when the daemon starts.
    */
   private final Set<String> registered = ConcurrentHashMap.newKeySet();
 
@@ -75,7 +76,7 @@ public final class ScsiReservations implements StorageFence {
     return Reservation.parse(in("--read-keys", disk), in("--read-reservation", disk));
   }
 
-  /** A disk that was opened for writing is looked through by udev afterwards. */
+  /** Opens the disk read-only, because udev rescans a disk that was opened for writing. */
   private String in(String what, String disk) throws IOException {
     return programs.run(List.of("sg_persist", "--no-inquiry", "--in", what, "--readonly", disk));
   }
@@ -104,7 +105,9 @@ public final class ScsiReservations implements StorageFence {
     }
   }
 
-  /** Changes nothing where the key came over this path, and is refused where it did not. */
+  /**
+   * The command has no effect if the key was registered over this path, and is refused otherwise.
+   */
   private boolean isRegistered(String disk, Reservation now, String key) throws IOException {
     if (!now.keys().contains(key)) {
       registered.remove(disk);

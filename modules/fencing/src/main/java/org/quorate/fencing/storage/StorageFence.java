@@ -3,43 +3,41 @@ package org.quorate.fencing.storage;
 import java.io.IOException;
 import java.util.Set;
 
-/**
- * A storage that can be told to refuse a node. What it answers is proof only after it was asked
- * again.
- */
+/** A storage that can fence a node. Its response counts as proof only after a read-back. */
 public interface StorageFence {
   /**
-   * Does what has to stand before a node is lost; asked every few seconds.
+   * Performs the setup that must exist before a node fails; called every few seconds.
    *
-   * @return false when this host is refused
+   * @return false if this host is fenced
    */
   default boolean prepare() throws IOException {
     return true;
   }
 
   /**
-   * From its return on nothing on the node writes to these volumes, nor to others of the storage.
+   * Fences the node. Once this returns, the node cannot write to these volumes or any other on the
+   * storage.
    *
    * @param node the host's name
    * @param volumes of its guests
-   * @throws IOException when it is not known whether that is so
+   * @throws IOException if the outcome is unknown
    */
   void refuse(String node, Set<String> volumes) throws IOException;
 
   /**
-   * The node's power is off: frees what it left open now instead of after the storage's own time
-   * limits.
+   * Releases the resources that a powered-off node left open, without waiting for the storage's own
+   * timeouts.
    *
    * @param node the host's name
    */
   default void release(String node) throws IOException {}
 
-  /** Whether the storage refuses the node, by what it says itself. */
+  /** Whether the storage itself reports the node as fenced. */
   boolean refuses(String node) throws IOException;
 
-  /** Whether the storage refuses this host. */
+  /** Whether the storage has fenced this host. */
   boolean refusesThisHost() throws IOException;
 
-  /** Lets this host write again; call it when what ran here is gone. */
+  /** Lets this host write again; call only after its earlier guest processes are gone. */
   void readmitThisHost() throws IOException;
 }

@@ -3,20 +3,20 @@ package org.quorate.fencing.storage;
 import java.io.IOException;
 import java.util.List;
 
-/** Runs the programs by which storages are asked; they have a limit of time. */
+/** Runs the programs that control storages, with a timeout. */
 @FunctionalInterface
 public interface StoragePrograms {
   /**
-   * @return what the program wrote
-   * @throws Failed when it ended with another exit code than 0
+   * @return the program's output
+   * @throws Failed if its exit code is not 0
    */
   String run(List<String> argv) throws IOException;
 
-  /** A program said no, or could not do it. */
+  /** A program refused the request or failed. */
   final class Failed extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /** A shell's, and that of timeout(1). */
+    /** The exit code of a shell, and of timeout(1), for a missing program. */
     private static final int NO_PROGRAM = 127;
 
     private final int exitCode;

@@ -1,3 +1,3 @@
-/** Storages that refuse a lost node: evidence that needs no power switch. */
+/** Storage fencing: evidence about a lost node that needs no power switch. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.fencing.storage;

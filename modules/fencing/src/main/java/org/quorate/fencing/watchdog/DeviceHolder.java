@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.quorate.model.io.ReadLimit;
 
-/** Who has a watchdog open: a device can be opened once. */
+/** Finds the process that has a watchdog open; a device can be opened only once. */
 final class DeviceHolder {
   private DeviceHolder() {}
 
   /**
-   * Looks through the processes' open files, which root may read.
+   * Scans the processes' open files, which root may read.
    *
    * @param proc {@code /proc}
    * @return {@code systemd (process 1)}
@@ -33,14 +33,14 @@ final class DeviceHolder {
     return Optional.empty();
   }
 
-  /** The first watchdog has two names, and is one device all the same. */
+  /** The first watchdog has two names for the same device. */
   private static Set<String> names(String device) {
     return device.equals("/dev/watchdog") || device.equals("/dev/watchdog0")
         ? Set.of("/dev/watchdog", "/dev/watchdog0")
         : Set.of(device);
   }
 
-  /** A thread may have files of its own, as {@code quorate-ha}'s has. */
+  /** A thread may have a private file descriptor table, as in {@code quorate-ha}. */
   private static boolean oneThreadHolds(Path process, Set<String> names) {
     try (DirectoryStream<Path> threads = Files.newDirectoryStream(process.resolve("task"))) {
       for (Path thread : threads) {

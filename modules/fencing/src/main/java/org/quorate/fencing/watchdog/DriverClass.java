@@ -10,12 +10,12 @@ import java.util.stream.Stream;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * What the kernel shows of its watchdogs in files (Documentation/ABI/testing/sysfs-class-watchdog).
- * Drivers older than that class are not there, and a kernel may be built without it: whatever is
- * missing is unknown.
+ * Reads the kernel's watchdog attributes from sysfs
+ * (Documentation/ABI/testing/sysfs-class-watchdog). Drivers that predate that class do not appear
+ * there, and a kernel may be built without it; a missing attribute counts as unknown.
  */
 final class DriverClass {
-  /** The driver of BMCs, which is no member of the class. */
+  /** The BMC watchdog driver, which is not in the class. */
   static final String IPMI = "IPMI";
 
   private final Path sys;
@@ -30,9 +30,9 @@ final class DriverClass {
   }
 
   /**
-   * Whether the driver ignores an orderly close.
+   * Whether the driver ignores a clean close.
    *
-   * @param identity by which the driver itself answers
+   * @param identity as reported by the driver
    */
   boolean noWayOut(String identity) {
     Path parameter = sys.resolve("module/ipmi_watchdog/parameters/nowayout");
@@ -40,7 +40,7 @@ final class DriverClass {
     return set.filter(value -> value.equals("1") || value.equals("Y")).isPresent();
   }
 
-  /** Whether the driver was told to do nothing when its time is over. */
+  /** Whether the driver is configured to take no action on timeout. */
   boolean doesNothing(String identity) {
     return identity.equals(IPMI)
         && read(sys.resolve("module/ipmi_watchdog/parameters/action"))
@@ -48,7 +48,7 @@ final class DriverClass {
             .isPresent();
   }
 
-  /** Whether it runs, as far as that is known. */
+  /** Whether the watchdog is known to be active. */
   boolean isActive(String identity) {
     return shown(identity, "state").filter("active"::equals).isPresent();
   }
@@ -71,7 +71,10 @@ final class DriverClass {
     return others;
   }
 
-  /** Of this very driver: behind {@code /dev/watchdog} may be one that the class does not have. */
+  /**
+   * Reads an attribute of exactly this driver: {@code /dev/watchdog} may belong to a driver outside
+   * the class.
+   */
   private Optional<String> shown(String identity, String file) {
     Path directory = directory();
     boolean another =
@@ -79,7 +82,7 @@ final class DriverClass {
     return another ? Optional.empty() : read(directory.resolve(file));
   }
 
-  /** Shown for {@code /dev/watchdogN}; {@code /dev/watchdog} is the first one. */
+  /** The sysfs directory of {@code /dev/watchdogN}; {@code /dev/watchdog} is the first one. */
   private Path directory() {
     String name = String.valueOf(device.getFileName());
     return sys.resolve("class/watchdog").resolve(name.equals("watchdog") ? "watchdog0" : name);

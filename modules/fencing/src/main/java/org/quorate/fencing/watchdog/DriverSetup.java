@@ -9,9 +9,9 @@ import org.quorate.fencing.lease.Lease;
 import org.quorate.model.kernel.DeviceCalls;
 
 /**
- * Brings an open driver to reset the host after the promised time, no later and with nothing before
- * it, or refuses it. Source: linux/watchdog.h, Documentation/watchdog/watchdog-api.rst, and what
- * drivers do beyond them.
+ * Configures an open driver to reset the host no later than the promised time and without any
+ * earlier action, or rejects the driver. Source: linux/watchdog.h,
+ * Documentation/watchdog/watchdog-api.rst, and driver behavior beyond them.
  */
 final class DriverSetup {
   static final long GET_SUPPORT = 0x80285700L;
@@ -29,8 +29,8 @@ final class DriverSetup {
   static final int SHORTEST_SECONDS = 3;
 
   /**
-   * On some boards it resets the host only when its time is over for the second time, on others at
-   * once; nothing tells which (commit 6e7733ef0bb9 of the kernel).
+   * On some boards this driver resets the host only on the second timeout, on others on the first;
+   * there is no way to detect which (kernel commit 6e7733ef0bb9).
    */
   private static final String TWICE = "iTCO_wdt";
 
@@ -40,11 +40,11 @@ final class DriverSetup {
   private static final int IDENTITY_OFFSET = 8;
 
   /**
-   * What a driver says of itself.
+   * The properties that a driver reports.
    *
    * @param identity its name; empty for a plain file
    * @param options as in linux/watchdog.h
-   * @param stoppable an orderly close disarms it
+   * @param stoppable a clean close disarms it
    */
   record Driver(String identity, int options, boolean stoppable) {
     boolean isPlainFile() {
@@ -62,7 +62,7 @@ final class DriverSetup {
     this.kernel = kernel;
   }
 
-  /** Asks the driver; nothing is set yet. */
+  /** Queries the driver without changing anything. */
   Driver look(DriverClass shown) throws IOException {
     byte[] info = new byte[INFO_BYTES];
     int support = kernel.ioctl(fd, GET_SUPPORT, info);
@@ -78,7 +78,7 @@ final class DriverSetup {
     if ((options & OPTION_ALARM_ONLY) != 0 || shown.doesNothing(identity)) {
       throw refused(identity, "only raises an alarm and does not reset the host", ANOTHER);
     }
-    // The driver of BMCs names none of its options, and wants the letter all the same.
+    // The BMC driver advertises no options, but still requires the magic close character.
     boolean magic = (options & OPTION_MAGIC_CLOSE) != 0 || identity.equals(DriverClass.IPMI);
     boolean noWayOut = shown.noWayOut(identity);
     if (!magic && !noWayOut) {
@@ -91,10 +91,10 @@ final class DriverSetup {
   }
 
   /**
-   * Sets the times.
+   * Sets the timeouts.
    *
    * @param seconds within which the host must be reset
-   * @return after how many seconds it surely is
+   * @return the seconds after which the reset is guaranteed
    */
   int set(Driver driver, int seconds) throws IOException {
     int factor = driver.identity().equals(TWICE) ? 2 : 1;
@@ -116,8 +116,9 @@ final class DriverSetup {
   }
 
   /**
-   * Drivers have a range, or steps: the longest time that is not over the wanted one, else the next
-   * longer one. One that takes none is judged by the time that it has.
+   * Drivers support only a range or discrete steps. Chooses the longest timeout that does not
+   * exceed the requested one, or else the next longer one. A driver that accepts none is judged by
+   * its current timeout.
    */
   private void setTimeout(int wanted, int most) throws IOException {
     int result = kernel.ioctl(fd, SET_TIMEOUT, bytes(wanted));
@@ -135,8 +136,9 @@ final class DriverSetup {
   }
 
   /**
-   * Before its time is over a driver may raise an interrupt that makes the kernel panic: hpwdt does
-   * 9 s before, which is a second after each feed. Some have it without naming the option.
+   * A driver may raise a pretimeout interrupt that makes the kernel panic: hpwdt does so 9 s before
+   * the timeout, which is one second after each feed. Some drivers have a pretimeout without
+   * advertising the option.
    */
   private void removePretimeout(Driver driver) throws IOException {
     byte[] before = new byte[Integer.BYTES];
@@ -144,7 +146,7 @@ final class DriverSetup {
     if ((driver.options() & OPTION_PRETIMEOUT) == 0 && (!known || integer(before, 0) == 0)) {
       return;
     }
-    var unused = kernel.ioctl(fd, SET_PRETIMEOUT, bytes(0)); // what counts is what it has then
+    var unused = kernel.ioctl(fd, SET_PRETIMEOUT, bytes(0)); // only the value read back counts
     byte[] now = new byte[Integer.BYTES];
     if (kernel.ioctl(fd, GET_PRETIMEOUT, now) < 0 || integer(now, 0) != 0) {
       throw refused(

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watchdog behind the multiplexer of Proxmox VE installations: a stream socket where any byte
- * feeds and 'V' before closing is an orderly end. A client that is silent for 60 s makes the
- * multiplexer stop feeding the hardware, which fires 10 s later.
+ * The watchdog behind Proxmox VE's multiplexer: a stream socket where any byte feeds, and 'V'
+ * before closing is a clean close. If a client is silent for 60 s, the multiplexer stops feeding
+ * the hardware, which fires 10 s later.
  */
 public final class MultiplexerWatchdog implements Watchdog {
   public static final Path SOCKET = Path.of("/run/watchdog-mux.sock");

@@ -1,8 +1,8 @@
 package org.quorate.fencing.watchdog;
 
 /**
- * No watchdog, because the administrator said so: then only fence devices and a person can prove
- * that this node is off, and a node that is cut off is stopped by nothing but its own daemon.
+ * The configured absence of a watchdog. Only fence devices and an operator can then prove that this
+ * node is off, and only its own daemon stops a partitioned node.
  */
 public final class NoWatchdog implements Watchdog {
   @Override

@@ -3,15 +3,15 @@ package org.quorate.fencing.watchdog;
 import java.io.IOException;
 
 /**
- * Resets this node unless it is fed. Whoever implements it promises: after {@link #open} the node
- * is reset one {@link #grantMs} after the last {@link #feed}, whatever becomes of this process,
- * until {@link #close} was called. All may be called from any thread.
+ * Resets this node unless it is fed. Contract: after {@link #open} and until {@link #close}, the
+ * node is reset {@link #grantMs} after the last {@link #feed}, whatever happens to this process.
+ * All methods are thread-safe.
  */
 public interface Watchdog {
-  /** Its name for people and settings. */
+  /** The driver's name, for display and settings. */
   String driver();
 
-  /** How long a host may run on after it was fed, milliseconds. */
+  /** How long the host can keep running after a feed, in milliseconds. */
   long grantMs();
 
   /**
@@ -23,26 +23,26 @@ public interface Watchdog {
   void open() throws IOException;
 
   /**
-   * Grants one more time.
+   * Restarts the timeout.
    *
-   * @throws IOException when it is not open or cannot be written; the node will be reset
+   * @throws IOException if it is not open or cannot be written; the node will be reset
    */
   void feed() throws IOException;
 
   /**
-   * Leaves it armed and feeds it a last time: from then on nothing in this process can feed it, and
-   * its end does not either. {@link #open} takes it over again. Where the end of a process feeds
-   * nothing there is nothing to do.
+   * Feeds it a last time and leaves it armed. From then on neither this process nor its exit can
+   * feed it. {@link #open} takes it over again. Does nothing for drivers that a process exit does
+   * not feed.
    *
-   * @throws IOException when it may still be open
+   * @throws IOException if it may still be open
    */
   default void letGo() throws IOException {}
 
   /**
-   * Disarms it in order. Without this call it stays armed. Idempotent.
+   * Disarms it cleanly. Without this call it stays armed. Idempotent.
    *
-   * @return whether it is disarmed: a driver that cannot be stopped must be fed on, with nobody
-   *     relying on it
+   * @return whether it is disarmed; a driver that cannot be stopped must still be fed, although
+   *     nothing relies on it
    */
   boolean close() throws IOException;
 }

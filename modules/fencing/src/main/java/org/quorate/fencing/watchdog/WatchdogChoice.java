@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * Chooses among a host's watchdogs when no device is configured: the one of the named module, else
- * softdog. A hardware driver that udev happened to load is used only if there is neither, for
- * nothing tells whether its board really resets. Source: sysfs-class-watchdog in the kernel's ABI
- * documentation.
+ * Chooses among a host's watchdogs when no device is configured: that of the named module, or else
+ * softdog. A hardware driver that udev happened to load is used only if there is neither, because
+ * there is no way to know whether its board really resets. Source: sysfs-class-watchdog in the
+ * kernel's ABI documentation.
  *
  * @param sys {@code /sys}
  * @param dev {@code /dev}
@@ -48,12 +48,12 @@ public record WatchdogChoice(Path sys, Path dev, String module) {
         System.getenv().getOrDefault("WATCHDOG_MODULE", "").strip());
   }
 
-  /** Looks at the drivers that are loaded now. */
+  /** Chooses among the currently loaded drivers. */
   public Chosen choose() {
     Path legacy = dev.resolve("watchdog");
     Path first = sys.resolve("class/watchdog").resolve(FIRST);
     if (shows(first, "nowayout", "1") && shows(first, "state", "active")) {
-      return new Chosen(legacy, Optional.empty()); // it resets the host unless it is fed on
+      return new Chosen(legacy, Optional.empty()); // it resets the host unless feeding continues
     }
     if (normal(module).equals(IPMI) && hasIpmi() && !Files.exists(first) && Files.exists(legacy)) {
       return new Chosen(legacy, Optional.empty());
@@ -130,7 +130,8 @@ public record WatchdogChoice(Path sys, Path dev, String module) {
         .filter(wanted)
         .map(entry -> String.valueOf(entry.getFileName()))
         .filter(name -> Files.exists(dev.resolve(name)))
-        // The name that earlier versions armed, so that an upgrade is no change of the driver.
+        // Use the name that earlier versions armed, so that an upgrade does not count as a driver
+        // change.
         .map(name -> dev.resolve(name.equals(FIRST) && !hasIpmi() ? "watchdog" : name))
         .findFirst();
   }

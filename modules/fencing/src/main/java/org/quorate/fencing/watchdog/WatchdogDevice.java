@@ -9,15 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The kernel's watchdog interface (Documentation/watchdog/watchdog-api.rst, linux/watchdog.h):
- * opening arms, any byte written feeds, a 'V' written last before closing disarms ("magic close");
- * closing without it, as the end of the process does, leaves it armed and feeds it once more.
- * {@link DriverSetup} sets it up, or refuses a driver that other nodes could not count on.
+ * The kernel's watchdog interface (Documentation/watchdog/watchdog-api.rst, linux/watchdog.h).
+ * Opening arms it, writing any byte feeds it, and writing 'V' last before closing disarms it
+ * ("magic close"). Closing without 'V', as on process exit, leaves it armed and feeds it once more.
+ * {@link DriverSetup} configures it, or rejects a driver that other nodes could not rely on.
  *
- * <p>A driver with {@code nowayout} cannot be stopped: it stays open and must be fed on.
+ * <p>A driver with {@code nowayout} cannot be stopped: it stays open and must continue to be fed.
  *
- * <p>A plain file in its place (the lab) holds what was written last; whoever plays the hardware
- * goes by its time of change.
+ * <p>A plain file in its place (the lab) holds the last byte written; the simulated hardware
+ * watches its modification time.
  */
 public final class WatchdogDevice implements Watchdog {
   private static final Logger LOG = LoggerFactory.getLogger(WatchdogDevice.class);
@@ -33,19 +33,21 @@ public final class WatchdogDevice implements Watchdog {
   /** The open device; -1 = closed. */
   private int fd = -1;
 
-  /** Its times are set; not so after a refusal, when a driver that cannot be stopped stays open. */
+  /**
+   * Whether its timeouts are set; false after a rejection, when a driver that cannot be stopped
+   * stays open.
+   */
   private boolean setUp;
 
   /**
-   * Whether closing it in order disarms it; learnt when it is set up, false after it once did not
-   * stop.
+   * Whether a clean close disarms it; determined at setup, and false once it has failed to stop.
    */
   private boolean stoppable = true;
 
-  /** Whether the path is no device but a file, as in tests; learnt when it is set up. */
+  /** Whether the path is a plain file rather than a device, as in tests; determined at setup. */
   private boolean plainFile;
 
-  /** The driver's name for itself; empty until it is set up. */
+  /** The identity that the driver reports; empty until it is set up. */
   private String identity = "";
 
   /**
@@ -63,8 +65,8 @@ public final class WatchdogDevice implements Watchdog {
   }
 
   /**
-   * Whether a feed takes effect at once. The driver of BMCs sends them a message, which may take
-   * seconds; where it is loaded it may be behind the first name.
+   * Whether a feed takes effect immediately. The BMC driver sends a message, which may take
+   * seconds; if it is loaded, it may be behind the first device name.
    */
   public static boolean isFedAtOnce(Path device) {
     return !device.equals(DEVICE) || !Files.exists(Path.of("/sys/module/ipmi_watchdog"));
@@ -115,7 +117,7 @@ public final class WatchdogDevice implements Watchdog {
     return checked("open", result);
   }
 
-  /** Where a host has several, the first one need not be the best. */
+  /** If a host has several watchdogs, the first need not be the best. */
   private String others() {
     List<String> others = shown.others();
     return others.isEmpty()
@@ -147,7 +149,7 @@ public final class WatchdogDevice implements Watchdog {
     write('1');
   }
 
-  /** The kernel feeds it when it is closed without the letter. */
+  /** The kernel feeds the watchdog when it is closed without the magic character. */
   @Override
   public synchronized void letGo() throws IOException {
     if (fd >= 0) {

@@ -6,7 +6,7 @@ import org.quorate.ha.HaEvent;
 import org.quorate.ha.placement.Rebalancing;
 import org.quorate.ha.placement.Rebalancing.Outcome;
 
-/** Moves services off busy nodes, as if an administrator had asked for it. */
+/** Migrates services off heavily loaded nodes, as if an administrator had requested it. */
 final class Balancing {
   private static final int DIGITS_TOLD = 2;
 

@@ -12,11 +12,14 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** The load of the nodes that are online, measured as the scheduler's settings say. */
+/** The load of the online nodes, according to the scheduler settings. */
 public final class ClusterLoad {
   private ClusterLoad() {}
 
-  /** The load as a master sees it at the start of its round; counted when it is not known. */
+  /**
+   * The load as the master sees it at the start of its round; falls back to service counts if the
+   * load is unknown.
+   */
   public static Usage of(
       PlacementReading placement,
       SortedSet<NodeName> online,
@@ -27,7 +30,7 @@ public final class ClusterLoad {
     return usage;
   }
 
-  /** Nothing placed yet; empty when the nodes' sizes or use are not known. */
+  /** The load model without any service; empty if the nodes' capacity or usage is unknown. */
   static Optional<Usage> empty(PlacementReading placement, SortedSet<NodeName> online) {
     PlacementReading.Loads loads = placement.loads();
     Usage.Demands demands = new Demands(loads);
@@ -38,7 +41,7 @@ public final class ClusterLoad {
     };
   }
 
-  /** Guests outside HA management take place too. */
+  /** Adds the guests outside HA management, which consume resources too. */
   static void putGuests(Usage usage, PlacementReading placement, Set<ServiceId> services) {
     placement
         .loads()

@@ -11,7 +11,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.ServiceId;
 
-/** The lines of {@code ha/crm_commands}: what administrators asked of the master. */
+/** The lines of {@code ha/crm_commands}: administrators' commands for the master. */
 final class CommandQueue {
   private static final Pattern BLANKS = Pattern.compile("\\s+");
 
@@ -23,7 +23,9 @@ final class CommandQueue {
     this.migrations = new ServiceMigrations(round);
   }
 
-  /** In order; a later command for the same service replaces an earlier one. */
+  /**
+   * Processes the commands in order; a later command for the same service replaces an earlier one.
+   */
   void process(List<String> lines) {
     for (String line : lines) {
       if (line.isBlank()) {

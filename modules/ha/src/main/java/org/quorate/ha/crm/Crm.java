@@ -16,7 +16,7 @@ import org.quorate.model.NodeName;
 
 /**
  * The cluster resource manager of one node. At most one of them is master, by the manager lock; the
- * lock of a lost master is taken when it ran out, was released, or its holder is proven off.
+ * lock of a lost master is taken when it has expired, was released, or its holder is proven off.
  *
  * <p>States and every legal change between them in one round ({@code TransitionsTest} reads this
  * table). <em>May work</em>: manager status and resources readable, quorate, fresh, no service of
@@ -33,8 +33,8 @@ import org.quorate.model.NodeName;
  * </pre>
  *
  * <p>Each round refreshes the lock first, then the watchdog: a master that cannot refresh stops
- * managing at once, and one that hangs is reset by its watchdog before its lock runs out. Only
- * while the HA manager is disarmed does the master work without a watchdog.
+ * managing at once, and one that hangs is reset by its watchdog before its lock expires. Only while
+ * the HA manager is disarmed does the master work without a watchdog.
  */
 public final class Crm {
   /** Rounds without any service after which the master goes idle. */
@@ -43,30 +43,30 @@ public final class Crm {
   private final CrmReading reading;
   private final Answers answers;
 
-  /** What this round wants done, in order; a new list for each call. */
+  /** The commands of this round, in order; a new list for each call. */
   private final List<CrmCommand> commands = new ArrayList<>();
 
-  /** Changed by {@link #become} alone. */
+  /** Changed only by {@link #become}. */
   private CrmState state;
 
   /**
-   * Whether this CRM relies on the watchdog; from the first lock it holds to {@link
-   * #closeWatchdog}.
+   * Whether this CRM relies on the watchdog; true from its first lock until {@link #closeWatchdog}.
    */
   private boolean watchdogOpen;
 
-  /** Rounds in a row in which the master had no service; back to 0 when it has one or goes idle. */
+  /** Consecutive rounds in which the master had no service; reset when it has one or goes idle. */
   private int idleRounds;
 
-  /** What the master remembers between rounds; new when it becomes master, null while it is not. */
+  /**
+   * The master's state between rounds; created when this CRM becomes master, null while it is not.
+   */
   private @Nullable ManagerMemory manager;
 
-  /** Whether the wish to end was told; never taken back. */
+  /** Whether the shutdown request was reported; never reset. */
   private boolean shutdownAnnounced;
 
   /**
-   * Whether this master works without a watchdog because the cluster is disarmed; follows the
-   * stored status.
+   * Whether this master runs without a watchdog because HA is disarmed; follows the stored status.
    */
   private boolean disarmed;
 
@@ -91,7 +91,7 @@ public final class Crm {
     }
   }
 
-  /** The daemon is asked to end: told at once, done in the next round. */
+  /** Handles a shutdown request: it is reported immediately and executed in the next round. */
   public static Step.Done<CrmMemory, CrmCommand> announceShutdown(CrmMemory memory) {
     return memory.shutdownAnnounced()
         ? new Step.Done<>(memory, List.of())
@@ -160,7 +160,10 @@ public final class Crm {
     become(CrmState.WAIT_FOR_QUORUM);
   }
 
-  /** Only another node can take this node's agent lock as proof, and so recover its services. */
+  /**
+   * Whether this node's LRM is unresponsive. Only another node can acquire this node's agent lock
+   * as proof and recover its services.
+   */
   private boolean isOwnLrmSilent() {
     return reading.attendance().unresponsive().contains(reading.self());
   }
@@ -195,10 +198,10 @@ public final class Crm {
   }
 
   /**
-   * The watchdog goes when everything is disarmed, and is there again before anything is done that
-   * a round after that decides.
+   * Closes the watchdog once HA is fully disarmed, and reopens it before any command of a re-armed
+   * round is executed.
    *
-   * @param begin where the round's commands begin
+   * @param begin the index of the round's first command
    */
   private void followDisarming(Manager.Outcome outcome, int begin) {
     if (!outcome.completed()) {

@@ -9,13 +9,13 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * What the CRM wants done, in this order. When one fails, the rest of the round must not be carried
- * out; the memory is kept all the same, since the next round reads everything else anew.
+ * A command of the CRM; commands are executed in order. If one fails, the rest of the round must be
+ * skipped. The memory is kept regardless, since the next round re-reads everything else.
  */
 public sealed interface CrmCommand {
   record WriteManagerStatus(ManagerStatus status) implements CrmCommand {}
 
-  /** Gives the manager lock back; only ever this node's own. */
+  /** Releases the manager lock, only if this node holds it. */
   record ReleaseManagerLock() implements CrmCommand {}
 
   /** Arms this daemon's watchdog client: from now on the node is reset 60 s after the last feed. */
@@ -23,7 +23,7 @@ public sealed interface CrmCommand {
 
   record FeedWatchdog() implements CrmCommand {}
 
-  /** Orderly close. */
+  /** Closes the watchdog cleanly. */
   record CloseWatchdog() implements CrmCommand {}
 
   /**
@@ -33,14 +33,14 @@ public sealed interface CrmCommand {
    */
   record MoveConfig(ServiceId service, NodeName from, NodeName to) implements CrmCommand {}
 
-  /** Writes the requested state into {@code resources.cfg} (a stop command does). */
+  /** Writes the requested state to {@code resources.cfg}, as a stop command requires. */
   record RequestState(ServiceId service, RequestedState state) implements CrmCommand {}
 
   /**
-   * Writes the rules that take the place of legacy groups, takes the groups out of {@code
-   * resources.cfg} and removes {@code groups.cfg}.
+   * Writes the rules that replace legacy groups, removes the groups from {@code resources.cfg} and
+   * deletes {@code groups.cfg}.
    *
-   * @param staying groups whose services do not return to better nodes
+   * @param staying groups whose services do not fail back
    */
   record MigrateGroups(RulesFile rules, List<String> staying) implements CrmCommand {
     public MigrateGroups {
@@ -50,6 +50,6 @@ public sealed interface CrmCommand {
 
   record Report(HaEvent event) implements CrmCommand {}
 
-  /** The daemon may end now. */
+  /** The daemon may exit now. */
   record Exit() implements CrmCommand {}
 }

@@ -3,12 +3,12 @@ package org.quorate.ha.crm;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a CRM remembers from round to round; all of it is lost when the daemon restarts.
+ * The CRM's state between rounds; all of it is lost when the daemon restarts.
  *
- * @param idleRounds master rounds in a row without any service
- * @param manager the master's own memory; null unless master
- * @param shutdownAnnounced the request to end was reported
- * @param disarmed this CRM goes without a watchdog, since the HA manager is disarmed
+ * @param idleRounds consecutive master rounds without any service
+ * @param manager the master's own state; null unless master
+ * @param shutdownAnnounced the shutdown request was reported
+ * @param disarmed this CRM runs without a watchdog because HA is disarmed
  */
 public record CrmMemory(
     CrmState state,

@@ -14,20 +14,20 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * All the CRM read for one round.
+ * The CRM's input for one round.
  *
  * @param nowMs monotonic clock of this node
  * @param wallSeconds wall clock, only for the timestamp in {@code manager_status}
- * @param entropy random, new each round; uids are drawn from it
+ * @param entropy random seed for uids, new each round
  * @param fresh the cluster file system answered with current data
  * @param managerStatus null = unreadable; {@link ManagerStatus#empty()} when there is no file
  * @param lrmStatuses of the nodes whose {@code lrm_status} is readable
  * @param services resources whose guest exists; null = unreadable
  * @param commandsPending {@code ha/crm_commands} has lines
- * @param provenOff nodes the fencing ledger holds sufficient evidence of, for their current absence
- * @param placement what decides where services go
- * @param shutdownRequested this daemon was asked to end
- * @param attendance what this node observed of the others before this round
+ * @param provenOff nodes that the fencing ledger proves off for their current absence
+ * @param placement the inputs of service placement
+ * @param shutdownRequested this daemon was asked to shut down
+ * @param attendance this node's observations of the other nodes before this round
  */
 public record CrmReading(
     long nowMs,
@@ -53,7 +53,7 @@ public record CrmReading(
     provenOff = Set.copyOf(provenOff);
   }
 
-  /** Where nothing is observed between the rounds of a master. */
+  /** For callers that make no observations between the master's rounds. */
   public CrmReading(
       long nowMs,
       long wallSeconds,

@@ -14,8 +14,8 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * The way to a disarmed cluster: what is under way is brought to its end first; then the services
- * rest, and when every LRM let go of its lock and watchdog, so does the master of its watchdog.
+ * Disarms HA in three steps: operations in progress complete, the services are frozen or ignored,
+ * and once every LRM has released its lock and watchdog, the master releases its watchdog.
  */
 final class Disarming {
   private final ManagerRound round;
@@ -24,7 +24,7 @@ final class Disarming {
     this.round = round;
   }
 
-  /** The services that must be brought to their end before anything is disarmed. */
+  /** The services whose operations must complete before anything is disarmed. */
   Set<ServiceId> deferred() {
     Set<ServiceId> deferred = new TreeSet<>();
     round.services.forEach(
@@ -38,7 +38,7 @@ final class Disarming {
     return deferred;
   }
 
-  /** Lets the services rest; true when everything is disarmed. */
+  /** Freezes or ignores the services; returns true once HA is fully disarmed. */
   boolean apply() {
     Disarm disarm = round.disarmed();
     for (ServiceId sid : List.copyOf(round.services.keySet())) {

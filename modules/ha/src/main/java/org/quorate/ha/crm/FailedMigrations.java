@@ -6,31 +6,31 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * Migrations that failed lately. The manager does not choose the same target for the same service
- * during a pause, so that it tries other nodes and does not repeat a failure in every round.
+ * Recently failed migrations. During a back-off period the manager does not choose the same target
+ * for the same service, so it tries other nodes instead of repeating the failure in every round.
  */
 public record FailedMigrations(Map<Migration, Pause> pauses) {
   static final FailedMigrations NONE = new FailedMigrations(Map.of());
 
-  /** Most failures are a daemon that is still starting. */
+  /** Most failures are caused by a daemon that is still starting. */
   static final long FIRST_PAUSE_MS = 15_000;
 
   static final long LONGEST_PAUSE_MS = 60_000;
 
-  /** A failure so long after the last pause is not the same one. */
+  /** A failure this long after the last back-off period counts as unrelated. */
   private static final long FORGOTTEN_MS = 600_000;
 
-  /** A service and where it was to go. */
+  /** A service and its migration target. */
   public record Migration(ServiceId sid, NodeName target) {}
 
-  /** On the master's monotonic clock. */
+  /** A back-off period, on the master's monotonic clock. */
   public record Pause(long untilMs, long lengthMs) {}
 
   public FailedMigrations {
     pauses = Map.copyOf(pauses);
   }
 
-  /** Without what is forgotten by then. */
+  /** Returns a copy without the entries that have expired by that time. */
   FailedMigrations at(long nowMs) {
     Map<Migration, Pause> left = new HashMap<>(pauses);
     return left.values().removeIf(pause -> nowMs - pause.untilMs() > FORGOTTEN_MS)
@@ -38,7 +38,7 @@ public record FailedMigrations(Map<Migration, Pause> pauses) {
         : this;
   }
 
-  /** With one more failure, which doubles the pause. */
+  /** Returns a copy with one more failure, which doubles the back-off period. */
   FailedMigrations with(ServiceId sid, NodeName target, long nowMs) {
     Migration migration = new Migration(sid, target);
     Pause last = pauses.get(migration);

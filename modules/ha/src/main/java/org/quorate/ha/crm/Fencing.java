@@ -13,9 +13,9 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * Fences by taking a lost node's agent lock: a healthy node refreshes it and cannot be fenced; a
- * lost one loses it 120 s after its last refresh, when its watchdog has fired, or at once when it
- * is proven off. Whoever holds the lock decides about the node's services.
+ * Fences a lost node by acquiring its agent lock. A healthy node refreshes the lock and cannot be
+ * fenced. A lost node loses it 120 s after its last refresh, when its watchdog has fired, or
+ * immediately when it is proven off. The lock holder controls the node's services.
  */
 final class Fencing {
   private final ManagerRound round;
@@ -46,8 +46,8 @@ final class Fencing {
   }
 
   /**
-   * Takes the agent lock away from every node that is proven off, once, whether or not it had a
-   * service to be recovered: left behind, it would say for ever that the node acts.
+   * Breaks the agent lock of every node that is proven off, once, even if the node had no service
+   * to recover: a stale lock would show the node as active indefinitely.
    */
   void freeLocks() {
     round.freed.removeIf(node -> !round.isProvenOff(node));

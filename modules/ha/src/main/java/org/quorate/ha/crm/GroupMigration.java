@@ -16,9 +16,9 @@ import org.quorate.ha.status.ServiceConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Turns legacy groups into rules, once every node is there and knows rules. */
+/** Converts legacy groups to rules, once every node is online and supports rules. */
 final class GroupMigration {
-  /** The third round of a master tries first. */
+  /** A master makes its first attempt in its third round. */
   static final int FIRST_TRY_ROUNDS = 3;
 
   private static final int NEXT_TRY_ROUNDS = 6;
@@ -30,7 +30,7 @@ final class GroupMigration {
     this.round = round;
   }
 
-  /** One round less until the next try; without groups there is nothing to try. */
+  /** Counts down the rounds until the next attempt; no attempt is needed without groups. */
   void countDown() {
     if (round.rules.groups().groups().isEmpty()) {
       return;

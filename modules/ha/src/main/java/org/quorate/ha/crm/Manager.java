@@ -18,19 +18,22 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** The master's round: what is, what is wanted, and one step of every service towards it. */
+/**
+ * The master's round: compares current and requested states, and moves every service one step
+ * towards its requested state.
+ */
 final class Manager {
   /**
-   * A round converges: each pass moves a service at most once, and the longest way within a round
-   * is shorter than this.
+   * A round converges: each pass changes a service's state at most once, and the longest chain of
+   * transitions within a round is shorter than this.
    */
   private static final int PASSES_MAX = 50;
 
   /**
-   * How a round ended.
+   * The result of a round.
    *
-   * @param completed false when it was aborted, so that nothing can be concluded from it
-   * @param disarmed everything is disarmed
+   * @param completed false if the round was aborted, in which case it is inconclusive
+   * @param disarmed HA is fully disarmed
    */
   record Outcome(ManagerMemory memory, boolean completed, boolean disarmed) {}
 
@@ -71,7 +74,7 @@ final class Manager {
     return names;
   }
 
-  /** The part of a round that needs everything to be readable and this node to take part. */
+  /** The part of a round that requires all files to be readable and this node to be operational. */
   private record Work(
       ManagerRound round, NodeTable nodes, boolean nodeListChanged, SchedulerMode modeBefore) {
 
@@ -130,7 +133,7 @@ final class Manager {
     }
 
     /**
-     * @param only the services that take part; null = all
+     * @param only the services to process; null = all
      */
     private void settle(@Nullable Set<ServiceId> only) {
       ServiceTable table = new ServiceTable(round, nodes);

@@ -8,19 +8,19 @@ import org.quorate.ha.status.ManagerStatus;
 import org.quorate.model.NodeName;
 
 /**
- * What a master carries from round to round beside {@code manager_status}, which it reads anew: a
- * round of which a command failed leaves nothing behind.
+ * The master's state between rounds, in addition to {@code manager_status}. That file is re-read
+ * each round, so a round with a failed command leaves no stale state.
  *
  * @param lastSeenMs when each node was last up, by this node's monotonic clock
- * @param unsaved what the last round made of the status without storing it, because it ended early;
- *     null = the stored one is the last word
- * @param disarmed everything was disarmed when the last complete round ended
- * @param schedulerMode as last told
- * @param rebalanceRounds rounds in a row in which the load was too uneven
- * @param groupMigrationRounds rounds until the next try to turn legacy groups into rules
- * @param freed nodes proven off whose agent lock was taken away for their present absence
- * @param failedMigrations which are not ordered again for a while
- * @param rules the compiled rules and what they were compiled from; null = not yet
+ * @param unsaved the status that the last round computed but did not store because it ended early;
+ *     null = the stored status is current
+ * @param disarmed HA was fully disarmed at the end of the last complete round
+ * @param schedulerMode the mode last reported
+ * @param rebalanceRounds consecutive rounds with too much load imbalance
+ * @param groupMigrationRounds rounds until the next attempt to convert legacy groups to rules
+ * @param freed nodes proven off whose agent lock was broken during their current absence
+ * @param failedMigrations migrations that are not retried until their back-off ends
+ * @param rules the compiled rules and their source; null = not compiled yet
  */
 public record ManagerMemory(
     Map<NodeName, Long> lastSeenMs,
@@ -37,7 +37,7 @@ public record ManagerMemory(
     freed = Set.copyOf(freed);
   }
 
-  /** A new master has seen nobody yet. */
+  /** The state of a new master, which has not seen any node yet. */
   static ManagerMemory initial(SchedulerMode mode) {
     return new ManagerMemory(
         Map.of(),

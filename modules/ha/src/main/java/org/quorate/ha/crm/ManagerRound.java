@@ -29,17 +29,23 @@ import org.quorate.ha.status.Values;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** The manager during one round: status under change, what was read, what is commanded. */
+/**
+ * The manager's working state during one round: the status being updated, the inputs and the
+ * commands.
+ */
 final class ManagerRound {
   final CrmReading reading;
   final Answers answers;
   final List<CrmCommand> commands;
   final Uids uids;
 
-  /** States of all known nodes; {@link NodeTable} changes them, and the round's end stores them. */
+  /**
+   * States of all known nodes; {@link NodeTable} changes them, and they are stored at the end of
+   * the round.
+   */
   final TreeMap<NodeName, NodeState> nodes;
 
-  /** In ascending order; new ones come by {@link #add}. */
+  /** In ascending order; only {@link #add} inserts entries. */
   final Map<ServiceId, ServiceRecord> services;
 
   /** In ascending order; none is added. */
@@ -48,37 +54,43 @@ final class ManagerRound {
   /** When each node was last online, on this master's clock. */
   final TreeMap<NodeName, Long> lastSeenMs;
 
-  /** Nodes that people want empty; commands change them. */
+  /** Nodes for which maintenance was requested; changed by commands. */
   final TreeSet<NodeName> maintenanceRequests;
 
   final RoundRules rules;
   final RoundScheduling scheduling;
 
   /**
-   * What is wanted and reached of disarming; null = armed. Commands and {@link Disarming} change
-   * it.
+   * The disarm request and its progress; null = armed. Commands and {@link Disarming} change it.
    */
   @Nullable Disarm disarm;
 
-  /** Rounds in a row in which the load was too uneven; {@link Balancing} counts and resets it. */
+  /**
+   * Consecutive rounds with too much load imbalance; {@link Balancing} increments and resets it.
+   */
   int rebalanceRounds;
 
-  /** Rounds until groups are tried to be made rules; {@link GroupMigration} counts it down. */
+  /**
+   * Rounds until the next attempt to convert groups to rules; {@link GroupMigration} counts it
+   * down.
+   */
   int groupMigrationRounds;
 
   /**
-   * Nodes proven off whose agent lock was taken away for their present absence; {@link Fencing}
+   * Nodes proven off whose agent lock was broken during their current absence; {@link Fencing}
    * changes it.
    */
   final TreeSet<NodeName> freed;
 
-  /** Migrations that failed lately; {@link ServiceTable} adds to them. */
+  /** Recently failed migrations; {@link ServiceTable} adds to them. */
   FailedMigrations failedMigrations;
 
-  /** Results of jobs in all nodes' statuses by the uid they answer; read once for the round. */
+  /** Job results from all LRM statuses, by uid; read once per round. */
   private final Map<String, JobResult> results = new HashMap<>();
 
-  /** Locks whose taking was told in this round, which may ask for one several times. */
+  /**
+   * Locks whose acquisition was reported in this round; a round may request a lock several times.
+   */
   private final Set<LockName> announcedLocks = new HashSet<>();
 
   /** The stored status's other fields, such as the name of the last batch of commands. */
@@ -117,7 +129,7 @@ final class ManagerRound {
   /**
    * Ends the round.
    *
-   * @param stored the status is written; otherwise this master only keeps it in mind
+   * @param stored whether the status is written; otherwise this master keeps it only in memory
    */
   Manager.Outcome ended(boolean stored, boolean everythingDisarmed) {
     ManagerStatus status =
@@ -146,7 +158,7 @@ final class ManagerRound {
     return new Manager.Outcome(memory, true, everythingDisarmed);
   }
 
-  /** Takes or refreshes a lock; a new one is told. */
+  /** Acquires or refreshes a lock, and reports a new acquisition. */
   boolean take(LockName lock) {
     LockAnswer answer = answers.lock(lock, reading.provenOff());
     if (answer == LockAnswer.TAKEN && announcedLocks.add(lock)) {
@@ -156,8 +168,8 @@ final class ManagerRound {
   }
 
   /**
-   * The queued commands; they are only asked for when there are any. Those that a round has carried
-   * out whose master died before it could forget them are not carried out again.
+   * The queued commands, requested only if there are any. A batch that a previous master executed
+   * but could not discard before it died is not executed again.
    */
   List<String> takenCommandLines() {
     if (!reading.commandsPending()) {
@@ -170,12 +182,12 @@ final class ManagerRound {
     return batch.id().equals(extra.put(CommandBatch.DONE, batch.id())) ? List.of() : batch.lines();
   }
 
-  /** How the cluster is disarmed; asked only where it is. */
+  /** The disarm state; call only while HA is disarmed or being disarmed. */
   Disarm disarmed() {
     return Objects.requireNonNull(disarm, "disarming requires a pending disarm request");
   }
 
-  /** Somebody else moved the guest's configuration: the service is where that is. */
+  /** Updates the service's node if its guest's configuration was moved outside the HA manager. */
   void followConfiguration(ServiceId sid, String cause) {
     ServiceConfig config = configs.get(sid);
     ServiceRecord service = record(sid);
@@ -224,7 +236,7 @@ final class ManagerRound {
     return null;
   }
 
-  /** Whether Corosync sees the node. */
+  /** Whether the node is in the Corosync membership. */
   boolean isMember(NodeName node) {
     NodeReading seen = seen(node);
     return seen != null && seen.member();
@@ -241,13 +253,13 @@ final class ManagerRound {
     return !nodes.containsKey(node) ? null : lrm == null ? LrmMode.ACTIVE : lrm.mode();
   }
 
-  /** Whether the node's LRM looks after started services without being asked anew. */
+  /** Whether the node's LRM rechecks started services without a new uid. */
   boolean rechecks(NodeName node) {
     LrmStatus lrm = reading.lrmStatuses().get(node);
     return lrm != null && lrm.rechecks();
   }
 
-  /** Whether Quorate's LRM works on the node, beside whatever cluster file system. */
+  /** Whether the node runs Quorate's LRM, with either cluster file system. */
   boolean isByQuorate(NodeName node) {
     LrmStatus lrm = reading.lrmStatuses().get(node);
     return lrm != null && lrm.isByQuorate();
@@ -259,7 +271,7 @@ final class ManagerRound {
     return lrm != null && lrm.reportsBack();
   }
 
-  /** Whether the service's guest surely ends with the lease of its node. */
+  /** Whether the service's guest is guaranteed to stop when its node's lease expires. */
   boolean isGuarded(ServiceRecord service) {
     return service.isMarked(ServiceRecord.GUARDED)
         || reportsBack(service.node()) && (service.running() || result(service) != null);
@@ -304,7 +316,7 @@ final class ManagerRound {
     return result == null ? null : result.exitCode();
   }
 
-  /** Takes services in, each in its place. */
+  /** Adds services, preserving the sort order. */
   void add(Map<ServiceId, ServiceRecord> more) {
     if (!more.isEmpty()) {
       services.putAll(more);
@@ -314,7 +326,7 @@ final class ManagerRound {
     }
   }
 
-  /** Changes the record of a service that has one. */
+  /** Replaces the existing record of a service. */
   void put(ServiceId sid, ServiceRecord record) {
     services.put(sid, record);
   }
@@ -323,7 +335,7 @@ final class ManagerRound {
     change(sid, next, null, null, null);
   }
 
-  /** Every state change goes through here, so that each gets a new uid and is told. */
+  /** Every state change goes through here, so that each gets a new uid and is reported. */
   void change(
       ServiceId sid,
       ServiceState next,
@@ -357,7 +369,7 @@ final class ManagerRound {
     report(new HaEvent("service_state", fields));
   }
 
-  /** A timeout as events tell it: a number, when it is one. */
+  /** A timeout as an event field: a number if it is numeric. */
   static Object seconds(String timeout) {
     return timeout.matches("[0-9]{1,9}") ? (Object) Integer.valueOf(timeout) : timeout;
   }

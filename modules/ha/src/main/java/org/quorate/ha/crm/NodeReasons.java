@@ -19,14 +19,15 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Words a {@link Ranking.Verdict}, for the manager's log, for explanations and for forecasts. */
+/** Formats a {@link Ranking.Verdict} as text for the manager's log, explanations and forecasts. */
 public record NodeReasons(
     Compilation rules,
     PlacementReading placement,
     Map<NodeName, NodeState> nodes,
     Map<ServiceId, ServiceRecord> services) {
   /**
-   * Event with {@code service}, {@code at} and {@code why}: recovery left a newer replica there.
+   * Event with {@code service}, {@code at} and {@code why}: recovery skipped a newer replica on
+   * that node.
    */
   public static final String REPLICA_PASSED_OVER = "replica_passed_over";
 
@@ -84,7 +85,7 @@ public record NodeReasons(
     };
   }
 
-  /** An addition about the replica on that node; the age of an incomplete one means nothing. */
+  /** A suffix about the replica on that node; the age of an incomplete replica is meaningless. */
   private String replica(ServiceId sid, NodeName node) {
     ReplicaPlacement replicas = placement.replicas();
     Optional<Long> minutes = replicas.minutes(sid, node);
@@ -120,12 +121,12 @@ public record NodeReasons(
         : String.format(Locale.ROOT, " (score %.4f, lower is better)", score);
   }
 
-  /** As a list in a sentence. */
+  /** Formats the names as a list within a sentence. */
   public static String names(List<ServiceId> services) {
     return services.stream().map(ServiceId::toString).collect(Collectors.joining(", "));
   }
 
-  /** The node affinity rule about the service, by the name its administrator gave it. */
+  /** The service's node affinity rule, by its configured name. */
   private static String nodeRule(Compilation rules, ServiceId sid) {
     return quoted(
         rules.rules().stream()

@@ -11,7 +11,7 @@ import org.quorate.model.NodeName;
 
 /**
  * States of the nodes. A node without an entry counts as unknown, and one whose LRM is unresponsive
- * is not up; to fence and back to unknown it goes in {@link Fencing}. {@code TransitionsTest} reads
+ * is not up. {@link Fencing} moves it to fence and back to unknown. {@code TransitionsTest} reads
  * this table:
  *
  * <pre>
@@ -31,7 +31,7 @@ import org.quorate.model.NodeName;
  * </pre>
  */
 final class NodeTable {
-  /** How long a node may be away before its services count as lost. */
+  /** How long a node may be offline before its services count as lost. */
   static final long FENCE_DELAY_MS = 60_000;
 
   static final long GONE_DELAY_MS = 3_600_000;
@@ -110,9 +110,10 @@ final class NodeTable {
   }
 
   /**
-   * Whether the service counts as lost with its node: proven off, switched off in order, or away
-   * for {@link #FENCE_DELAY_MS} by this node's own watch and not unguarded. A node that is
-   * unresponsive loses only the services that its lease covered, unless it is proven off.
+   * Whether the service counts as lost with its node. That is the case if the node is proven off,
+   * was powered off cleanly, or is not unguarded and has been offline for {@link #FENCE_DELAY_MS}
+   * as observed by this node. An unresponsive node loses only the services that its lease covered,
+   * unless it is proven off.
    */
   boolean isLost(ServiceRecord service) {
     NodeName node = service.node();
@@ -125,13 +126,16 @@ final class NodeTable {
             || awayFor(node, FENCE_DELAY_MS) && !isUnguarded(node));
   }
 
-  /** It said so, and its lock is free: others take it as they take a lost node's. */
+  /**
+   * Whether the node reported a clean power-off. Its lock is free, and other nodes acquire it as
+   * they do a lost node's.
+   */
   private boolean isSwitchedOff(NodeName node) {
     LrmStatus lrm = round.reading.lrmStatuses().get(node);
     return lrm != null && lrm.switchedOff() && !round.isMember(node);
   }
 
-  /** Its services may run on, and nobody resets it. */
+  /** Whether the node's services may keep running because no watchdog resets it. */
   private boolean isUnguarded(NodeName node) {
     LrmStatus lrm = round.reading.lrmStatuses().get(node);
     return lrm != null && !lrm.stopsByItself();

@@ -26,14 +26,14 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.config.Sites;
 
 /**
- * What decides where services go, as read for one round.
+ * The inputs of service placement for one round.
  *
- * @param digest differs whenever the files of rules, groups or resources differ
+ * @param digest changes whenever the rules, groups or resources file changes
  * @param settings the line {@code crs} of {@code datacenter.cfg}
- * @param versions of the nodes' software, as they report them
- * @param replicas of disks that only one node has
- * @param sites where the nodes stand
- * @param storages that are away from some node
+ * @param versions the software versions that the nodes report
+ * @param replicas the replicas of local disks
+ * @param sites the site of each node
+ * @param storages the storages that are unreachable from some node
  * @param starts where guests cannot start
  */
 public record PlacementReading(
@@ -52,7 +52,7 @@ public record PlacementReading(
     versions = Map.copyOf(versions);
   }
 
-  /** Of a cluster whose nodes have all disks and stand together. */
+  /** For a single-site cluster in which every node can access all disks. */
   public PlacementReading(
       RulesFile rules,
       GroupsFile groups,
@@ -73,7 +73,7 @@ public record PlacementReading(
         StartConstraints.NONE);
   }
 
-  /** The rules with those of the groups, which these services belong to. */
+  /** Compiles the rules, including those derived from the groups of these services. */
   public Compilation compiled(Map<ServiceId, ServiceConfig> services, Set<NodeName> nodes) {
     Map<ServiceId, String> groupOf = new TreeMap<>();
     services.forEach(
@@ -87,7 +87,7 @@ public record PlacementReading(
     return Compilation.of(legacy.inMemory(rules.rules()), nodes);
   }
 
-  /** The rules, within which services go only where their disks are. */
+  /** The rules, narrowed to the nodes that have each service's disks. */
   CompiledRules within(
       CompiledRules all, Map<NodeName, NodeState> nodes, Map<ServiceId, ServiceRecord> services) {
     CompiledRules withDisks =
@@ -95,7 +95,7 @@ public record PlacementReading(
     return starts.within(withDisks, nodes.keySet(), services);
   }
 
-  /** Where a master places these services: rules, groups and disks together. */
+  /** The master's placement constraints for these services: rules, groups and disks combined. */
   public CompiledRules places(
       Map<ServiceId, ServiceConfig> configs,
       Map<NodeName, NodeState> nodes,
@@ -103,19 +103,19 @@ public record PlacementReading(
     return within(compiled(configs, nodes.keySet()).compiled(), nodes, services);
   }
 
-  /** The same with other replicas. */
+  /** Returns a copy with other replicas. */
   public PlacementReading with(ReplicaPlacement other) {
     return new PlacementReading(
         rules, groups, digest, settings, loads, versions, other, sites, storages, starts);
   }
 
-  /** The same with other knowledge of where guests can start. */
+  /** Returns a copy with other start constraints. */
   public PlacementReading with(StartConstraints other) {
     return new PlacementReading(
         rules, groups, digest, settings, loads, versions, replicas, sites, storages, other);
   }
 
-  /** No rules, nothing measured: services are counted. */
+  /** No rules and no metrics: load is the service count. */
   public static PlacementReading none() {
     return new PlacementReading(
         RulesFile.empty(),
@@ -127,12 +127,12 @@ public record PlacementReading(
   }
 
   /**
-   * What nodes have and services take; whatever is missing is not known.
+   * Node capacity and service resource usage; a missing entry means unknown.
    *
-   * @param sizes of the nodes; use is not looked at
-   * @param measured use of the nodes
-   * @param maxima the most that each service may take
-   * @param taken what each service takes
+   * @param sizes the nodes' capacity; their usage is ignored
+   * @param measured the nodes' usage
+   * @param maxima each service's maximum demand
+   * @param taken each service's current usage
    * @param guests guests that the HA manager does not manage, or not yet
    */
   public record Loads(
@@ -149,7 +149,7 @@ public record PlacementReading(
       guests = Collections.unmodifiableSortedMap(new TreeMap<>(guests));
     }
 
-    /** Of nodes that are measured: their sizes are known with that. */
+    /** For nodes with usage metrics, which include their capacity. */
     public static Loads of(
         SortedMap<NodeName, NodeLoad> measured,
         Map<ServiceId, Demand> maxima,
@@ -162,7 +162,7 @@ public record PlacementReading(
       return new Loads(sizes, measured, maxima, taken, guests);
     }
 
-    /** What is known of the memory of nodes and guests. */
+    /** The known memory sizes of nodes and guests. */
     public NodeMemory memory() {
       Map<NodeName, Long> nodeBytes = new HashMap<>();
       sizes.forEach((node, size) -> nodeBytes.put(node, size.maxMemoryBytes()));

@@ -17,20 +17,20 @@ import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.ServiceId;
 
-/** What rules and legacy groups mean for the services of this round. */
+/** Applies rules and legacy groups to the services of this round. */
 final class RoundRules {
   private final ManagerRound round;
 
-  /** Compiled rules, and what they were compiled from; replaced when that changed. */
+  /** The compiled rules and their source; replaced when the source changes. */
   private @Nullable RuleMemory memory;
 
-  /** The rules of this round; replaced when groups become rules in it. */
+  /** The rules of this round; replaced when the round converts groups to rules. */
   private RulesFile file;
 
-  /** The groups of this round; empty after they became rules. */
+  /** The groups of this round; empty after their conversion to rules. */
   private GroupsFile groups;
 
-  /** Whether groups became rules in this round. */
+  /** Whether groups were converted to rules in this round. */
   private boolean migrated;
 
   /** Compiled when an explanation first needs it in this round. */
@@ -47,12 +47,12 @@ final class RoundRules {
     return memory;
   }
 
-  /** As they are written, wherever the services' disks are. */
+  /** The rules as configured, regardless of where the services' disks are. */
   CompiledRules compiled() {
     return memory == null ? CompiledRules.NONE : memory.compiled();
   }
 
-  /** The same, within which these services go only where their disks are. */
+  /** The rules, narrowed to the nodes that have these services' disks. */
   CompiledRules withinReplicas(Map<ServiceId, ServiceRecord> services) {
     return round.reading.placement().within(compiled(), round.nodes, services);
   }
@@ -92,7 +92,7 @@ final class RoundRules {
     return new LegacyGroups(groups.groups(), groupOf);
   }
 
-  /** The rules with those of the groups, which are gone from now on. */
+  /** Merges the groups into the rules and drops the groups. */
   RulesFile migrate() {
     file = legacy().migrated(file);
     groups = GroupsFile.empty();
@@ -100,7 +100,7 @@ final class RoundRules {
     return file;
   }
 
-  /** As long as there are groups, they decide whether their services return to better nodes. */
+  /** While groups exist, they determine whether their services fail back. */
   void applyGroups() {
     LegacyGroups legacy = legacy();
     for (Map.Entry<ServiceId, ServiceConfig> entry : round.configs.entrySet()) {
@@ -141,12 +141,12 @@ final class RoundRules {
     round.report(new HaEvent("rule_dropped", fields));
   }
 
-  /** Services that stay with this one. */
+  /** Services with positive affinity to this one. */
   List<ServiceId> together(ServiceId sid) {
     return List.copyOf(compiled().positive(sid));
   }
 
-  /** Services that stay apart from this one. */
+  /** Services with negative affinity to this one. */
   List<ServiceId> apart(ServiceId sid) {
     return List.copyOf(compiled().negative(sid));
   }

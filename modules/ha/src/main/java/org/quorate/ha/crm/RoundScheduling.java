@@ -27,12 +27,12 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.replication.ReplicaState;
 
-/** The load of this round's nodes, and the choice of nodes by it. */
+/** The node load in this round, and node selection based on it. */
 final class RoundScheduling {
   private final ManagerRound round;
   private final SchedulerSettings settings;
 
-  /** The nodes' load; made when first asked for in this round, null until then. */
+  /** The nodes' load; computed on first use in this round, null until then. */
   private @Nullable Usage usage;
 
   RoundScheduling(ManagerRound round) {
@@ -48,7 +48,7 @@ final class RoundScheduling {
     return settings.rebalanceOnStart();
   }
 
-  /** Tells a change of mode; a word nobody knows is told each round. */
+  /** Reports a change of scheduler mode; an unknown mode is reported in every round. */
   void lookAtMode(SchedulerMode before) {
     SchedulerMode now = settings.effectiveMode();
     if (now != before) {
@@ -59,7 +59,7 @@ final class RoundScheduling {
     }
   }
 
-  /** Built once a round, when the services are known. */
+  /** Builds the load model once per round, after the services are known. */
   void loadServices() {
     TreeSet<NodeName> online = new TreeSet<>(round.nodes.keySet());
     online.removeIf(node -> !round.isOnline(node));
@@ -82,7 +82,7 @@ final class RoundScheduling {
     return Objects.requireNonNull(usage, "the load must be known before services are placed");
   }
 
-  /** The service's record changed. */
+  /** Called when the service's record has changed. */
   void moved(ServiceId sid) {
     if (!usage().put(sid, Occupancy.of(round.record(sid), usage().nodes()))) {
       round.report(HaEvent.problem("usage_add_failed", "service", sid));
@@ -109,7 +109,7 @@ final class RoundScheduling {
     return choice.node();
   }
 
-  /** For a guest that waits for something on its node: another node that found no obstacle. */
+  /** For a guest whose start is blocked on its node: another node that reported no obstacle. */
   private Optional<NodeName> nodeThatCanStart(ServiceId sid, ServiceRecord service) {
     Set<NodeName> ready = round.reading.placement().starts().readyInsteadOf(sid, service.node());
     ServiceConfig config = round.configs.get(sid);
@@ -121,7 +121,7 @@ final class RoundScheduling {
         .node();
   }
 
-  /** Whether the service cannot go to the node now, for a reason that passes. */
+  /** Whether the service is temporarily unable to go to the node. */
   boolean isAvoidedForNow(ServiceId sid, NodeName node) {
     PlacementReading placement = round.reading.placement();
     return round.failedMigrations.isPaused(sid, node, round.reading.nowMs())
@@ -129,7 +129,9 @@ final class RoundScheduling {
         || placement.storages().lack(sid, node).isPresent();
   }
 
-  /** Without the nodes to which it failed to migrate a moment ago; a recovery is no migration. */
+  /**
+   * The rules without the targets of the service's recently failed migrations; recovery is exempt.
+   */
   private CompiledRules rules(ServiceId sid) {
     ServiceRecord service = round.record(sid);
     CompiledRules rules = round.rules.withinReplicas(sid, service);
@@ -183,8 +185,8 @@ final class RoundScheduling {
   }
 
   /**
-   * Almost all services of almost all rounds: no rule, no way back, and the node is there. Where
-   * its replicas are does not matter: it has its disks.
+   * The fast path for almost all services: no rule, no pending return after maintenance, and the
+   * node is online. Replicas are irrelevant, since the service has its disks on that node.
    */
   private boolean staysWithoutBeingAsked(ServiceId sid, ServiceRecord service) {
     return service.maintenanceNode() == null

@@ -5,10 +5,10 @@ import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.rules.RulesFile;
 
 /**
- * Rules as last compiled.
+ * The most recently compiled rules.
  *
- * @param digest of the files they were compiled from; null = this master wrote the files itself in
- *     the round it compiled them, so that their digest is not known yet
- * @param file the rules' file at that time
+ * @param digest of their source files; null = not known yet, because this master wrote the files in
+ *     the round in which it compiled them
+ * @param file the rules file at that time
  */
 record RuleMemory(@Nullable String digest, RulesFile file, CompiledRules compiled) {}

@@ -7,7 +7,7 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Queues migrations of services, with those that must stay with them. */
+/** Queues migrations of services, together with their positive affinity partners. */
 final class ServiceMigrations {
   private final ManagerRound round;
 
@@ -16,11 +16,11 @@ final class ServiceMigrations {
   }
 
   /**
-   * Queues one, unless a service that must be kept apart is in the way or a replica is missing;
-   * those it belongs with follow. Node affinity is not asked: an administrator may move a service
-   * anywhere.
+   * Queues a migration, unless a negative affinity partner blocks it or a replica is missing.
+   * Positive affinity partners follow. Node affinity is not checked: an administrator may migrate a
+   * service anywhere.
    *
-   * @param line the command as it stands, or would stand, in the queue
+   * @param line the command as it appears, or would appear, in the queue
    * @param task {@code migrate} or {@code relocate}
    */
   void queue(String line, String task, ServiceId sid, NodeName target) {
@@ -70,7 +70,7 @@ final class ServiceMigrations {
     }
   }
 
-  /** Whether the guest's replicas rule the migration out; that is reported. */
+  /** Whether the guest's replicas rule out the migration; a refusal is reported. */
   boolean isRefused(ServiceId sid, NodeName target) {
     Optional<String> error =
         round.services.containsKey(sid)
@@ -97,7 +97,10 @@ final class ServiceMigrations {
             why -> round.report(HaEvent.problem("evacuation_blocked", "service", sid, "why", why)));
   }
 
-  /** One that is just leaving the target does not, nor one that is arriving from elsewhere. */
+  /**
+   * Whether the other service blocks the target. It does not while it is leaving the target or
+   * still arriving from another node.
+   */
   private static boolean blocks(ServiceRecord other, NodeName target) {
     return other.node().equals(target) && (other.target() == null || other.target().equals(target));
   }

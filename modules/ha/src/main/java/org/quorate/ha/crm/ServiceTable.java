@@ -18,7 +18,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * States of the services. <em>Lost</em>: the node is proven off, unresponsive, or away for 60 s.
+ * States of the services. <em>Lost</em>: the node is proven off, unresponsive, or offline for 60 s.
  * {@code TransitionsTest} reads this table:
  *
  * <pre>
@@ -68,7 +68,7 @@ import org.quorate.model.ServiceId;
  * </pre>
  */
 final class ServiceTable {
-  /** Field of a service on its way back after maintenance: should it fail, it is tried again. */
+  /** Marks a service that is returning after maintenance; a failed return is retried. */
   static final String RETURNS = "quorate_returns";
 
   private final ManagerRound round;
@@ -230,7 +230,7 @@ final class ServiceTable {
     }
   }
 
-  /** Consumes the command of a stopped service; true when it began to move. */
+  /** Consumes the command of a stopped service; returns true if a migration or relocation began. */
   private boolean commandMovesIt(ServiceId sid) {
     ServiceRecord service = round.record(sid);
     if (service.command().isEmpty()) {
@@ -246,7 +246,7 @@ final class ServiceTable {
     return beginMotion(sid, service);
   }
 
-  /** A user's migrate or relocate; no rule is asked. */
+  /** Begins a user's migrate or relocate command without checking rules. */
   private boolean beginMotion(ServiceId sid, ServiceRecord service) {
     String task = service.command().getFirst();
     NodeName target = target(service.command());
@@ -281,7 +281,7 @@ final class ServiceTable {
     }
   }
 
-  /** Relocations do not tell where they come from. */
+  /** Reports the placement; relocations do not report their origin. */
   private void announceMotion(ServiceId sid, String action, NodeName to, String origin) {
     round.report(
         HaEvent.of(
@@ -314,7 +314,7 @@ final class ServiceTable {
     }
   }
 
-  /** It is ignored only since the cluster was disarmed, and its record still there. */
+  /** Reports a service that was set to ignored after HA was disarmed and still has a record. */
   private void tellUnknownRequest(ServiceId sid) {
     round.report(
         HaEvent.problem("unknown_request_state", "service", sid, "state", requested(sid).text()));
@@ -350,7 +350,7 @@ final class ServiceTable {
         sid, (same, config) -> config.withRequested(RequestedState.STOPPED));
   }
 
-  /** Takes note of how starting ended; null when the service went to error. */
+  /** Records the result of a start; returns null if the service went to error. */
   private @Nullable Preference startEnded(ServiceId sid, int result) {
     ServiceRecord service = round.record(sid);
     if (result == ExitCode.SUCCESS) {
@@ -394,7 +394,8 @@ final class ServiceTable {
   }
 
   /**
-   * @param settled a service that stays keeps its uid; else the LRM is to look after it anew
+   * @param settled a service that stays keeps its uid; otherwise it gets a new one, so that the LRM
+   *     rechecks it
    */
   private void placeOrStay(ServiceId sid, Preference preference, boolean settled) {
     ServiceRecord service = round.record(sid);
@@ -442,7 +443,8 @@ final class ServiceTable {
     ServiceRecord service = round.record(sid);
     ServiceConfig config = round.configs.get(sid);
     if (config != null && !config.home().equals(service.node())) {
-      // It had arrived elsewhere when its node was lost; the proof is not about that other node.
+      // The guest had already arrived on another node when its node was lost; the proof does not
+      // cover that other node.
       round.followConfiguration(sid, "recovery");
       round.change(sid, wanted(sid));
       return;

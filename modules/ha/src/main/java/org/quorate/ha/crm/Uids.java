@@ -2,15 +2,15 @@ package org.quorate.ha.crm;
 
 import java.util.SplittableRandom;
 
-/** Draws the uids of service records; the same entropy gives the same row. */
+/** Generates the uids of service records; the same entropy gives the same sequence. */
 final class Uids {
   private static final String ALPHABET =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-  /** As long as those of Proxmox VE; 132 bits never meet by chance. */
+  /** The same length as in Proxmox VE; 132 bits rule out accidental collisions. */
   private static final int LENGTH = 22;
 
-  /** 64 letters. */
+  /** The alphabet has 64 characters. */
   private static final int LETTER_BITS = 6;
 
   private static final int LETTERS_PER_LONG = Long.SIZE / LETTER_BITS;

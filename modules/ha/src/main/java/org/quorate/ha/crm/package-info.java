@@ -1,3 +1,3 @@
-/** The cluster resource manager: who is master, and what the master decides each round. */
+/** The cluster resource manager: master election, and the master's decisions in each round. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.ha.crm;

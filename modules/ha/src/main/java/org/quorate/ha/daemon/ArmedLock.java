@@ -10,7 +10,7 @@ import org.quorate.model.NodeName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's agent lock and the watchdog behind it: the LRM is active only with both. */
+/** This node's agent lock and the watchdog that backs it; the LRM is active only with both. */
 final class ArmedLock {
   private static final Logger LOG = LoggerFactory.getLogger("lrm");
 
@@ -26,13 +26,14 @@ final class ArmedLock {
   }
 
   /**
-   * Takes or refreshes the lock and shows the watchdog that.
+   * Acquires or refreshes the lock and renews the watchdog's lease.
    *
-   * @param state the LRM's before this round
+   * @param state the LRM's state before this round
    * @return whether this node holds the lock with an armed watchdog
    */
   boolean hold(LrmState state, Set<NodeName> breakIfHeldBy) {
-    boolean hasLease = node.watchdog().terms().isPresent(); // else this round's status tells of it
+    boolean hasLease =
+        node.watchdog().terms().isPresent(); // otherwise this round's status publishes it
     if (rules.staysFree(state, hasLease, node.monotonicMs().getAsLong())
         || !node.take(lock, breakIfHeldBy)) {
       return false;
@@ -60,7 +61,7 @@ final class ArmedLock {
     }
   }
 
-  /** Shows the watchdog the last refresh of the lock. */
+  /** Reports the last refresh of the lock to the watchdog. */
   void renewed() throws IOException {
     node.renewed(Holder.LRM, lock);
   }
@@ -69,7 +70,7 @@ final class ArmedLock {
     node.locks().release(lock, node.id());
   }
 
-  /** Whether the lock is there, from this process or an earlier one. */
+  /** Whether this node holds the lock, through this process or an earlier one. */
   boolean isOwn() {
     try {
       return node.locks().owner(lock).filter(owner -> owner.nodeid() == node.id()).isPresent();
@@ -82,7 +83,10 @@ final class ArmedLock {
     node.watchdog().release(Holder.LRM);
   }
 
-  /** A killed daemon's share of the watchdog is not needed when no HA guest runs here. */
+  /**
+   * Releases the watchdog inherited from a killed daemon; it is not needed if no HA guest runs
+   * here.
+   */
   void releaseInheritedWatchdog() throws IOException {
     if (node.watchdog().armedBy(Holder.LRM)) {
       LOG.info("no HA guest runs on this node: closing the inherited watchdog");

@@ -57,18 +57,18 @@ import org.quorate.model.ServiceId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the CRM: reads for it, answers it, carries out what it wants. */
+/** Drives the CRM: reads its input, answers its questions and executes its commands. */
 final class CrmRounds implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("crm");
 
-  /** After a round that failed. */
+  /** The retry delay after a failed round. */
   private static final Duration REPEAT = Duration.ofSeconds(1);
 
   private final Node node;
   private final HaSettings settings;
   private final LogOnce once = new LogOnce(LOG);
 
-  /** The machine's; replaced when everything that a round wanted was done. */
+  /** The state machine's memory; replaced after all commands of a round were executed. */
   private CrmMemory memory = CrmMemory.initial();
 
   private final StatusRewriting<ManagerStatus> rewriting = new StatusRewriting<>();
@@ -79,7 +79,7 @@ final class CrmRounds implements Rounds.Round {
   private final NodeLoads loads;
   private final CrmLocks locks;
 
-  /** Commands taken from the queue in this round; forgotten there at its end. */
+  /** Commands taken from the queue in this round; discarded from the queue when the round ends. */
   private CommandBatch commands = CommandBatch.NONE;
 
   /** Read by the fencer's rounds; kept while the file cannot be read. */
@@ -88,7 +88,7 @@ final class CrmRounds implements Rounds.Round {
   /** Read by the fencer's rounds; kept while the file cannot be read. */
   private volatile Set<ServiceId> unwanted = Set.of();
 
-  /** Set once, by the daemon's end. */
+  /** Set once, when the daemon shuts down. */
   private volatile boolean shutdown;
 
   /** Set once, by the machine's last command. */
@@ -110,12 +110,12 @@ final class CrmRounds implements Rounds.Round {
     return known;
   }
 
-  /** The rounds that watch absences and locks for this CRM. */
+  /** The rounds that monitor absent nodes and locks for this CRM. */
   WatchedNodes watched() {
     return watched;
   }
 
-  /** Services that are not to run, or cannot on any other node, as last read. */
+  /** Services that are not requested to run or cannot run on any other node, as last read. */
   Set<ServiceId> unwanted() {
     return unwanted;
   }
@@ -124,7 +124,7 @@ final class CrmRounds implements Rounds.Round {
     shutdown = true;
   }
 
-  /** The machine is done; no more rounds are run. */
+  /** Whether the CRM has exited; no more rounds run. */
   boolean ended() {
     return ended;
   }
@@ -143,7 +143,7 @@ final class CrmRounds implements Rounds.Round {
         once.over("round");
         return commands.equals(CommandBatch.NONE) || !node.files().commandsPending()
             ? settings.period()
-            : Duration.ZERO; // more came meanwhile
+            : Duration.ZERO; // more commands arrived meanwhile
       } else if (!locks.standsBack(node.monotonicMs().getAsLong())) {
         once.over("round");
       }
@@ -245,11 +245,14 @@ final class CrmRounds implements Rounds.Round {
   }
 
   private boolean leavesToOthers(LockName lock) {
-    boolean hasLease = node.watchdog().terms().isPresent(); // the LRM tells the others first
+    boolean hasLease = node.watchdog().terms().isPresent(); // the LRM publishes it first
     return locks.leavesToOthers(lock, memory.state(), hasLease, node.monotonicMs().getAsLong());
   }
 
-  /** In order; the first that fails ends the round, and the memory stays as it was. */
+  /**
+   * Executes the commands in order. The first failure ends the round and leaves the memory
+   * unchanged.
+   */
   private void carryOut(List<CrmCommand> commands) throws Exception {
     for (CrmCommand command : commands) {
       if (LeaseRules.needsYoungLease(command)) {
@@ -279,7 +282,9 @@ final class CrmRounds implements Rounds.Round {
     }
   }
 
-  /** A daemon that stood still in the middle of a round may have a successor by now. */
+  /**
+   * Checks the lease: a daemon that stalled in the middle of a round may have a successor by now.
+   */
   private void requireLease() throws IOException {
     OptionalLong began = node.locks().beganMs(LockName.MANAGER);
     long ageMs = node.monotonicMs().getAsLong() - began.orElse(0);
@@ -382,7 +387,7 @@ final class CrmRounds implements Rounds.Round {
     }
   }
 
-  /** After a complete round: what it took from others is given back. */
+  /** After a complete round: releases the locks taken from other nodes. */
   private void finish() throws IOException {
     node.files().forgetCommands(commands);
     if (memory.state() != CrmState.MASTER) {
@@ -393,7 +398,7 @@ final class CrmRounds implements Rounds.Round {
     }
   }
 
-  /** A file changed. */
+  /** Called when a file has changed. */
   void changed(String path) {
     loads.changed(path);
     replicaFiles.changed(path);
@@ -414,7 +419,7 @@ final class CrmRounds implements Rounds.Round {
     };
   }
 
-  /** A lock that has run out is dropped on request, and can be taken a moment later. */
+  /** An expired lock is dropped on request and can be acquired shortly afterwards. */
   private boolean isLockOfAFencedNode(String path) {
     return known.nodes().entrySet().stream()
         .anyMatch(

@@ -28,14 +28,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the other members' switches when {@link CheckSchedule} says so. The master comes first,
- * since it is the one that would fence.
+ * Checks the other members' fence devices according to {@link CheckSchedule}. The master has the
+ * first turn, since it is the node that would fence.
  */
 final class DeviceCheckRounds implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("fencer");
   private static final Duration IDLE = Duration.ofSeconds(10);
 
-  /** Each check is a Python process; a few silent devices must not hold up all others. */
+  /** Each check is a Python process; a few unresponsive devices must not delay all others. */
   private static final int PARALLEL_MAX = 4;
 
   private record Key(NodeName node, String fingerprint) {}
@@ -47,13 +47,13 @@ final class DeviceCheckRounds implements Rounds.Round {
   private final Runnable checked;
   private final LogOnce once = new LogOnce(LOG);
 
-  /** Of the switches of the last round; replaced by each round. */
+  /** The schedule of each switch; replaced by each round. */
   private Map<Key, CheckSchedule> schedules = Map.of();
 
-  /** In how many rounds each node was seen absent; only grows. */
+  /** The number of rounds in which each node was absent; only grows. */
   private final Map<NodeName, Long> absences = new HashMap<>();
 
-  /** Checks under way; each removes itself at its end. */
+  /** Checks in progress; each removes itself when it ends. */
   private final Set<Key> running = ConcurrentHashMap.newKeySet();
 
   /** The configuration for which old records were last removed. */
@@ -138,7 +138,9 @@ final class DeviceCheckRounds implements Rounds.Round {
         .toList();
   }
 
-  /** Changes with the node's return and with the secrets, which the fingerprint leaves out. */
+  /**
+   * A value that changes when the node rejoins or a secret changes; the fingerprint omits secrets.
+   */
   private String occasion(FenceStates.Checked one) throws IOException {
     Map<String, String> options = one.device().options();
     StringBuilder occasion =
@@ -149,7 +151,7 @@ final class DeviceCheckRounds implements Rounds.Round {
     return occasion.toString();
   }
 
-  /** 0 for a file that the agent cannot use either; the check then says why. */
+  /** Returns 0 for a file that the agent cannot use either; the check then reports the reason. */
   private int secretHash(@Nullable String file) throws IOException {
     if (file == null || file.contains("..") || !control.files().tree().exists("priv/" + file)) {
       return 0;

@@ -18,15 +18,18 @@ import org.quorate.ha.watch.Rounds;
 import org.quorate.model.NodeName;
 
 /**
- * Has fence agents ready for a node that no link reaches any more: Corosync gives up links well
- * before a member. Only who would fence it first does so: the master, or anybody when it is the
- * master.
+ * Pre-starts fence agents for a node whose links are all down: Corosync marks links down well
+ * before it drops a member. Only the node that would fence first does this: the master, or every
+ * node if the unreachable node is the master.
  */
 final class FenceReadiness implements Rounds.Round {
   private static final Duration LOOK = Duration.ofMillis(500);
   private static final Duration NOBODY_TO_FENCE = Duration.ofSeconds(10);
 
-  /** Longer than from a silent link to the last read-back; then the agents are not kept waiting. */
+  /**
+   * Longer than the time from link failure to the last read-back; after this the agents are no
+   * longer kept waiting.
+   */
   private static final long READY_MS = 30_000;
 
   private final NodeName self;
@@ -36,13 +39,13 @@ final class FenceReadiness implements Rounds.Round {
   private final LongSupplier monotonicMs;
   private final Consumer<Set<NodeName>> expect;
 
-  /** Since when no link reaches these nodes; an entry goes when one does. */
+  /** Since when all links to each node have been down; an entry is removed when a link comes up. */
   private final Map<NodeName, Long> silentSinceMs = new HashMap<>();
 
   /**
-   * @param master of the HA manager; null while nobody is
-   * @param links whether a link reaches the node of that id
-   * @param expect told which nodes may have to be fenced soon
+   * @param master the HA master; null while there is none
+   * @param links whether a link to the node with that id is up
+   * @param expect receives the nodes that may have to be fenced soon
    */
   FenceReadiness(
       NodeName self,
@@ -65,7 +68,7 @@ final class FenceReadiness implements Rounds.Round {
     NodeName first = master.get();
     if (info.isEmpty() || first == null) {
       expect.accept(Set.of());
-      return info.isEmpty() ? NOBODY_TO_FENCE : LOOK; // a master is known within moments
+      return info.isEmpty() ? NOBODY_TO_FENCE : LOOK; // a master will be known shortly
     }
     long nowMs = monotonicMs.getAsLong();
     Set<NodeName> expected = new HashSet<>();

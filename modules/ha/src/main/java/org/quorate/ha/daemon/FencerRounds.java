@@ -41,7 +41,7 @@ import org.quorate.model.config.Sites;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Drives the fencer; on a thread of its own, because nothing is more urgent. */
+/** Drives the fencer on a dedicated thread, because nothing is more urgent. */
 final class FencerRounds implements Rounds.Round {
   private static final Duration AGAIN = Duration.ofSeconds(2);
   private static final Logger LOG = LoggerFactory.getLogger("fencer");
@@ -52,25 +52,27 @@ final class FencerRounds implements Rounds.Round {
   private final Runnable wake;
   private final LogOnce once = new LogOnce(LOG);
 
-  /** What was read of each lost node since it is lost; an entry goes when the node is back. */
+  /**
+   * The data read about each lost node since its loss; an entry is removed when the node rejoins.
+   */
   private final Map<NodeName, Fencer.LostNodeFacts> told = new ConcurrentHashMap<>();
 
   /** fence.cfg and the devices' checks as last read; kept while they cannot be read. */
   private final AtomicReference<FenceStates> states = new AtomicReference<>(FenceStates.NONE);
 
   /**
-   * Disks of lost nodes' guests, of those that have them all where a node can be refused; an entry
-   * goes when the node is back.
+   * The disks of lost nodes' guests, for guests whose disks are all on storage that supports
+   * storage fencing; an entry is removed when the node rejoins.
    */
   private final Map<NodeName, Map<ServiceId, Set<StorageAgent.Disk>>> disks =
       new ConcurrentHashMap<>();
 
-  /** Lost nodes of a cluster with guests in Ceph; an entry goes when the node is back. */
+  /** Lost nodes of a cluster with guests on Ceph; an entry is removed when the node rejoins. */
   private final Set<NodeName> inCeph = ConcurrentHashMap.newKeySet();
 
   private final Links links = new Links();
 
-  /** Where the nodes stand, as last read; kept while it cannot be read. */
+  /** The nodes' sites as last read; kept while the file cannot be read. */
   private volatile Sites sites = Sites.NONE;
 
   FencerRounds(Node node, CrmRounds crm, BooleanSupplier leasesCount, Runnable wake) {
@@ -106,7 +108,10 @@ final class FencerRounds implements Rounds.Round {
     return Objects.requireNonNull(states.get());
   }
 
-  /** A storage that refuses a lost node frees its guests when they are all there. */
+  /**
+   * Adds storage fencing, which allows recovery of a lost node's guests if they are all on such
+   * storage.
+   */
   private FenceConfig withStorages(
       FenceConfig devices, Map<NodeName, Map<LockName, String>> locks) {
     FenceConfig all = devices;
@@ -125,8 +130,8 @@ final class FencerRounds implements Rounds.Round {
   }
 
   /**
-   * Reads fence.cfg, the checks and the sites; beside the rounds, since a file access may take its
-   * time.
+   * Reads fence.cfg, the checks and the sites. Runs outside the fencer's rounds, since file access
+   * may be slow.
    *
    * @param changed called when {@link #states} has changed
    */
@@ -156,7 +161,10 @@ final class FencerRounds implements Rounds.Round {
     return Duration.ofSeconds(10);
   }
 
-  /** Has storages ready to refuse a lost node; beside the rounds, for they may be away. */
+  /**
+   * Prepares the storages for storage fencing. Runs outside the fencer's rounds, since a storage
+   * may be unreachable.
+   */
   Duration prepareStorages() {
     if (node.cluster().info().filter(ClusterInfo::quorate).isPresent()) {
       try {
@@ -171,7 +179,7 @@ final class FencerRounds implements Rounds.Round {
     return Duration.ofSeconds(10);
   }
 
-  /** Reads what lost nodes promised, and what is known of their losses; beside the rounds too. */
+  /** Reads the published leases and the ledgers of lost nodes. Runs outside the fencer's rounds. */
   Duration readLosses() {
     Optional<ClusterInfo> info = node.cluster().info().filter(now -> now.quorate() && now.synced());
     if (info.isEmpty()) {
@@ -179,8 +187,7 @@ final class FencerRounds implements Rounds.Round {
     }
     boolean missing = false;
     for (ClusterNode other : info.get().nodes()) {
-      LinkReachability reach =
-          links.to(other.nodeid()); // of members too: the first question is slow
+      LinkReachability reach = links.to(other.nodeid()); // members too: the first query is slow
       if (other.member()) {
         told.remove(other.name());
         disks.remove(other.name());
@@ -221,7 +228,10 @@ final class FencerRounds implements Rounds.Round {
     }
   }
 
-  /** Beside Proxmox VE no event tells that another node has found a device to be lying. */
+  /**
+   * On Proxmox VE hosts no event signals that another node has found a device to report a false
+   * state.
+   */
   private void rereadChecks(NodeName lost) {
     FenceStates known = states();
     FenceStates fresh =
@@ -231,7 +241,7 @@ final class FencerRounds implements Rounds.Round {
     }
   }
 
-  /** Only a node of Quorate's undoes it when it is back. */
+  /** Applies only to Quorate nodes: no other node lifts storage fencing when it returns. */
   private void readDisks(NodeName lost, Optional<LrmStatus> status) {
     if (status.filter(LrmStatus::rechecks).isEmpty()) {
       return;
@@ -264,14 +274,14 @@ final class FencerRounds implements Rounds.Round {
     return found;
   }
 
-  /** A ledger that cannot be read tells of no proof. */
+  /** An unreadable ledger counts as having no proof. */
   private LedgerFile.@Nullable Proven proof(NodeName lost) {
     LedgerFile ledger =
         new Reader(once).read(LedgerFile.path(lost), () -> node.files().ledger(lost));
     return ledger == null ? null : ledger.proven();
   }
 
-  /** The manager lock and their agent locks, as far as lost nodes hold them. */
+  /** The manager lock and agent locks that lost nodes hold. */
   private Map<NodeName, Map<LockName, String>> locks(ClusterInfo info) {
     Map<NodeName, Map<LockName, String>> locks = new TreeMap<>();
     for (ClusterNode other : info.nodes()) {
@@ -286,7 +296,7 @@ final class FencerRounds implements Rounds.Round {
     return locks;
   }
 
-  /** Unknown counts as holding it, in a state that nobody has seen. */
+  /** An unreadable lock counts as held, with a digest that matches no earlier one. */
   private Optional<String> digest(LockName lock, ClusterNode other) {
     try {
       return node.locks()

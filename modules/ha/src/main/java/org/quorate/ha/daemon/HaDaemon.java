@@ -47,22 +47,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The daemon {@code quorate-ha}: the HA manager of this node on the files in {@code /etc/pve}. It
- * waits until the cluster file system answers; on a node without a cluster it idles. Killed, it
- * leaves guests running and the watchdog armed, and takes both over when it is started again.
+ * The daemon {@code quorate-ha}: this node's HA manager, working on the files in {@code /etc/pve}.
+ * It waits until the cluster file system responds, and idles on a standalone node. If it is killed,
+ * guests keep running and the watchdog stays armed; it takes both over on restart.
  */
 public final class HaDaemon {
   private static final Logger LOG = LoggerFactory.getLogger(HaDaemon.class);
   private static final List<String> LIST_JOBS =
       List.of("systemctl", "list-jobs", "--no-legend", "--no-pager");
 
-  /** As {@code TimeoutStopSec} of the unit: a daemon that hangs for so long is killed. */
+  /** Matches the unit's {@code TimeoutStopSec}: a daemon that hangs for this long is killed. */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(100);
 
   private HaDaemon() {}
 
   private static final class Systemd implements NodeShutdown.ServiceManager, WatchdogDrill.Daemon {
-    /** A disk that hangs must not hold up a drill. */
+    /** A hung disk must not delay a drill. */
     private static final Duration SYNC_LIMIT = Duration.ofSeconds(10);
 
     @Override
@@ -74,7 +74,9 @@ public final class HaDaemon {
       }
     }
 
-    /** The managers have ended already; the unit restarts a daemon that fails. */
+    /**
+     * Exits with a failure so that the unit restarts the daemon; the managers have already stopped.
+     */
     @Override
     public void restart() {
       Runtime.getRuntime().halt(1);
@@ -112,9 +114,9 @@ public final class HaDaemon {
         HaNode.keeper(settings, (name, seconds) -> driver(name, seconds, calls));
     killer.ifPresent(timer -> watchdog.killedBy(timer::at));
     GuestGuard guard = HaNode.guard(settings);
-    guard.ordersBy(() -> true); // until the LRM knows its jobs, a start may be under way
+    guard.ordersBy(() -> true); // until the LRM has loaded its jobs, a start may be in progress
     watchdog.stopGuestsBy(guard::stopAll);
-    watchdog.start(); // before anything is waited for: a killed daemon's watchdog runs
+    watchdog.start(); // before any wait: a killed daemon's watchdog is still counting down
     AtomicReference<@Nullable HaNode> node = new AtomicReference<>();
     CountDownLatch known = new CountDownLatch(1);
     Cluster.Listener listener =
@@ -132,7 +134,7 @@ public final class HaDaemon {
         };
     Runtime.getRuntime().addShutdownHook(new Thread(() -> end(node.get()), "shutdown"));
     try (ClusterStream cluster = Cluster.of(client, listener)) {
-      ServiceManager.ready(); // the watchdog is in good hands; the files may take long
+      ServiceManager.ready(); // the watchdog has been taken over; the files may take long
       LOG.info("waiting for the cluster file system");
       while (cluster.info().isEmpty()) {
         known.await();

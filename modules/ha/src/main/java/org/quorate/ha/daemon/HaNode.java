@@ -34,8 +34,8 @@ import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.tree.Tree;
 
 /**
- * The HA manager of one node, wired: CRM, LRM and fencer in rounds of their own, woken by what
- * happens in the cluster. Everything of the outside comes in by the constructor.
+ * Wires up one node's HA manager: CRM, LRM and fencer each run their own rounds, woken by cluster
+ * events. All external dependencies are passed to the constructor.
  */
 final class HaNode implements Cluster.Listener, AutoCloseable {
   private final HaSettings settings;
@@ -67,7 +67,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   private final Rounds announcement;
   private final Rounds lostHolds;
 
-  /** Set once, if the daemon takes requests for watchdog drills. */
+  /** Set once, if the daemon accepts requests for watchdog drills. */
   private volatile @Nullable Rounds drills;
 
   HaNode(
@@ -207,7 +207,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     rounds().forEach(Rounds::start);
   }
 
-  /** From now on root may ask for a watchdog drill. */
+  /** Starts accepting root's requests for watchdog drills. */
   void takeDrills(WatchdogDrill.Daemon daemon) {
     ShutdownRequest restart =
         new ShutdownRequest(
@@ -247,7 +247,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     return new Timestamp(monotonicMs(), System.currentTimeMillis());
   }
 
-  /** The same for all processes since boot, and counting while the host sleeps. */
+  /** Milliseconds since boot: the same for all processes, and includes time in suspend. */
   private static long monotonicMs() {
     return SystemCalls.bootMs();
   }
@@ -317,7 +317,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     }
   }
 
-  /** Ends HA on a node that powers off or reboots; false if the watchdog stays armed. */
+  /** Stops HA on a node that powers off or reboots; returns false if the watchdog stays armed. */
   boolean shutDownNode(ShutdownRequest request, NodeShutdown.ServiceManager host)
       throws InterruptedException {
     Runnable wake =
@@ -329,7 +329,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     return new NodeShutdown(node, settings, managers, guests, guard, peers, host).run(request);
   }
 
-  /** Ends both machines for a restart of the daemon; false when they needed longer than allowed. */
+  /** Stops CRM and LRM for a daemon restart; returns false on timeout. */
   boolean shutDown(ShutdownRequest request) throws InterruptedException {
     crm.shutDown();
     lrm.shutDown(request);
@@ -353,14 +353,14 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     }
   }
 
-  /** After {@link #close}: waits until the rounds that were under way have ended. */
+  /** After {@link #close}: waits for the rounds in progress to end. */
   void awaitRounds(Duration limit) throws InterruptedException {
     for (Rounds rounds : rounds()) {
       var unused = rounds.ended(limit);
     }
   }
 
-  /** As sudden as a kill: nothing is given back. */
+  /** Stops abruptly, like a kill: nothing is released. */
   @Override
   public void close() {
     rounds().forEach(Rounds::close);

@@ -10,20 +10,20 @@ import org.quorate.ha.guestcalls.LocalApi;
 import org.quorate.model.tree.Tree;
 
 /**
- * Every setting of quorate-ha.
+ * All settings of quorate-ha.
  *
  * @param etcPve the replicated tree
- * @param fileLimit the longest one file access may take before the round goes on without it
+ * @param fileLimit the timeout of one file access, after which the round continues without it
  * @param clusterFsSocket of quorate-clusterfs
  * @param apiSocket of quorate-api
  * @param guestRun guests' pid files
- * @param run this daemon's own state of the current boot
+ * @param run this daemon's own state for the current boot
  * @param watchdog the device that resets this node, unless quorate.cfg names another
- * @param agents where fence agents are
- * @param period of a round when nothing happens; shorter where the lease asks for it
- * @param shutdownMax how long the end may take at a restart of the daemon, and how long a node that
- *     goes down waits for managers that make no progress; systemd kills after 100 s
- * @param fencing numbers of the fencing decisions
+ * @param agents the directory of the fence agents
+ * @param period the interval between idle rounds; shorter if the lease requires it
+ * @param shutdownMax how long the daemon may take to stop for a restart, and how long a node that
+ *     shuts down waits for managers that make no progress; systemd kills after 100 s
+ * @param fencing the parameters of fencing decisions
  */
 public record HaSettings(
     Path etcPve,

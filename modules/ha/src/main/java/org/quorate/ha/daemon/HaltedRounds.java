@@ -17,7 +17,10 @@ import org.quorate.model.ServiceId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has the LRM restart guests whose QEMU lives although the guest has halted for good. */
+/**
+ * Makes the LRM restart guests that have halted permanently while their QEMU process is still
+ * alive.
+ */
 final class HaltedRounds implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("health");
   private static final Duration PERIOD = Duration.ofSeconds(5);
@@ -62,7 +65,7 @@ final class HaltedRounds implements Rounds.Round {
                 .orElse(Set.of());
     Set<ServiceId> halted = new TreeSet<>();
     for (ServiceId sid : mine) {
-      // What is published may be of the process before the last restart.
+      // The published state may belong to the process from before the last restart.
       Optional<String> state =
           shown.contains(sid.name()) ? guests.haltedState(sid) : Optional.empty();
       state.ifPresent(
@@ -79,7 +82,7 @@ final class HaltedRounds implements Rounds.Round {
     return PERIOD;
   }
 
-  /** Once for each halt: a second order could hit the restarted guest. */
+  /** Orders one restart per halt: a second order could hit the restarted guest. */
   private void order(ServiceId sid, String state) {
     if (ordered.contains(sid)) {
       return;

@@ -31,14 +31,14 @@ import org.quorate.model.ServiceId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Watches over this node's guests that have a probe: runs {@link Health} beside the LRM. */
+/** Monitors this node's guests that have a probe: runs {@link Health} alongside the LRM. */
 final class HealthRounds implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("health");
 
-  /** The shortest interval of a probe is two of them. */
+  /** Half the shortest probe interval. */
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  /** What is shown ages at most so much. */
+  /** The maximum age of the published state. */
   private static final long SHOWN_AGAIN_MS = 30_000;
 
   private final Node node;
@@ -51,13 +51,13 @@ final class HealthRounds implements Rounds.Round {
   /** The file as last read; kept while it cannot be read. */
   private ProbesFile probes = ProbesFile.empty();
 
-  /** Whether the file is to be read: set by a change of it, cleared by reading it. */
+  /** Whether the file must be re-read: set when it changes, cleared when it is read. */
   private volatile boolean reread = true;
 
-  /** Whether what an earlier process knew was taken over: once a process. */
+  /** Whether the state of an earlier process was taken over; happens once per process. */
   private boolean tookOver;
 
-  /** The machine's; replaced by each step. */
+  /** The state machine's memory; replaced by each step. */
   private HealthMemory memory = HealthMemory.initial();
 
   private final RemoteActions elsewhere = new RemoteActions();
@@ -81,7 +81,7 @@ final class HealthRounds implements Rounds.Round {
     this.wakeLrm = wakeLrm;
   }
 
-  /** The file of the probes may have changed. */
+  /** Called when the probes file may have changed. */
   void reread() {
     reread = true;
   }
@@ -115,7 +115,7 @@ final class HealthRounds implements Rounds.Round {
     return PERIOD;
   }
 
-  /** Only then may something be decided for which it matters what others did. */
+  /** Whether any guest has a strike; only then do decisions depend on other nodes' actions. */
   private boolean anySilent() {
     return memory.guests().values().stream().anyMatch(guest -> guest.strikes() > 0);
   }
@@ -135,7 +135,7 @@ final class HealthRounds implements Rounds.Round {
     }
   }
 
-  /** An earlier daemon of this node showed what it knew. */
+  /** Restores the state that an earlier daemon on this node published. */
   private void takeOver(long now) {
     HealthJson.Shown own = published(node.self());
     Map<ServiceId, Probe> answered = new TreeMap<>();
@@ -196,7 +196,10 @@ final class HealthRounds implements Rounds.Round {
     node.cluster().log(line);
   }
 
-  /** Changes at once, for the brake of the others; all else now and then. */
+  /**
+   * Publishes state changes immediately, for the other nodes' {@code Brake}, and everything else
+   * periodically.
+   */
   private void show(long now) {
     Map<ServiceId, PublishedHealth.Failure> failed = looks.failed();
     List<String> states = new ArrayList<>();

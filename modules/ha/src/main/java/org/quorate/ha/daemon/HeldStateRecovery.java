@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Restores the requested states that a lost node had set to {@code ignored} for a call of {@code
- * qm}. A master of Proxmox VE takes that state at its word and would never recover the guest. It
- * still fences the node before it does.
+ * qm}. A Proxmox VE master takes that state literally and would never recover the guest. It still
+ * fences the node before recovery.
  */
 record HeldStateRecovery(Node node, Duration period) implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("lrm");

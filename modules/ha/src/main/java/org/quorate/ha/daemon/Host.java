@@ -34,7 +34,7 @@ import org.quorate.model.tree.Tree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whose daemons the HA manager works with on its host: Quorate's own, or Proxmox VE's. */
+/** The daemons that the HA manager works with on its host: Quorate's or Proxmox VE's. */
 interface Host {
   /** The HA manager's files in that tree. */
   HaFiles files(Tree tree);
@@ -45,22 +45,23 @@ interface Host {
   /**
    * The cluster's locks.
    *
-   * @param id this node's, in Corosync
+   * @param id this node's Corosync node ID
    */
   LockStore locks(Tree tree, ClusterDaemon cluster, IntSupplier id);
 
-  /** What starts and stops guests. */
+  /** The adapter that starts and stops guests. */
   Guests guests(
       Tree tree, LockStore locks, NodeName self, IntSupplier id, ApiGuests.Failures failures);
 
-  /** What looks whether guests answer. */
+  /** The adapter that probes guests. */
   GuestProbes probes(NodeName self);
 
-  /** What knows which storages are away. */
+  /** The adapter that reports unreachable storages. */
   StorageRounds.Look storages(NodeName self);
 
   /**
-   * What this installation is made for: without a cluster file system it is a guest on its host.
+   * Detects the kind of installation: without Quorate's cluster file system it runs on a Proxmox VE
+   * host.
    */
   static Host of(HaSettings settings) {
     Path home = Path.of(System.getProperty("quorate.home", "/usr/lib/quorate"));
@@ -165,7 +166,7 @@ interface Host {
       return new GuestProbes(new GuestAgent(PROGRAMS, settings.run(), AGENT_MARGIN));
     }
 
-    /** Nobody asks Proxmox VE for them. */
+    /** Storage reachability is not queried on Proxmox VE. */
     @Override
     public StorageRounds.Look storages(NodeName self) {
       return Optional::empty;

@@ -7,15 +7,17 @@ import org.quorate.ha.LockName;
 import org.quorate.ha.watch.Rounds;
 
 /**
- * Refreshes the lock of one of the managers between its rounds, which may be apart or last longer
- * than a short lease bears. It never takes a lock, and leaves the one of a manager alone whose
- * rounds stand still.
+ * Refreshes a manager's lock between its rounds, whose interval or duration may exceed a short
+ * lease. It never acquires a lock, and does not refresh the lock of a manager whose rounds hang.
  */
 final class LeaseRounds implements Rounds.Round {
-  /** While nobody relies on the lock; whoever begins to has refreshed it a moment before. */
+  /**
+   * The poll interval while no manager relies on the lock; a manager that starts to has just
+   * refreshed it.
+   */
   private static final Duration LOOK = Duration.ofSeconds(2);
 
-  /** After a refresh that failed. */
+  /** The retry delay after a failed refresh. */
   private static final Duration REPEAT = Duration.ofMillis(500);
 
   private final Node node;
@@ -24,7 +26,7 @@ final class LeaseRounds implements Rounds.Round {
   private final Runnable wakeHolder;
 
   /**
-   * @param wakeHolder has it look at its lock: it may have lost it
+   * @param wakeHolder makes the holder check its lock, which it may have lost
    */
   LeaseRounds(Node node, Holder holder, LockName lock, Runnable wakeHolder) {
     this.node = node;
@@ -53,7 +55,7 @@ final class LeaseRounds implements Rounds.Round {
       }
       return done;
     } catch (IOException tooLate) {
-      return false; // the holder's next round says why
+      return false; // the holder's next round reports the reason
     }
   }
 }

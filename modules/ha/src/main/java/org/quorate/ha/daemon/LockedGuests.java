@@ -16,23 +16,24 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * Which of this node's guests somebody's operation has locked. An operation ends with its host, so
- * the locks that are there when the HA manager first looks after a boot are of operations that are
- * over: they keep nobody from starting the guests.
+ * Tracks which of this node's guests are locked by an operation. Operations do not survive a
+ * reboot, so locks found at the HA manager's first check after boot are stale and do not prevent a
+ * start.
  */
 final class LockedGuests {
-  /** No value of a configuration. */
+  /** A marker that cannot occur as a configuration value. */
   private static final String BEING_READ = "\n";
 
   private final HaFiles files;
   private final NodeName self;
   private final Path record;
 
-  /** What is known by the files' paths, until they change. */
+  /** Cached lock values by configuration path, until the file changes. */
   private final Map<String, String> locks = new ConcurrentHashMap<>();
 
   /**
-   * @param record names the locks from before the boot; it survives this process but not a reboot
+   * @param record the file that lists the locks from before the boot; it survives this process but
+   *     not a reboot
    */
   LockedGuests(HaFiles files, NodeName self, Path record) {
     this.files = files;
@@ -50,7 +51,7 @@ final class LockedGuests {
   }
 
   /**
-   * The locked ones among these.
+   * Returns the locked services among these.
    *
    * @param own services whose configuration is on this node
    */
@@ -67,7 +68,7 @@ final class LockedGuests {
     return Set.copyOf(found.keySet());
   }
 
-  /** What changes while it is read is read again the next time. */
+  /** A file that changes while it is being read is re-read on the next call. */
   private String lock(String path) throws IOException {
     String known = locks.putIfAbsent(path, BEING_READ);
     if (known != null && !known.equals(BEING_READ)) {
@@ -78,7 +79,9 @@ final class LockedGuests {
     return lock;
   }
 
-  /** One that was unlocked since counts when it is locked again. */
+  /**
+   * The stale locks. A guest that has since been unlocked counts as locked when it is locked again.
+   */
   private Set<String> over(Map<ServiceId, String> found) throws IOException {
     Set<String> now = new HashSet<>();
     found.entrySet().forEach(entry -> now.add(line(entry)));

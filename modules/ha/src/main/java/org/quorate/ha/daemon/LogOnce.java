@@ -5,11 +5,11 @@ import java.util.Map;
 import org.quorate.model.config.FileNotice;
 import org.slf4j.Logger;
 
-/** Logs what stays wrong once, and again when it is something else. */
+/** Logs a persistent problem once, and again when its message changes. */
 final class LogOnce {
   private final Logger log;
 
-  /** The last sentence about each thing; gone when all is well with it again. */
+  /** The last message for each subject; removed when the problem is resolved. */
   private final Map<String, String> said = new HashMap<>();
 
   LogOnce(Logger log) {
@@ -21,8 +21,8 @@ final class LogOnce {
   }
 
   /**
-   * @param about what the sentence is about; an earlier sentence about it is forgotten
-   * @return whether it was news
+   * @param about the subject of the message; replaces an earlier message for it
+   * @return whether the message was new
    */
   synchronized boolean warn(String about, String sentence) {
     boolean news = !sentence.equals(said.put(about, sentence));
@@ -32,7 +32,7 @@ final class LogOnce {
     return news;
   }
 
-  /** All is well with it again. */
+  /** Marks the problem as resolved. */
   synchronized void over(String about) {
     said.remove(about);
   }

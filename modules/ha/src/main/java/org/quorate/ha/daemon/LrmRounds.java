@@ -48,14 +48,14 @@ import org.quorate.model.ServiceId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the LRM: reads for it, answers it, carries out what it wants. */
+/** Drives the LRM: reads its input, answers its questions and executes its commands. */
 final class LrmRounds implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("lrm");
 
-  /** After a round that failed. */
+  /** The retry delay after a failed round. */
   private static final Duration REPEAT = Duration.ofSeconds(1);
 
-  /** The others know this node's lease since this round: now it may become active. */
+  /** The delay after the round that published this node's lease: the LRM may now become active. */
   private static final Duration AT_ONCE = Duration.ofMillis(50);
 
   private final Node node;
@@ -70,10 +70,10 @@ final class LrmRounds implements Rounds.Round {
   private final LockedGuests lockedGuests;
   private final LogOnce once = new LogOnce(LOG);
 
-  /** The machine's; replaced when it has decided, also if a command fails. */
+  /** The state machine's memory; replaced after each decision, even if a command fails. */
   private LrmMemory memory = LrmMemory.initial();
 
-  /** Jobs that ended and the machine does not know of yet; emptied when it has decided. */
+  /** Finished jobs not yet passed to the state machine; cleared after its decision. */
   private final List<FinishedJob> finished = new ArrayList<>();
 
   /**
@@ -83,18 +83,18 @@ final class LrmRounds implements Rounds.Round {
 
   private final StatusRewriting<LrmStatus> rewriting = new StatusRewriting<>();
 
-  /** Set by the daemon's end; replaced when no other node will take the guests. */
+  /** Set when the daemon shuts down; replaced when no other node will take over the guests. */
   private volatile @Nullable ShutdownRequest shutdown;
 
-  /** Jobs whose results the others cannot read yet; emptied when this node's status was written. */
+  /** Jobs whose results are not published yet; cleared when this node's status has been written. */
   private final List<FinishedJob> untold = new ArrayList<>();
 
-  /** Whether an earlier process's jobs and results were taken over: once a process. */
+  /** Whether an earlier process's jobs and results were taken over; happens once per process. */
   private boolean tookOver;
 
   private final RemedyQueue remedies;
 
-  /** For the health of guests; replaced by each round in which the machine has decided. */
+  /** Input for guest health checks; replaced by each round that reaches a decision. */
   private volatile @Nullable LastRound lastRound;
 
   /** Set once, by the machine's last command. */
@@ -126,10 +126,10 @@ final class LrmRounds implements Rounds.Round {
         new LockedGuests(node.files(), node.self(), settings.run().resolve("ha-locks"));
   }
 
-  /** What a round read and what it left. */
+  /** A round's input and resulting memory. */
   record LastRound(LrmReading reading, LrmMemory memory) {}
 
-  /** The last round that was not ended early. */
+  /** The last round that was not aborted. */
   Optional<LastRound> lastRound() {
     return Optional.ofNullable(lastRound);
   }
@@ -139,12 +139,12 @@ final class LrmRounds implements Rounds.Round {
     return starts;
   }
 
-  /** Nodes came or went. */
+  /** Called when the membership has changed. */
   void membership() {
     orders.membership();
   }
 
-  /** Whether a lost node's promise may be believed, by what this node last saw. */
+  /** Whether a lost node's published lease can be trusted, according to this node's last view. */
   boolean leasesCount() {
     return lease.leasesCount();
   }
@@ -153,7 +153,7 @@ final class LrmRounds implements Rounds.Round {
     shutdown = request;
   }
 
-  /** The machine is done; no more rounds are run. */
+  /** Whether the LRM has exited; no more rounds run. */
   boolean ended() {
     return ended;
   }
@@ -181,7 +181,7 @@ final class LrmRounds implements Rounds.Round {
     }
   }
 
-  /** What an earlier daemon began and told is not begun and told again. */
+  /** Takes over an earlier daemon's jobs and results, so that none is started or reported twice. */
   private void takeOver() throws IOException {
     if (!tookOver) {
       Map<String, JobResult> told = Map.of();
@@ -195,7 +195,10 @@ final class LrmRounds implements Rounds.Round {
     }
   }
 
-  /** Before anything is started: whoever comes after a crash must know whom to stop. */
+  /**
+   * Records the HA guests before any is started: after a crash, the next daemon must know which
+   * guests to stop.
+   */
   private void protect(LrmReading reading) throws IOException {
     ManagerStatus status = reading.managerStatus();
     if (status == null || reading.services() == null) {
@@ -207,7 +210,7 @@ final class LrmRounds implements Rounds.Round {
         .services()
         .forEach(
             (sid, service) -> {
-              // One that is on its way here counts before it comes: it comes when it is counted.
+              // An incoming guest is recorded before it arrives: its migration waits for that.
               if (service.node().equals(node.self()) || node.self().equals(service.target())) {
                 own.add(sid);
               }
@@ -272,12 +275,15 @@ final class LrmRounds implements Rounds.Round {
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** A file changed. */
+  /** Called when a file has changed. */
   void changed(String path) {
     lockedGuests.changed(path);
   }
 
-  /** Asked only while this LRM waits: later the lock is its own. */
+  /**
+   * Whether a stale agent lock exists. Checked only while this LRM waits: afterwards the lock is
+   * its own.
+   */
   private boolean hasLeftLock() {
     return memory.state() == LrmState.WAIT_FOR_AGENT_LOCK
         && !guests.anyStartUnderWay()
@@ -292,13 +298,13 @@ final class LrmRounds implements Rounds.Round {
 
   private void round(LrmReading reading) throws IOException {
     var done = Step.untilDone(answers -> Lrm.step(memory, reading, answers), this::answer);
-    // What the machine decided stands, also when a command fails: it wants the rest anew
-    // from what it reads next, and must not be told of the same finished job twice.
+    // The decision stands even if a command fails: the machine reissues the remaining commands from
+    // its next input, and must not receive the same finished job twice.
     memory = done.memory();
     finished.clear();
     lastRound = new LastRound(reading, memory);
     if (memory.state() == LrmState.LOST_AGENT_LOCK) {
-      node.locks().letLapse(LockName.agent(node.self())); // the master has this node fenced
+      node.locks().letLapse(LockName.agent(node.self())); // the master is fencing this node
     }
     List<LrmCommand> commands = new ArrayList<>(done.commands());
     if (commands.contains(new LrmCommand.Exit()) && leavesGuestsBehind(reading)) {
@@ -325,7 +331,7 @@ final class LrmRounds implements Rounds.Round {
             .map(Map.Entry::getKey)
             .collect(Collectors.toSet());
     try {
-      // In this order: a guest that arrives between the two looks is seen by the second.
+      // Order matters: a guest that arrives between the two checks is seen by the second.
       return !guests.arriving(managed).isEmpty() || !guests.running(managed).isEmpty();
     } catch (IOException unknown) {
       return true;
@@ -343,7 +349,7 @@ final class LrmRounds implements Rounds.Round {
     };
   }
 
-  /** All of them; the first failure is thrown after the last. */
+  /** Executes all commands, then throws the first failure, if any. */
   private void carryOut(List<LrmCommand> commands) throws IOException {
     IOException first = null;
     for (LrmCommand command : commands) {
@@ -384,7 +390,7 @@ final class LrmRounds implements Rounds.Round {
     return record != null && record.isMarked(ServiceRecord.RECOVERED);
   }
 
-  /** Not written is no reason to stop: the memory holds it all, and the next round writes again. */
+  /** A failed write is not fatal: the memory holds everything, and the next round writes again. */
   private void write(LrmStatus decided) {
     Optional<LrmStatus> promised = lease.promisedIn(decided);
     if (promised.isEmpty() || !node.quorate()) {
@@ -418,7 +424,7 @@ final class LrmRounds implements Rounds.Round {
         .isPresent();
   }
 
-  /** The others can read this node's promise and results. */
+  /** Called once other nodes can read this node's lease and results. */
   private void written() {
     lease.told();
     jobs.told(untold);
@@ -439,8 +445,8 @@ final class LrmRounds implements Rounds.Round {
   }
 
   /**
-   * A killed daemon's share of the watchdog is not needed when no guest of the HA manager runs
-   * here: the new one then waits for work without lock and watchdog.
+   * Releases the watchdog inherited from a killed daemon if no HA guest runs here. The new daemon
+   * then waits for work without lock and watchdog.
    */
   private void releaseInheritedWatchdog(LrmReading reading) throws IOException {
     boolean idle =
@@ -469,8 +475,8 @@ final class LrmRounds implements Rounds.Round {
   }
 
   /**
-   * The manager's file changes with every job result, if only by its uids: a round for each would
-   * make the two chase each other without end.
+   * The manager status changes with every job result, if only in its uids. Running a round for each
+   * change would make CRM and LRM wake each other endlessly.
    */
   private boolean hasNewOrders() {
     ManagerStatus before = seen;

@@ -17,7 +17,7 @@ import org.quorate.ha.watch.Cluster;
 import org.quorate.ha.watchdog.WatchdogKeeper;
 import org.quorate.model.NodeName;
 
-/** What the rounds of one node share. */
+/** The dependencies shared by all rounds of one node. */
 record Node(
     NodeName self,
     Cluster cluster,
@@ -28,26 +28,29 @@ record Node(
     WatchdogKeeper watchdog,
     OwnLedger ownLedger,
     LongSupplier monotonicMs) {
-  /** Where nobody needs the slower pace of foreign managers. */
+  /** The round interval if no foreign manager requires a slower one. */
   private static final Duration ROUND = Duration.ofSeconds(5);
 
-  /** Where refreshing takes longer than it may be apart. */
+  /** The minimum delay, for when a refresh takes longer than the refresh interval. */
   private static final long SHORTEST_MS = 200;
 
   private static final long LONGEST_MS = 10_000;
 
-  /** Quorate, in a cluster, and with this node's own old loss closed. */
+  /**
+   * Whether this node is clustered and quorate, and has closed the ledger entry of its own last
+   * loss.
+   */
   boolean quorate() {
     return cluster.info().map(info -> info.clustered() && info.quorate()).orElse(false)
         && ownLedger.closed();
   }
 
-  /** Whether the tree is the cluster's current one. */
+  /** Whether the local tree is in sync with the cluster. */
   boolean synced() {
     return cluster.info().map(ClusterInfo::synced).orElse(false);
   }
 
-  /** Takes or refreshes a lock, breaking it if its holder is proven off at that moment. */
+  /** Acquires or refreshes a lock, breaking it if its holder is proven off at that moment. */
   boolean take(LockName lock, Set<NodeName> breakIfHeldBy) {
     Optional<ClusterInfo> info = cluster.info();
     if (info.isEmpty()) {
@@ -66,7 +69,10 @@ record Node(
     return cluster.info().map(ClusterInfo::nodeid).orElse(0);
   }
 
-  /** Shows the watchdog that the holder's lock was refreshed, by the time that began. */
+  /**
+   * Reports a refresh of the holder's lock to the watchdog, with the time at which the refresh
+   * began.
+   */
   void renewed(Holder holder, LockName lock) throws IOException {
     watchdog.renewed(
         holder,
@@ -75,12 +81,12 @@ record Node(
             .orElseThrow(() -> new IOException("the lock " + lock.directory() + " was lost")));
   }
 
-  /** How long a round may be apart from the next one; {@link LeaseRounds} refresh the locks. */
+  /** The maximum interval between rounds; {@link LeaseRounds} refresh the locks. */
   Duration period(Duration longest) {
     return watchdog.renewMs() <= ROUND.toMillis() ? ROUND : longest;
   }
 
-  /** Until the lock has to be refreshed; it may have been a moment ago. */
+  /** The time until the lock must be refreshed, counted from its last refresh. */
   Duration untilRefresh(LockName lock) {
     long nowMs = monotonicMs.getAsLong();
     long leftMs = watchdog.renewMs() - (nowMs - locks.beganMs(lock).orElse(nowMs));

@@ -29,17 +29,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The end of quorate-ha on a node that powers off or reboots. Corosync and the cluster file system
- * stop only after it, so the node keeps its vote until this is done.
+ * Stops quorate-ha on a node that powers off or reboots. Corosync and the cluster file system stop
+ * only after it, so the node keeps its vote until this is done.
  *
  * <ol>
  *   <li>The LRM stops or migrates the HA guests, with no time limit while it makes progress and its
- *       lease is refreshed. If nobody can take them over, it stops them.
+ *       lease is refreshed. If no node can take them over, it stops them.
  *   <li>HA guests that the LRM was not in charge of, as when HA is disarmed, are shut down.
  *   <li>The node waits for its other guests, and then for the nodes that need its vote.
  * </ol>
  *
- * <p>The lease stays in force throughout: a node that loses quorum kills its HA guests as ever.
+ * <p>The lease stays in force throughout: a node that loses quorum kills its HA guests as usual.
  */
 final class NodeShutdown {
   private static final Logger LOG = LoggerFactory.getLogger("shutdown");
@@ -48,7 +48,7 @@ final class NodeShutdown {
   /** Until every member has a published phase; it takes milliseconds. */
   private static final long SETTLE_MS = 1_000;
 
-  /** A shorter loss of quorum is a change of the membership, or a link that fails over. */
+  /** A shorter loss of quorum is a membership change or a link failover. */
   private static final long QUORUM_LOST_MS = 5_000;
 
   /** The service manager of the host. */
@@ -75,7 +75,7 @@ final class NodeShutdown {
   private final ShutdownPeers peers;
   private final ServiceManager host;
 
-  /** What the other nodes are told. */
+  /** The phase published to the other nodes. */
   private Phase phase = Phase.STOPPING;
 
   /** Whether the node is to stay off; set when the shutdown begins. */
@@ -108,9 +108,11 @@ final class NodeShutdown {
     peers.announce(phase);
     markPowerOff();
     endManagers(request);
-    if (!peers.managerStatus().leavesAlone()) { // else they are among the other guests
+    if (!peers
+        .managerStatus()
+        .leavesAlone()) { // otherwise they are shut down with the non-HA guests
       shutDownRemaining();
-      // Nobody renews the lease any more: a reset would hit the other guests while they shut down.
+      // The lease is no longer renewed: a reset would hit the other guests while they shut down.
       var unused = closeWatchdog();
     }
     while (host.stopsOtherGuests()) {
@@ -126,7 +128,7 @@ final class NodeShutdown {
     managers.crm().shutDown();
     managers.wake().run();
     long beganMs = nowMs();
-    // No migration is to begin towards nodes that got the same command.
+    // Do not start migrations to nodes that received the same shutdown command.
     while (asked.policy() == ShutdownRequest.Policy.MIGRATE && nowMs() - beganMs < SETTLE_MS) {
       pause();
     }
@@ -158,7 +160,7 @@ final class NodeShutdown {
     } while (!managers.ended());
   }
 
-  /** The LRM's running jobs; none once its lease has ended, for then its rounds may hang. */
+  /** The LRM's running jobs; none once its lease has expired, because its rounds may then hang. */
   private Collection<Job> protectedJobs() {
     return node.watchdog().armedBy(Holder.LRM)
         ? managers.lrm().lastRound().map(last -> last.memory().running().values()).orElse(List.of())
@@ -238,8 +240,9 @@ final class NodeShutdown {
   }
 
   /**
-   * An LRM that has lost its lock, or leaves a guest's process, leaves the watchdog armed. It is
-   * closed on the same proof as at the end of a lease: no HA guest runs, and none can come up.
+   * An LRM that has lost its lock, or leaves a guest process running, leaves the watchdog armed.
+   * The watchdog is closed on the same proof as at lease expiry: no HA guest runs, and none can
+   * start.
    */
   private boolean closeWatchdog() throws InterruptedException {
     long beganMs = nowMs();
@@ -262,7 +265,10 @@ final class NodeShutdown {
     return !node.watchdog().state().armed();
   }
 
-  /** Announces that this node leaves, and leaves if that still harms nobody a moment later. */
+  /**
+   * Announces that this node is leaving, and leaves if that is still safe for the other nodes
+   * shortly afterwards.
+   */
   private void keepVote() throws InterruptedException {
     long beganMs = nowMs();
     long changedMs = beganMs;

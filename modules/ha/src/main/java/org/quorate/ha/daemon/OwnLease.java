@@ -12,30 +12,31 @@ import org.quorate.ha.watchdog.WatchdogSettings;
 import org.quorate.ha.watchdog.WatchdogState;
 
 /**
- * This node's lease: chosen anew in every round, put into force when the others may rely on it, and
- * shown to people with the watchdog's state. Used by the LRM's rounds alone, except where noted.
+ * This node's lease. It is re-evaluated in every round, takes effect once other nodes can rely on
+ * it, and is published for display with the watchdog's state. Used only by the LRM's rounds, except
+ * where noted.
  */
 final class OwnLease {
-  /** As often as signs of life. */
+  /** The same interval as heartbeats. */
   private static final Duration SHOW_WATCHDOG = Duration.ofSeconds(9);
 
-  /** Status values do not outlive the cluster file system's daemon. */
+  /** Status values are lost when the cluster file system daemon restarts. */
   private static final Duration SHOW_AGAIN = Duration.ofSeconds(30);
 
   private final Node node;
   private final ProfileChooser profiles;
   private final LogOnce once;
 
-  /** Null until the cluster was seen whole for the first time; then the last choice. */
+  /** The last choice; null until the first complete view of the cluster. */
   private ProfileChooser.@Nullable Chosen chosen;
 
-  /** Of the last choice; read by the fencer's rounds. */
+  /** From the last choice; read by the fencer's rounds. */
   private volatile boolean leasesCount;
 
-  /** What people were last shown, without the seconds left; empty = nothing yet. */
+  /** The last published state, without the remaining seconds; empty = nothing yet. */
   private String shown = "";
 
-  /** When that was. */
+  /** When {@link #shown} was published. */
   private long shownMs;
 
   OwnLease(Node node, ProfileChooser profiles, LogOnce once) {
@@ -44,12 +45,15 @@ final class OwnLease {
     this.once = once;
   }
 
-  /** Whether a lost node's promise may be believed, by what this node last saw. */
+  /** Whether a lost node's published lease can be trusted, according to this node's last view. */
   boolean leasesCount() {
     return leasesCount;
   }
 
-  /** Chooses, if the cluster can be seen whole: a member not heard yet is not known to be ours. */
+  /**
+   * Chooses the profile if the view of the cluster is complete: a member that has not been heard
+   * from may be a foreign node.
+   */
   void choose() {
     Optional<ClusterInfo> info = node.cluster().info().filter(ClusterInfo::clustered);
     if (info.isEmpty() || !info.get().quorate() || !info.get().synced()) {
@@ -65,7 +69,7 @@ final class OwnLease {
     }
     leasesCount = now.leasesCount();
     if (!node.watchdog().isReadyFor(now.terms().lease())) {
-      return; // what was chosen before stays in force, and promised
+      return; // the previous choice stays in effect and published
     }
     chosen = now;
     Optional<Lease> inForce = node.watchdog().terms().map(WatchdogSettings::lease);
@@ -74,19 +78,19 @@ final class OwnLease {
     }
   }
 
-  /** The status with this node's promise; empty while there is nothing to promise. */
+  /** The status with this node's lease promise; empty while there is none. */
   Optional<LrmStatus> promisedIn(LrmStatus status) {
     return Optional.ofNullable(chosen).map(now -> status.promising(now.choice().promiseMs()));
   }
 
-  /** The others can read the promise. */
+  /** Called once other nodes can read the lease promise. */
   void told() {
     if (chosen != null) {
       node.watchdog().adopt(chosen.terms());
     }
   }
 
-  /** For {@code ha-manager status}: when something changed, and from time to time. */
+  /** Publishes the state for {@code ha-manager status}, on change and periodically. */
   void show() {
     ProfileChooser.Chosen now = chosen;
     if (now == null) {

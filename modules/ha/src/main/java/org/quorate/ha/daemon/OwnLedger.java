@@ -21,23 +21,23 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 
 /**
- * A node that comes back closes the record of its own loss before it takes any lock: whoever reads
- * an open record later may then rely on it being about an absence that goes on. Where storages were
- * told to refuse it, what ran here was given to others: it is ended before they take the node
- * again.
+ * Closes the ledger entry of this node's own loss when it rejoins, before it acquires any lock. A
+ * reader can therefore rely on an open entry describing a current absence. If the node was fenced
+ * at the storage, its guests were recovered elsewhere, so their local processes are stopped before
+ * the storage readmits the node.
  */
 final class OwnLedger {
-  /** Longer than a request to a storage may be under way. */
+  /** Longer than a storage request can be in flight. */
   private static final long LATE_MS = 45_000;
 
   private final NodeName self;
   private final HaFiles files;
   private final Cluster cluster;
 
-  /** True from closing the record until quorum is lost: then there may be a new loss. */
+  /** True from closing the entry until quorum is lost, after which there may be a new loss. */
   private volatile boolean closed;
 
-  /** When the record is looked at once more; a request to refuse this node may come late. */
+  /** When to check the entry once more; a storage fencing request for this node may arrive late. */
   private long againMs = Long.MAX_VALUE;
 
   private final BooleanSupplier endGuests;
@@ -45,7 +45,7 @@ final class OwnLedger {
   private final LongSupplier monotonicMs;
 
   /**
-   * @param endGuests whether it is proven that no guest of the HA manager runs here any more
+   * @param endGuests returns whether it is proven that no HA guest runs here any more
    */
   OwnLedger(
       NodeName self,
@@ -66,18 +66,18 @@ final class OwnLedger {
     return closed;
   }
 
-  /** Call at the beginning of each round of one thread. */
+  /** Call at the start of each round, from one thread. */
   void look() throws IOException {
     Optional<ClusterInfo> info = cluster.info();
     if (info.isEmpty() || !info.get().quorate()) {
       closed = false;
     } else if (!closed) {
-      if (info.get().synced()) { // before that the record may be older than the loss
+      if (info.get().synced()) { // until then the local ledger may predate the loss
         close();
         closed = true;
       }
     } else if (!storages.refusing().isEmpty()) {
-      closed = false; // the next look ends what runs here
+      closed = false; // the next check stops the local guests
     } else if (monotonicMs.getAsLong() >= againMs) {
       Set<String> asked = refusals(record());
       closed = asked.isEmpty() || !storages.refusesThisHost(asked);
@@ -118,7 +118,10 @@ final class OwnLedger {
     new OperatorOff(files).clear(self);
   }
 
-  /** Storages that were asked to, in this loss or one that others have closed already. */
+  /**
+   * Storages that were asked to fence this node, in the open loss or in one that other nodes have
+   * already closed.
+   */
   private Set<String> refusals(LedgerFile file) {
     List<LedgerFile.Entry> entries = new ArrayList<>(file.open());
     if (!file.history().isEmpty()) {

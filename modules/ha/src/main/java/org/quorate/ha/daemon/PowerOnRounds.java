@@ -27,15 +27,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The setting {@code power-on}: switches on the nodes that this node has fenced, once their proof
- * is in the ledger file and their locks and guests have been taken from them.
+ * Implements the setting {@code power-on}: powers on the nodes that this node has fenced, once
+ * their proof is in the ledger file and their locks and guests have been taken over.
  */
 final class PowerOnRounds implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("fencer");
   private static final Duration IDLE = Duration.ofSeconds(10);
   private static final Duration WAITING = Duration.ofSeconds(1);
 
-  /** Later than this somebody may be working on the server. */
+  /** After this time an administrator may be working on the server. */
   private static final Duration PROOF_AGE_MAX = Duration.ofMinutes(10);
 
   /** With {@link #RETRY}, enough for a BMC to boot after its PDU was switched on. */
@@ -50,7 +50,9 @@ final class PowerOnRounds implements Rounds.Round {
   private final Consumer<String> log;
   private final LogOnce once = new LogOnce(LOG);
 
-  /** Failed attempts in each node's present absence; an entry goes when the node is back. */
+  /**
+   * Failed attempts during each node's current absence; an entry is removed when the node rejoins.
+   */
   private final Map<NodeName, Failures> failures = new HashMap<>();
 
   /**

@@ -18,14 +18,14 @@ import org.quorate.model.ServiceId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks at guests beside all rounds, a few at once; the answers are fetched by the next round. */
+/** Probes guests in the background, a few in parallel; the next round collects the results. */
 final class ProbeRunner {
   private static final Logger LOG = LoggerFactory.getLogger("health");
 
-  /** A look waits for its turn, and one that was not made is no strike. */
+  /** Further probes wait for a slot; a probe that did not run counts as no strike. */
   private static final int LOOKS_AT_ONCE_MAX = 16;
 
-  /** Looks once; may block as long as the check allows. */
+  /** Runs one probe; may block up to the check's timeout. */
   interface Look {
     boolean answers(ServiceId guest, Probe probe, Duration limit)
         throws IOException, InterruptedException;
@@ -36,14 +36,14 @@ final class ProbeRunner {
   private final Runnable wake;
   private final Semaphore turns = new Semaphore(LOOKS_AT_ONCE_MAX, true);
 
-  /** Answers that no round has fetched yet; guarded by itself. */
+  /** Results that no round has collected yet; guarded by itself. */
   private final Map<ServiceId, Answer> answers = new HashMap<>();
 
-  /** The last failure of each guest that had one; never removed, so that people see when it was. */
+  /** Each guest's last probe failure; never removed, so that users can see when it occurred. */
   private final Map<ServiceId, PublishedHealth.Failure> failed = new ConcurrentHashMap<>();
 
   /**
-   * @param paused whether a guest is paused, so that its silence says nothing
+   * @param paused whether a guest is paused, in which case a missing response is inconclusive
    */
   ProbeRunner(Look look, Predicate<ServiceId> paused, Runnable wake) {
     this.paused = paused;
@@ -76,7 +76,7 @@ final class ProbeRunner {
     }
   }
 
-  /** What is not the guest's own silence says nothing about it. */
+  /** A failure that is not caused by the guest itself is inconclusive. */
   private Answer look(HealthCheck check) throws InterruptedException {
     Duration limit = Duration.ofSeconds(check.timeoutSeconds());
     try {
@@ -123,12 +123,12 @@ final class ProbeRunner {
     failed.put(check.service(), new PublishedHealth.Failure(Instant.now().getEpochSecond(), why));
   }
 
-  /** The last look at each guest that brought no answer. */
+  /** The last failed probe of each guest. */
   Map<ServiceId, PublishedHealth.Failure> failed() {
     return Map.copyOf(failed);
   }
 
-  /** The answers since the last call. */
+  /** The results since the last call. */
   Map<ServiceId, Answer> takeAnswers() {
     synchronized (answers) {
       Map<ServiceId, Answer> all = Map.copyOf(answers);

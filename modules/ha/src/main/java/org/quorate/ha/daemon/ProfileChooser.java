@@ -28,7 +28,10 @@ import org.quorate.model.NodeName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Chooses this node's profile from what is configured and who takes part, and says so. */
+/**
+ * Chooses this node's profile from the configuration and the cluster's members, and logs the
+ * choice.
+ */
 final class ProfileChooser {
   private static final Logger LOG = LoggerFactory.getLogger("profile");
 
@@ -39,13 +42,13 @@ final class ProfileChooser {
   private final WatchdogKeeper watchdog;
   private final LogOnce once = new LogOnce(LOG);
 
-  /** The choice that the log has last; null = none yet. */
+  /** The last logged choice; null = none yet. */
   private @Nullable ProfileChoice said;
 
   /**
-   * The choice, and how the watchdog is used by it.
+   * The chosen profile and its watchdog settings.
    *
-   * @param leasesCount a node's promise may be believed in this cluster
+   * @param leasesCount whether published leases can be trusted in this cluster
    */
   record Chosen(ProfileChoice choice, WatchdogSettings terms, boolean leasesCount) {}
 
@@ -58,9 +61,9 @@ final class ProfileChooser {
   }
 
   /**
-   * Looks anew.
+   * Re-evaluates the profile.
    *
-   * @throws IOException when a file cannot be read: then nothing changes
+   * @throws IOException if a file cannot be read; nothing changes in that case
    */
   Chosen look(ClusterInfo info) throws IOException {
     ProfileSettings settings = withArmedDriver(settings());
@@ -112,9 +115,7 @@ final class ProfileChooser {
     return chosen.device().toString();
   }
 
-  /**
-   * A watchdog is not changed while it is armed, and the promise has to be that of the one in use.
-   */
+  /** An armed watchdog is never replaced, and the lease promise must match the watchdog in use. */
   private ProfileSettings withArmedDriver(ProfileSettings wanted) {
     return watchdog
         .terms()
@@ -123,7 +124,10 @@ final class ProfileChooser {
         .orElse(wanted);
   }
 
-  /** A node whose killed guests take long to end promises more time, so that it is not reset. */
+  /**
+   * A node whose guests take long to exit after SIGKILL promises more time, so that it is not
+   * reset.
+   */
   private ProfileChoice withTimeToFreeMemory(ProfileChoice choice) {
     if (choice.promiseMs().isEmpty() || !choice.guestsFirst()) {
       return choice;
@@ -143,7 +147,7 @@ final class ProfileChooser {
             true);
   }
 
-  /** Who takes part with another LRM. */
+  /** A member that runs a foreign LRM. */
   private Optional<String> foreignManager(ClusterInfo info) throws IOException {
     for (ClusterNode node : info.nodes()) {
       if (node.member() && !node.name().equals(self) && isForeign(node.name())) {

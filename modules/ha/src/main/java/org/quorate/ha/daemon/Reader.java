@@ -6,20 +6,20 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 
 /**
- * Reads files for one round: null where a file is unreadable, the reason logged once. After one
- * access without an answer the others are not tried: each would cost its time limit.
+ * Reads files for one round. An unreadable file yields null, and the reason is logged once. After
+ * one access times out, the others are skipped, since each would cost a full timeout.
  */
 final class Reader {
   private final LogOnce once;
 
-  /** False from the first access without an answer on, for the rest of the round. */
+  /** False for the rest of the round once an access has timed out. */
   private boolean fresh = true;
 
   Reader(LogOnce once) {
     this.once = once;
   }
 
-  /** Null when the file is broken or the file system does not answer. */
+  /** Returns null if the file is invalid or the file system does not respond. */
   <T> @Nullable T read(String what, Callable<T> file) {
     if (!fresh) {
       return null;
@@ -39,7 +39,7 @@ final class Reader {
     return null;
   }
 
-  /** Whether the file system answered each time. */
+  /** Whether the file system responded to every access. */
   boolean fresh() {
     return fresh;
   }

@@ -8,21 +8,21 @@ import java.util.TreeSet;
 import org.quorate.ha.lrm.Remedy;
 import org.quorate.model.ServiceId;
 
-/** Remedies for guests on their way from who watches them to the LRM; each taken once. */
+/** Passes remedies for guests from the monitors to the LRM; each remedy is consumed once. */
 final class RemedyQueue {
-  /** Who watches; of two remedies for one guest the later one in this order counts. */
+  /** The monitors; of two remedies for one guest, that of the later monitor in this order wins. */
   enum Watch {
     HALTED,
     HEALTH,
     STORAGES
   }
 
-  /** What one watch gave. */
+  /** The remedies issued by one monitor. */
   private static final class Given {
-    /** Neither taken nor withdrawn. */
+    /** Pending: neither consumed nor withdrawn. */
     private final Map<ServiceId, Remedy> open = new TreeMap<>();
 
-    /** Taken by the LRM since the watch's last round, which empties it. */
+    /** Consumed by the LRM since the monitor's last round, which clears this set. */
     private final Set<ServiceId> taken = new TreeSet<>();
   }
 
@@ -55,7 +55,7 @@ final class RemedyQueue {
     }
   }
 
-  /** Those carried out since the last call. */
+  /** The remedies executed since the last call. */
   synchronized Set<ServiceId> takeTaken(Watch watch) {
     Set<ServiceId> all = Set.copyOf(of(watch).taken);
     of(watch).taken.clear();

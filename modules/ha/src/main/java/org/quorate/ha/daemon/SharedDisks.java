@@ -11,7 +11,7 @@ import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.watch.Cluster;
 import org.quorate.model.NodeName;
 
-/** Which SCSI disks are reserved for which nodes, by the cluster's files. */
+/** Derives from the cluster's files which SCSI disks are reserved for which nodes. */
 record SharedDisks(NodeName node, HaFiles files, Cluster cluster)
     implements ScsiReservations.Setup {
   @Override

@@ -7,21 +7,27 @@ import org.quorate.ha.lrm.ShutdownRequest.Kind;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
 
-/** Why this daemon is asked to end: systemd's queued jobs tell whether the node goes down. */
+/**
+ * Determines why this daemon is being stopped: systemd's job queue shows whether the node is
+ * shutting down.
+ */
 final class ShutdownKind {
-  /** systemd is busy at a shutdown, and taking one for a restart would cost the guests. */
+  /**
+   * systemd is busy during a shutdown, and mistaking a shutdown for a daemon restart would lose the
+   * guests.
+   */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
 
   private ShutdownKind() {}
 
   /**
-   * Without an answer it counts as a restart of the daemon alone: services are kept as they are.
+   * If systemd does not respond, assumes a daemon restart, which leaves the services as they are.
    */
   static Kind ask(List<String> listJobs) {
     return kind(jobs(listJobs));
   }
 
-  /** The list of systemd's jobs; empty without an answer. */
+  /** systemd's job list; empty if systemd does not respond. */
   static String jobs(List<String> listJobs) {
     try {
       return Program.of(listJobs)

@@ -33,14 +33,14 @@ final class ShutdownPeers {
   private static final Pattern VALUE =
       Pattern.compile("(RUNNING|STOPPING|WAITING|LEAVING) ([0-9]{1,12})");
 
-  /** The last value of a node has to last until its Corosync has stopped. */
+  /** A node's last value must stay valid until its Corosync has stopped. */
   private static final Duration LIFETIME = Duration.ofSeconds(120);
 
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final Node node;
 
-  /** The value last read of each node. */
+  /** The last value read for each node. */
   private final Map<NodeName, String> read = new HashMap<>();
 
   /** When each node's value was seen to change: this does not depend on its clock. */
@@ -96,7 +96,7 @@ final class ShutdownPeers {
         info.quorate(),
         others,
         withHaGuests,
-        // Beside Proxmox VE nobody publishes the witness's vote.
+        // On Proxmox VE hosts no daemon publishes the witness's vote.
         value(node.self(), Votes.WITNESS_KEY).map(Flag::isOn).orElse(true),
         hasCeph());
   }

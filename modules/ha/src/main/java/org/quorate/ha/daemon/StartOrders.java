@@ -30,14 +30,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The start order on this node: which of its services are ready, told to the others in {@code
- * lrm_status}, and which of its starts wait, shown as a status value. Services are looked at beside
- * the rounds.
+ * Runs the start order on this node. It publishes the ready services in {@code lrm_status} and the
+ * waiting starts as a status value. Readiness probes run outside the rounds.
  */
 final class StartOrders {
   private static final Logger LOG = LoggerFactory.getLogger("order");
 
-  /** A cluster file system that was restarted has forgotten what was shown. */
+  /** Status values are lost when the cluster file system restarts. */
   private static final long SHOWN_AGAIN_MS = 30_000;
 
   private final Node node;
@@ -46,16 +45,16 @@ final class StartOrders {
   private final LogOnce once = new LogOnce(LOG);
   private final ParseCache<String, OrderFile> parsed = new ParseCache<>();
 
-  /** Looks under way; each thread removes its own. */
+  /** Probes in progress; each thread removes its own. */
   private final Set<Look> looking = ConcurrentHashMap.newKeySet();
 
-  /** Looks that found a guest ready and that no round has used yet. */
+  /** Successful probes that no round has consumed yet. */
   private final Set<Look> answered = ConcurrentHashMap.newKeySet();
 
   /** Nodes that left since the last round. */
   private final Set<NodeName> left = ConcurrentHashMap.newKeySet();
 
-  /** The machine's; replaced by each round. */
+  /** The state machine's memory; replaced by each round. */
   private StartOrder.Memory memory = StartOrder.Memory.initial();
 
   /** The last decision, read by other threads. */
@@ -64,7 +63,8 @@ final class StartOrders {
   /** The last decision, read by other threads. */
   private volatile Map<ServiceId, List<StartWait>> waiting = Map.of();
 
-  private @Nullable Map<ServiceId, List<StartWait>> shown; // null: an earlier daemon's, if any
+  private @Nullable Map<ServiceId, List<StartWait>>
+      shown; // null = an earlier daemon's value, if any
 
   /** When {@link #shown} was published. */
   private long shownMs;
@@ -78,7 +78,7 @@ final class StartOrders {
     this.wake = wake;
   }
 
-  /** Services of this node that others may come after. */
+  /** Services on this node that are ready for their dependents. */
   Set<ServiceId> ready() {
     return ready;
   }
@@ -88,7 +88,7 @@ final class StartOrders {
     return waiting.keySet();
   }
 
-  /** Looks anew; each round. An unreadable file holds nobody back. */
+  /** Re-evaluates the start order; call in each round. An unreadable file delays no start. */
   void look(
       Reader reader,
       @Nullable ManagerStatus status,
@@ -128,7 +128,9 @@ final class StartOrders {
     show(node.monotonicMs().getAsLong());
   }
 
-  /** For people, on every node: at once when it changed, else now and then. */
+  /**
+   * Publishes the waiting starts for display on every node, immediately on change and periodically.
+   */
   private void show(long now) {
     boolean again = !waiting.isEmpty() && now - shownMs >= SHOWN_AGAIN_MS;
     if (waiting.equals(shown) && !again) {
@@ -145,7 +147,7 @@ final class StartOrders {
     }
   }
 
-  /** Membership changed: a node that returns must be heard anew. */
+  /** Called on a membership change: a node that rejoins must send a new report. */
   void membership() {
     node.cluster()
         .info()
@@ -156,7 +158,7 @@ final class StartOrders {
                     .forEach(other -> left.add(other.name())));
   }
 
-  /** What the other members say, in their status and by their signs of life. */
+  /** The other members' reports, from their status and their heartbeats. */
   private Map<NodeName, StartOrder.Word> words(Reader reader) {
     Map<NodeName, StartOrder.Word> words = new HashMap<>();
     node.cluster()

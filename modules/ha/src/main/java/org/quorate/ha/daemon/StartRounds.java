@@ -26,16 +26,18 @@ import org.quorate.model.ServiceId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs {@link StartWatch}: checks guests that cannot start, and shows the result to all nodes. */
+/**
+ * Runs {@link StartWatch}: checks guests that cannot start, and publishes the result to all nodes.
+ */
 final class StartRounds implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("starts");
 
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
-  /** While a guest is down. */
+  /** The check interval while a guest is down. */
   private static final Duration URGENT = Duration.ofSeconds(2);
 
-  /** Status values do not outlive the cluster file system's daemon. */
+  /** Status values are lost when the cluster file system daemon restarts. */
   private static final long SHOWN_AGAIN_MS = 30_000;
 
   private final Node node;
@@ -45,10 +47,10 @@ final class StartRounds implements Rounds.Round {
   private final Runnable wakeLrm;
   private final WaitReasons reasons = new WaitReasons();
 
-  /** What was last shown; null = nothing yet. */
+  /** The last published report; null = nothing yet. */
   private @Nullable StartReport shown;
 
-  /** When that was. */
+  /** When {@link #shown} was published. */
   private long shownMs;
 
   StartRounds(

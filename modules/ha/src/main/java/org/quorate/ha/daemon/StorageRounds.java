@@ -26,18 +26,21 @@ import org.quorate.model.ServiceId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shows all nodes which storages are away from this one, and runs {@link StorageWatch}. */
+/** Publishes the storages that are unreachable from this node, and runs {@link StorageWatch}. */
 final class StorageRounds implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("storages");
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
-  /** What is shown ages at most so much. */
+  /** The maximum age of the published value. */
   private static final long SHOWN_AGAIN_MS = 30_000;
 
-  /** The same while something is away: for how long is told to people. */
+  /** The maximum age while a storage is unreachable, since users see the duration of the outage. */
   private static final long AWAY_AGAIN_MS = 10_000;
 
-  /** Asks this node which storages are away, and for how many seconds; empty: it cannot tell. */
+  /**
+   * Queries which storages are unreachable from this node, and for how many seconds; empty =
+   * unknown.
+   */
   interface Look {
     Optional<Map<String, Long>> away() throws IOException;
   }
@@ -50,13 +53,13 @@ final class StorageRounds implements Rounds.Round {
   private final PlacementFiles placementFiles;
   private final LogOnce once = new LogOnce(LOG);
 
-  /** The machine's; replaced by each step. */
+  /** The state machine's memory; replaced by each step. */
   private StorageWatch.Memory memory = StorageWatch.Memory.NOTHING;
 
-  /** The names that were last shown; null = nothing yet. */
+  /** The last published storage names; null = nothing yet. */
   private @Nullable Set<String> shown;
 
-  /** When that was. */
+  /** When {@link #shown} was published. */
   private long shownMs;
 
   StorageRounds(
@@ -88,7 +91,7 @@ final class StorageRounds implements Rounds.Round {
       }
       once.over("look");
     } catch (IOException | InvalidInput unknown) {
-      // Whoever does not know what is away does nothing about it.
+      // Take no action while storage reachability is unknown.
       once.warn("look", "cannot determine which storages are unreachable: " + unknown.getMessage());
     }
     StorageWatch.Stepped stepped =

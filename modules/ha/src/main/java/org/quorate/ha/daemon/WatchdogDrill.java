@@ -24,13 +24,16 @@ final class WatchdogDrill implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("drill");
   private static final Duration LOOK = Duration.ofSeconds(1);
 
-  /** While the watchdog runs out: a guest gets no further than its firmware in this time. */
+  /**
+   * The poll interval while the watchdog counts down: a guest gets no further than its firmware in
+   * this time.
+   */
   private static final Duration LOOK_FOR_GUESTS = Duration.ofMillis(100);
 
   /** A watchdog that is later than this has failed the drill. */
   private static final long MARGIN_MS = 15_000;
 
-  /** What the drill does to the daemon and its host. */
+  /** The drill's operations on the daemon and its host. */
   interface Daemon {
     /** Writes the host's dirty pages to its disks. */
     void sync() throws InterruptedException;
@@ -47,11 +50,11 @@ final class WatchdogDrill implements Rounds.Round {
   private final Callable<Boolean> endManagers;
   private final Daemon daemon;
 
-  /** When the running drill has failed; empty while there is none. */
+  /** The deadline of the running drill; empty while none is running. */
   private OptionalLong failedAtMs = OptionalLong.empty();
 
   /**
-   * @param endManagers ends CRM and LRM for good; returns whether they ended in order
+   * @param endManagers stops CRM and LRM permanently; returns whether they stopped cleanly
    */
   WatchdogDrill(
       Node node,

@@ -25,9 +25,9 @@ import org.quorate.model.NodeName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs {@link NodeWatch} beside the rounds of the CRM, and breaks the locks that have lapsed. */
+/** Runs {@link NodeWatch} alongside the CRM's rounds, and breaks the locks that have lapsed. */
 final class WatchedNodes implements Rounds.Round {
-  /** A lapse is noticed up to twice this late. */
+  /** A lapse is detected within twice this interval. */
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
   /** What the CRM last read or wrote. */
@@ -35,7 +35,7 @@ final class WatchedNodes implements Rounds.Round {
 
   private static final Logger LOG = LoggerFactory.getLogger("crm");
 
-  /** What must stay the same while an unchanged lock is counted. */
+  /** The cluster state that must not change while an unchanged lock is being timed. */
   private record View(boolean quorate, boolean synced, List<NodeReading> nodes) {}
 
   private final Node node;
@@ -47,10 +47,10 @@ final class WatchedNodes implements Rounds.Round {
   /** Null before the CRM's first reading. */
   private volatile @Nullable Statuses statuses;
 
-  /** Of the last observation; null when there was none, or it failed. */
+  /** The result of the last observation; null if there was none or it failed. */
   private volatile @Nullable PresenceHistory attendance;
 
-  /** As last told; empty while the cluster file system is away. */
+  /** The last reported view; empty while the cluster file system is unavailable. */
   private Optional<View> last = Optional.empty();
 
   /** Counts the changes of {@link #last}. */
@@ -62,7 +62,10 @@ final class WatchedNodes implements Rounds.Round {
     this.leasesCount = leasesCount;
   }
 
-  /** Call with every change of the cluster: one that is undone before the next round counts too. */
+  /**
+   * Call on every cluster change, so that a change that is reverted before the next round counts
+   * too.
+   */
   synchronized long view() {
     Optional<View> now =
         node.cluster()
@@ -84,7 +87,7 @@ final class WatchedNodes implements Rounds.Round {
     statuses = new Statuses(status, before == null ? Map.of() : before.lrms());
   }
 
-  /** Without an observation, nothing has changed since that status was written. */
+  /** Without an observation, assumes that nothing has changed since that status was written. */
   PresenceHistory attendance(ManagerStatus status) {
     PresenceHistory observed = attendance;
     return observed == null ? new PresenceHistory(Map.of(), status.unresponsive()) : observed;
@@ -156,7 +159,10 @@ final class WatchedNodes implements Rounds.Round {
     return held;
   }
 
-  /** The holder may have promised more in a change that this node has not applied yet. */
+  /**
+   * Catches up first: the holder may have published a longer lease in a change that this node has
+   * not applied yet.
+   */
   private void breakLock(NodeWatch.Lapsed lapsed, long view) throws IOException {
     NodeName holder = lapsed.held().holder();
     node.locks().catchUp(lapsed.lock(), lapsed.held().digest());

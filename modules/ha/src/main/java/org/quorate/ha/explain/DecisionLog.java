@@ -6,19 +6,20 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The last words about each service; what is repeated every round is kept once, with its last time.
+ * The recent history of each service. A message repeated in every round is kept once, with its
+ * latest time.
  */
 public final class DecisionLog {
   /** Enough to see a service fail on a node, move, and fail again. */
   static final int OF_A_SERVICE_MAX = 8;
 
-  /** What fits into one status value of the cluster with sentences of a usual length. */
+  /** The number of entries of typical length that fit into one cluster status value. */
   static final int ALL_MAX = 150;
 
-  /** Oldest first; the oldest go when there are too many. */
+  /** Oldest first; the oldest are evicted at the limit. */
   private final Deque<PastDecision> entries = new ArrayDeque<>();
 
-  /** Remembers; the oldest give way. */
+  /** Adds an entry, evicting the oldest at the limit. */
   public void add(PastDecision past) {
     entries.removeIf(
         old -> old.service().equals(past.service()) && old.sentence().equals(past.sentence()));
@@ -33,7 +34,7 @@ public final class DecisionLog {
     }
   }
 
-  /** Everything remembered, oldest first. */
+  /** All entries, oldest first. */
   public List<PastDecision> all() {
     return new ArrayList<>(entries);
   }

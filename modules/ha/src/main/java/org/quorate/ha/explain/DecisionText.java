@@ -11,12 +11,12 @@ import org.quorate.ha.HaEvent;
 import org.quorate.ha.crm.NodeReasons;
 import org.quorate.model.ServiceId;
 
-/** Events that tell why a service is where it is, or why it is not, as sentences. */
+/** Formats the events that explain a service's placement as sentences. */
 public final class DecisionText {
-  /** Work on a guest failed; told by the guest layer with {@code service} and {@code why}. */
+  /** A guest operation failed; reported by the guest layer with {@code service} and {@code why}. */
   public static final String GUEST_FAILED = "guest_failed";
 
-  /** Longer reasons are cut: a status value holds them all. */
+  /** Longer reasons are truncated, because all of them share one status value. */
   private static final int WHY_MAX = 300;
 
   /** States that a healthy service does not go through. */
@@ -24,7 +24,7 @@ public final class DecisionText {
 
   private DecisionText() {}
 
-  /** What is worth remembering of the event; empty for all that is routine. */
+  /** The history entry for the event; empty for routine events. */
   public static Optional<PastDecision> of(HaEvent event, long wallSeconds) {
     if (!(event.fields().get("service") instanceof ServiceId service)) {
       return Optional.empty();

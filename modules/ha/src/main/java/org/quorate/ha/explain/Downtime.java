@@ -10,26 +10,27 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * Why the guest of a service that is to run does not, or may not, although its record says so or
- * waits. The status and the explanation both use it, so that neither says {@code started} of it.
+ * Why a guest that is requested to run is not, or may not be, running although its service record
+ * says started or is waiting. Both the status and the explanation use this, so that neither shows
+ * it as {@code started}.
  *
- * @param state in place of the record's: {@code waiting}, {@code starting}, {@code paused}, {@code
- *     unknown}; or the record's own
+ * @param state replaces the record's state: {@code waiting}, {@code starting}, {@code paused},
+ *     {@code unknown}; or the record's own
  * @param why a phrase whose subject is the guest
  */
 public record Downtime(String state, String why) {
   /**
-   * What the service's node is known to do.
+   * The observed state on the service's node.
    *
-   * @param online it is a member, and its cluster file system runs
-   * @param lrmSilent its LRM gave no sign of life lately
-   * @param running as its API reports; empty = not known
-   * @param paused why its process exists and the guest does not run
+   * @param online the node is a member, and its cluster file system runs
+   * @param lrmSilent its LRM has sent no recent heartbeat
+   * @param running as its API reports; empty = unknown
+   * @param paused why the guest is not running although its process exists
    */
   public record Observed(
       boolean online, boolean lrmSilent, Optional<Boolean> running, Optional<String> paused) {}
 
-  /** Empty when the guest runs, is not to run, or is in a state that tells it all. */
+  /** Empty if the guest is running, is not requested to run, or is in a self-explanatory state. */
   public static Optional<Downtime> of(
       ServiceId sid,
       ServiceRecord record,

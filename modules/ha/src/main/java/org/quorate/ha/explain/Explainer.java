@@ -27,26 +27,27 @@ import org.quorate.model.ServiceId;
 public final class Explainer {
   private static final String NEXT_ROUND = "in the master's next round, within 10 s";
 
-  /** A lock may be taken so long after its holder's last refresh. */
+  /** A lock may be acquired this long after its holder's last refresh. */
   private static final int LOCK_SECONDS = 120;
 
   /**
-   * From a lock's end to the start: a new master's round, and the one that takes the agent lock.
+   * The time from lock expiry to the start: a new master's round, and the round that acquires the
+   * agent lock.
    */
   private static final int TAKEOVER_SECONDS = 20;
 
   /**
-   * What is known beside the situation.
+   * Inputs in addition to the situation.
    *
-   * @param managed the service stands in the resources file, whether its guest exists or not
-   * @param masterIsActive the master gave a sign of life lately
-   * @param lostForSeconds nodes that are lost, and for how long
-   * @param past what was remembered about this service, oldest first
-   * @param waits what its node says that its start waits for, by wall time
+   * @param managed the service is in the resources file, whether or not its guest exists
+   * @param masterIsActive the master has sent a recent heartbeat
+   * @param lostForSeconds the lost nodes, and how long each has been lost
+   * @param past the history of this service, oldest first
+   * @param waits what its start is waiting for, as reported by its node, in wall time
    * @param probe of the service; empty = it has none
-   * @param lock what operation has the guest locked, by its configuration; empty = none
+   * @param lock the operation that has locked the guest, from its configuration; empty = none
    * @param nowSeconds wall time
-   * @param downtime why its guest does not run as the record says
+   * @param downtime why its guest is not running as the record says
    */
   public record Facts(
       boolean managed,
@@ -255,7 +256,7 @@ public final class Explainer {
     next.addAll(failover.sentences());
   }
 
-  /** Work on a locked guest is left to whoever locked it. */
+  /** HA leaves a locked guest to the operation that locked it. */
   private void locked(ServiceRecord record) {
     boolean waits =
         switch (record.state()) {
@@ -472,7 +473,7 @@ public final class Explainer {
             + (left == 0 ? "which is due now" : "at the latest in about " + left + " s"));
   }
 
-  /** No time proves anything then: nobody resets the node. */
+  /** No timeout proves anything for an unguarded node, because no watchdog resets it. */
   private void unguarded(NodeName node, boolean device, String why) {
     waitsFor.add(
         device

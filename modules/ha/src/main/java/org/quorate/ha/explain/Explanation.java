@@ -6,17 +6,17 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * One service explained.
+ * The explanation of one service.
  *
- * @param node where the HA manager believes it to be; null = nowhere yet
- * @param state in administrators' words
- * @param because why it is there, or why it is not
- * @param nodes what speaks for and against each node
- * @param rules about it, the start order's included
- * @param probe how its health is seen; empty = it has no probe
- * @param waitsFor what has to happen before it goes on; empty = nothing
- * @param next what comes next, and when
- * @param past what was decided about it and what failed, oldest first
+ * @param node its node according to the HA manager; null = not placed yet
+ * @param state as shown to administrators
+ * @param because the reasons for its placement
+ * @param nodes the arguments for and against each node
+ * @param rules the rules that apply to it, including the start order
+ * @param probe the state of its health probe; empty = it has no probe
+ * @param waitsFor the conditions that it is waiting for; empty = none
+ * @param next the next step and its time
+ * @param past earlier decisions and failures, oldest first
  */
 public record Explanation(
     ServiceId sid,

@@ -16,7 +16,7 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.replication.ReplicaState;
 
 /**
- * What the failure of a replicated guest's node means or would mean.
+ * Describes the actual or hypothetical failure of a replicated guest's node.
  *
  * @param chosen the node that it would be recovered on; empty if it has to wait
  * @param nodes the verdicts of that recovery
@@ -27,7 +27,7 @@ record FailoverText(
     Optional<NodeName> chosen,
     List<NodeText.Line> nodes) {
 
-  /** Empty for a service that replicas do not restrict, and while it changes nodes. */
+  /** Empty for a service that replicas do not restrict, and while it is changing nodes. */
   static Optional<FailoverText> of(Situation situation, ServiceId sid, ServiceRecord record) {
     ReplicatedGuest guest = situation.placement().replicas().guest(sid).orElse(null);
     if (guest == null || !guest.owner().equals(record.node())) {
@@ -44,7 +44,10 @@ record FailoverText(
             situation, guest, ranking.chosen(), NodeText.of(situation, sid, recovering, ranking)));
   }
 
-  /** Which replica it starts from and which newer ones are passed over, or why it waits. */
+  /**
+   * Describes which replica the guest starts from and which newer ones are skipped, or why it
+   * waits.
+   */
   List<String> sentences() {
     NodeName owner = guest.owner();
     boolean ownerIsUp = situation.online().contains(owner);

@@ -26,16 +26,16 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** What the HA manager thinks of every node for one service. */
+/** Describes the HA manager's evaluation of every node for one service. */
 public final class NodeText {
   private NodeText() {}
 
   /**
-   * One node.
+   * The evaluation of one node.
    *
-   * @param current the service is there
-   * @param sentence what speaks for or against it
-   * @param score with the service started there, lower is better; null = not asked
+   * @param current the service is on this node
+   * @param sentence the arguments for or against it
+   * @param score with the service started there, lower is better; null = not computed
    */
   public record Line(NodeName node, boolean current, String sentence, @Nullable Double score) {}
 
@@ -45,7 +45,7 @@ public final class NodeText {
     return record == null ? List.of() : of(situation, sid, record, ranking(situation, sid, record));
   }
 
-  /** Whether the rules let another node than its present one take a service that runs. */
+  /** Whether the rules allow a running service on any node other than its current one. */
   public static boolean mayMove(Situation situation, ServiceId sid) {
     ServiceRecord record = situation.status().services().get(sid);
     return record == null
@@ -55,7 +55,7 @@ public final class NodeText {
             .isPresent();
   }
 
-  /** As one sentence: the nodes that are not eligible with the reason. */
+  /** The ineligible nodes and their reasons, as one sentence. */
   public static String joined(List<Line> lines) {
     return lines.stream()
         .map(line -> line.node() + " " + line.sentence())
@@ -67,7 +67,7 @@ public final class NodeText {
   }
 
   /**
-   * @param record takes the place of the service's own
+   * @param record replaces the service's own record
    * @param there the nodes that count as up
    */
   static Ranking ranking(

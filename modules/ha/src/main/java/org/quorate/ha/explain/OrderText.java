@@ -9,7 +9,7 @@ import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.ServiceId;
 
-/** The start order in words. */
+/** Describes the start order as text. */
 final class OrderText {
   private OrderText() {}
 
@@ -28,7 +28,7 @@ final class OrderText {
     return sentences;
   }
 
-  /** How far another service is that this one waits for. */
+  /** The progress of a service that this one waits for. */
   static String progress(Situation situation, ServiceId other) {
     ServiceRecord record = situation.status().services().get(other);
     if (record == null) {

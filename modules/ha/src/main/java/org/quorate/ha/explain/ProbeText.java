@@ -8,14 +8,17 @@ import org.quorate.ha.probe.HealthState;
 import org.quorate.ha.probe.PublishedHealth;
 import org.quorate.ha.probe.RemedyInhibitor;
 
-/** How a guest's probe stands, and what its silence has led to or will lead to. */
+/**
+ * Describes the state of a guest's probe, and the actions that its failures have caused or will
+ * cause.
+ */
 public final class ProbeText {
   private ProbeText() {}
 
   /**
-   * What is known of a guest's probe.
+   * The known state of a guest's probe.
    *
-   * @param seen what the node that looks shows; empty = no node looks
+   * @param seen as published by the probing node; empty = no node probes it
    * @param actions restarts and relocations of the guest within the last hour
    */
   public record Facts(HealthCheck check, Optional<PublishedHealth> seen, long actions) {}
@@ -76,7 +79,7 @@ public final class ProbeText {
                             Math.max(0, nowSeconds - failure.wallSeconds()), failure.why())));
   }
 
-  /** What a node shows of a guest that answers is up to half a minute old. */
+  /** The published state of a responding guest is up to half a minute old. */
   private static String next(HealthCheck check, PublishedHealth seen, long nowSeconds) {
     return seen.dueSeconds() > nowSeconds
         ? "next probe in " + (seen.dueSeconds() - nowSeconds) + " s"

@@ -5,7 +5,7 @@ import org.quorate.ha.storage.StorageWatch;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** What comes of it that a service's node cannot reach one of its storages. */
+/** Describes the consequences when a service's node cannot reach one of its storages. */
 final class StorageOutageText {
   private StorageOutageText() {}
 

@@ -17,7 +17,7 @@ import org.quorate.fencing.ledger.Timestamp;
 public record CheckSchedule(
     String occasion, DeviceCheck record, OptionalLong neededSinceMs, long notBeforeMs) {
 
-  /** Longer than a healthy device takes to answer. */
+  /** Longer than a healthy device takes to respond. */
   static final long NEXT_TURN_MS = 5_000;
 
   /** For a switch that is seen for the first time: only its record counts. */
@@ -25,7 +25,7 @@ public record CheckSchedule(
     return new CheckSchedule(occasion, record, OptionalLong.empty(), Long.MIN_VALUE);
   }
 
-  /** After another look at the switch. */
+  /** Returns the schedule after a new observation of the switch. */
   public CheckSchedule seen(String newOccasion, DeviceCheck newRecord, Timestamp now) {
     OptionalLong since = newRecord.equals(record) ? neededSinceMs : OptionalLong.empty();
     boolean due = now.monotonicMs() >= notBeforeMs && newRecord.isDue(now.wallMs());

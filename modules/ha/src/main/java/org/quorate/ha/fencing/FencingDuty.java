@@ -18,32 +18,32 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.config.Sites;
 
 /**
- * Decides whose duty it is to fence a lost node, and whether it must be fenced at all; how it is
- * done and when it is proven is the fencing ledger's.
+ * Decides which node fences a lost node, and whether it must be fenced at all. The fencing ledger
+ * decides how to fence it and when it is proven off.
  *
- * <p>The members take turns: the master is on duty at once, the others, by ascending node id, each
- * {@link #NEXT_TURN_MS} after the one before if there is still no proof (its daemon may be dead).
- * Those at the lost node's own site come before the others: what cuts the sites off from each other
- * cuts off their fence devices, too. Fencing twice is harmless (off stays off), not fencing at all
- * costs the fast recovery.
+ * <p>The members take turns. The master is on duty immediately. The others follow by ascending node
+ * id, each {@link #NEXT_TURN_MS} after the previous one if there is still no proof (its daemon may
+ * be dead). Members at the lost node's site come first, because a partition between sites also cuts
+ * off their fence devices. Fencing twice is harmless (off stays off), whereas not fencing forfeits
+ * fast recovery.
  *
- * <p>A node that was without quorum itself gives the others as much time to come back as it needed,
- * up to {@link #GATHERING_MAX_MS}: when a network returns, it does not return everywhere at once,
- * and who is a moment late must not be shot.
+ * <p>A node that was itself without quorum gives the others as much time to rejoin as it needed, up
+ * to {@link #GATHERING_MAX_MS}. A network does not recover everywhere at once, and a node that is
+ * slightly late must not be fenced.
  *
- * <p>A lost node must be proven off only while it holds a lock of the HA manager: one that gave its
- * locks back orderly runs no service. One that let go because the cluster was disarmed may run
- * services on; it must be proven off once the cluster is armed again.
+ * <p>A lost node must be proven off only while it holds an HA lock: a node that released its locks
+ * cleanly runs no service. A node that released them because HA was disarmed may still run
+ * services, and must be proven off once HA is re-armed.
  *
- * <p>Its power is cut only for guests that have to run elsewhere because of it: those that are
- * recorded there, or, where it was the master, those of any lost node, which wait for a new one.
- * Otherwise its lease or its lock runs out, and whatever else runs there lives on.
+ * <p>A node is powered off only for guests that must fail over because of it: those recorded on it
+ * or, if it was the master, those of any lost node, which wait for a new master. Otherwise its
+ * lease or lock expires, and its other workloads keep running.
  *
- * <p>Once a node is proven off, nobody cuts its power again for the same loss, whoever proved it: a
- * device that says "on" later tells of a node that boots. The proof is in the ledger that all nodes
- * share, with the locks the node held; they tell one loss from the next. Of a node without locks it
- * counts for those who read the ledger before, in the same absence, and found no proof or another
- * one there.
+ * <p>Once any node has proven it off, no node powers it off again for the same loss: a device that
+ * later reports "on" indicates a booting node. The proof is stored in the shared ledger with the
+ * locks that the node held, which distinguish one loss from the next. For a node without locks, the
+ * proof counts only for members that read the ledger earlier in the same absence and found no proof
+ * or a different one.
  */
 public final class FencingDuty {
   private FencingDuty() {}
@@ -52,8 +52,8 @@ public final class FencingDuty {
   public static final long NEXT_TURN_MS = 10_000;
 
   /**
-   * Who has not read yet what others know of the loss, as after its own start, waits so long for
-   * it; a file system that stands still must not keep it from fencing.
+   * A node that has not yet read the shared ledger for the loss, as after its own start, waits at
+   * most this long for it; a hung file system must not prevent fencing.
    */
   static final long LEDGER_MAX_MS = 10_000;
 
@@ -61,14 +61,14 @@ public final class FencingDuty {
   public static final long GATHERING_MAX_MS = 10_000;
 
   /**
-   * What is known of the cluster.
+   * The known state of the cluster.
    *
    * @param nowMs monotonic clock of this node
    * @param status {@code manager_status}
-   * @param unwanted services that are not to run
-   * @param losses of the nodes that are missing
-   * @param leasesCount every refresh of a lock here is acknowledged by a majority of the nodes, so
-   *     that a node that is missing from a quorate membership cannot have refreshed one since
+   * @param unwanted services that are not requested to run
+   * @param losses of the missing nodes
+   * @param leasesCount every lock refresh is acknowledged by a majority of the nodes, so a node
+   *     that is missing from a quorate membership cannot have refreshed a lock since
    * @param sites of the nodes
    */
   public record Situation(
@@ -87,7 +87,7 @@ public final class FencingDuty {
       losses = Map.copyOf(losses);
     }
 
-    /** Of nodes that stand together. */
+    /** For a single-site cluster. */
     public Situation(
         long nowMs,
         NodeName self,
@@ -109,7 +109,7 @@ public final class FencingDuty {
           || loss(lost).unguarded() && status.disarm() == null && status.active(lost) > 0;
     }
 
-    /** Whether guests have to run elsewhere that only a proof about this node sets free. */
+    /** Whether guests must fail over that can be recovered only once this node is proven off. */
     private boolean isUrgent(NodeName lost) {
       return hasGuests(lost)
           || loss(lost).locks().containsKey(LockName.MANAGER) && aManagerIsMissed();
@@ -132,7 +132,10 @@ public final class FencingDuty {
           .map(Map.Entry::getValue);
     }
 
-    /** What is frozen waits for its node to return; disarmed, only what is under way goes on. */
+    /**
+     * A frozen service waits for its node to return; while HA is disarmed, only operations in
+     * progress continue.
+     */
     private boolean waitsForProof(ServiceState state) {
       return switch (state) {
         case FENCE, MIGRATE, RELOCATE -> true;
@@ -144,13 +147,13 @@ public final class FencingDuty {
   }
 
   /**
-   * What it remembers from one decision to the next.
+   * The state kept between decisions.
    *
-   * @param lostSinceMs when each absent node was first missed
-   * @param leased nodes that were last seen where leases count
-   * @param aloneSinceMs since when this node has had no quorum; empty while it has
-   * @param gatheringUntilMs before this nobody is fenced
-   * @param proven digests of the locks of nodes that this node proved off, until they are members
+   * @param lostSinceMs when each absent node was first seen missing
+   * @param leased nodes that were last seen while leases could be trusted
+   * @param aloneSinceMs since when this node has had no quorum; empty while it has quorum
+   * @param gatheringUntilMs no node is fenced before this time
+   * @param proven lock digests of the nodes that this node proved off, until they rejoin
    * @param firstProofs the {@link Loss#proof} of each absent node when its ledger was first read
    */
   public record Memory(
@@ -172,7 +175,7 @@ public final class FencingDuty {
           Map.of(), Set.of(), OptionalLong.empty(), Long.MIN_VALUE, Map.of(), Map.of());
     }
 
-    /** A node without locks leaves nothing by which one loss could be told from the next. */
+    /** For a node without locks, no digest distinguishes one loss from the next. */
     private boolean sawTheProofCome(NodeName lost, Loss loss) {
       return loss.locks().isEmpty()
           && loss.proof().isPresent()
@@ -189,11 +192,11 @@ public final class FencingDuty {
   /**
    * The decision.
    *
-   * @param onDuty lost nodes about which this node is the one that acts
-   * @param toSwitchOff of these, the ones whose power it has to cut
-   * @param needed lost nodes that must be proven off before anything of theirs is recovered fast
-   * @param byLease lost nodes whose own promise may prove them off
-   * @param provenBefore lost nodes that were proven off, by whomever, and did nothing since
+   * @param onDuty lost nodes for which this node is responsible
+   * @param toSwitchOff those of them that it must power off
+   * @param needed lost nodes that must be proven off before their services can be recovered quickly
+   * @param byLease lost nodes that may be proven off by the expiry of their published lease
+   * @param provenBefore lost nodes that any node has proven off and that have been inactive since
    * @param askAgainAtMs when this node's turn comes; empty = nothing to wait for
    */
   public record Decision(
@@ -205,14 +208,17 @@ public final class FencingDuty {
       Set<NodeName> provenBefore,
       OptionalLong askAgainAtMs) {
 
-    /** Before anything was decided. */
+    /** The value before the first decision. */
     public static Decision initial() {
       return new Decision(
           Memory.initial(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), OptionalLong.empty());
     }
   }
 
-  /** Decides anew; call it on every change of membership or locks, and at {@code askAgainAtMs}. */
+  /**
+   * Re-evaluates the decision; call on every change of membership or locks, and at {@code
+   * askAgainAtMs}.
+   */
   public static Decision decide(Memory memory, Situation now) {
     Map<NodeName, Long> lostSince = new HashMap<>();
     for (NodeReading node : now.nodes()) {
@@ -236,7 +242,7 @@ public final class FencingDuty {
       for (Map.Entry<NodeName, Long> lost : lostSince.entrySet()) {
         int turn = turns(now, lost.getKey()).indexOf(now.self());
         if (turn < 0) {
-          continue; // it is no member, by what it heard last
+          continue; // it is not a member according to its last view
         }
         long dueAt = Math.max(lost.getValue(), gatheringUntil) + turn * NEXT_TURN_MS;
         if (dueAt <= now.nowMs()) {
@@ -277,7 +283,7 @@ public final class FencingDuty {
         again);
   }
 
-  /** What this node proved, also when it could not tell the others for want of quorum. */
+  /** This node's own proofs, including those that it could not publish for lack of quorum. */
   private static Map<NodeName, Set<String>> proven(Memory memory, Situation now) {
     Map<NodeName, Set<String>> proven = new HashMap<>(memory.proven());
     for (NodeReading node : now.nodes()) {
@@ -303,7 +309,7 @@ public final class FencingDuty {
     return first;
   }
 
-  /** What a member's loss will mean is decided while it is one. */
+  /** How a node's loss will be handled is decided while it is still a member. */
   private static Set<NodeName> leased(Memory memory, Situation now) {
     Set<NodeName> leased = new TreeSet<>(memory.leased());
     if (now.quorate()) {

@@ -7,16 +7,16 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ha.LockName;
 
 /**
- * What is known of a node that is missing.
+ * The known state of a missing node.
  *
- * @param locks the manager lock and its own agent lock, as far as it holds them, each with the
- *     digest of its present state: every touch by the node changes it
+ * @param locks the manager lock and its own agent lock, if it holds them, each with its current
+ *     digest, which changes with every refresh
  * @param unguarded its last status says {@link org.quorate.ha.status.LrmStatus#unguarded}
  * @param provenHere this node's own ledger proves it off for this absence
- * @param ledgerRead whether the ledger that all nodes share was read since the loss
- * @param provenWith digests of the locks that it held when it was proven off, by that ledger; null
- *     = nobody proved it
- * @param provenAtMs that proof's wall clock; it only tells one proof from another
+ * @param ledgerRead whether the shared ledger was read since the loss
+ * @param provenWith digests of the locks that it held when it was proven off, from the shared
+ *     ledger; null = not proven
+ * @param provenAtMs that proof's wall clock time; used only to distinguish proofs
  */
 public record Loss(
     Map<LockName, String> locks,
@@ -25,7 +25,7 @@ public record Loss(
     boolean ledgerRead,
     @Nullable Set<String> provenWith,
     long provenAtMs) {
-  /** In place of a digest when a lock cannot be read: nobody has seen it so before. */
+  /** Replaces the digest of an unreadable lock; it matches no earlier digest. */
   public static final String UNKNOWN_DIGEST = "";
 
   static final Loss UNKNOWN = new Loss(Map.of(), false, false, false, null);
@@ -50,14 +50,14 @@ public record Loss(
     return provenWith == null ? OptionalLong.empty() : OptionalLong.of(provenAtMs);
   }
 
-  /** Whether it is proven off, by whomever, and did nothing since. */
+  /** Whether any node has proven it off and it has been inactive since. */
   boolean isProven(@Nullable Set<String> byThisNodeBefore) {
     return provenHere || isAsItWas(byThisNodeBefore) || isAsItWas(provenWith);
   }
 
   /**
-   * Whether the node has not touched its locks since it was proven off with these: it would do so
-   * before it starts anything, so what was proven then still holds, however often it joined.
+   * Whether the node's locks are unchanged since it was proven off with these digests. It refreshes
+   * them before it starts anything, so the proof still holds however often it has rejoined.
    */
   private boolean isAsItWas(@Nullable Set<String> digests) {
     return digests != null

@@ -8,17 +8,17 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * Whether a lost node's guests are free when a storage refuses the node. It may go on for a while,
- * so that must be all it can do harm with: every guest of the HA manager that is there, or on its
- * way there, has all its disks in that storage, and the node is not the manager, of which there
- * must be one only.
+ * Decides whether storage fencing suffices to recover a lost node's guests. The node may keep
+ * running for a while, so the storage must be its only way to do harm: every HA guest on it or
+ * migrating to it has all its disks on that storage, and the node is not the master, which must be
+ * unique.
  */
 public final class StorageFencing {
   private StorageFencing() {}
 
   /**
-   * @param locks that the lost node holds
-   * @param inStorage whether all of a guest's disks are there
+   * @param locks the locks that the lost node holds
+   * @param inStorage whether all of a guest's disks are on that storage
    */
   public static boolean suffices(
       NodeName lost, ManagerStatus status, Set<LockName> locks, Predicate<ServiceId> inStorage) {

@@ -9,9 +9,9 @@ import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * Says that the whole cluster is being shut down. quorate-api sets it, and while it is set this
- * node's LRM starts and migrates no guest. It expires unless it is renewed, and does not survive a
- * reboot, so HA resumes without anybody's help whatever becomes of the shutdown.
+ * Marks a shutdown of the whole cluster. quorate-api sets it, and while it is set this node's LRM
+ * starts and migrates no guest. It expires unless it is renewed, and does not survive a reboot, so
+ * HA resumes automatically whatever the outcome of the shutdown.
  */
 public final class ClusterShutdownMark {
   /** Several renewals may be missed on a busy node. */

@@ -11,19 +11,19 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What a node remembers of its decisions about services, as a status value all nodes see: {@code
+ * A node's history of decisions about services, as a cluster-wide status value: {@code
  * {"past":[{"t":1790000000,"sid":"vm:100","text":"recovered from node1 to node2"}]}}.
  */
 public final class DecisionLogJson {
   /** The status value's name. */
   public static final String KEY = "quorate-ha-past";
 
-  /** Of the 32 KiB that the cluster's status store takes. */
+  /** Within the cluster status store's limit of 32 KiB. */
   private static final int BYTES_MAX = 30_000;
 
   private DecisionLogJson() {}
 
-  /** The newest that fit. */
+  /** Serializes the newest entries that fit. */
   public static byte[] bytes(List<PastDecision> past) {
     List<PastDecision> kept = new ArrayList<>(past);
     while (true) {
@@ -48,7 +48,9 @@ public final class DecisionLogJson {
     return json;
   }
 
-  /** What can be read of another node's value, which may be damaged or of another version. */
+  /**
+   * Parses the readable part of another node's value, which may be damaged or from another version.
+   */
   public static List<PastDecision> parse(byte[] value) {
     List<PastDecision> past = new ArrayList<>();
     JsonNode entries;

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands a stopped guest to another node by moving its configuration, as a recovery does. For a node
- * whose quorate-api is down, and only for guests that leave no data behind.
+ * Relocates a stopped guest to another node by moving its configuration, as a recovery does. For a
+ * node whose quorate-api is down, and only for guests without local data.
  */
 public final class DirectMoves {
   private static final Logger LOG = LoggerFactory.getLogger(DirectMoves.class);

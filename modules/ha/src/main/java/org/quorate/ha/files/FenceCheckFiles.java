@@ -87,10 +87,11 @@ public final class FenceCheckFiles {
   }
 
   /**
-   * Removes the records of switches that are no longer configured. Those of ineffective ones stay:
-   * a check would verify such a switch again when a mistaken edit is undone.
+   * Removes the records of switches that are no longer configured. Records of ineffective switches
+   * are kept: otherwise a check would verify such a switch again when a mistaken edit is undone.
    *
-   * @param absent nodes whose records stay: they could not be checked again after a mistaken edit
+   * @param absent nodes whose records are kept, since they could not be rechecked after a mistaken
+   *     edit
    */
   public void prune(Set<NodeName> absent) throws IOException {
     List<String> names = files.tree().list(DIRECTORY);

@@ -15,7 +15,7 @@ import org.quorate.fencing.ledger.FenceDevice;
 import org.quorate.model.NodeName;
 
 /**
- * One reading of how the nodes can be fenced: their switches, the checks of each, and the delays.
+ * A snapshot of the nodes' fencing setup: their switches, the checks of each, and the delays.
  *
  * @param links the number of Corosync links of each node
  */
@@ -28,7 +28,7 @@ public record FenceStates(
 
   /** A switch of a node and its record. */
   public record Checked(NodeName node, FenceSwitch device, DeviceCheck check) {
-    /** What is wrong with it and what to do; empty when its last check passed. */
+    /** The switch's problem and its remedy; empty if its last check passed. */
     public Optional<String> warning() {
       String subject = "fence device '%s' of %s ".formatted(device.name(), node);
       String test = "run 'quorate fence test " + node + "'";
@@ -93,7 +93,7 @@ public record FenceStates(
     return links;
   }
 
-  /** The same with the records of one node read again. */
+  /** Returns a copy with the records of one node re-read. */
   public FenceStates reread(HaFiles files, NodeName node) throws IOException {
     Map<NodeName, List<Checked>> fresh = new HashMap<>(checks);
     fresh.put(node, read(files, config, node));
@@ -104,7 +104,7 @@ public record FenceStates(
     return checks.getOrDefault(node, List.of());
   }
 
-  /** What the ledger needs of a switch; one that is not in this reading is unverified. */
+  /** The ledger's view of a switch; a switch that is not in this snapshot is unverified. */
   public FenceDevice device(NodeName node, FenceSwitch one) {
     return one.device(
         of(node).stream().anyMatch(its -> its.device().equals(one) && its.check().verified()));
@@ -122,7 +122,7 @@ public record FenceStates(
     return !usable(node).isEmpty();
   }
 
-  /** From the loss of the node's membership until it is fenced. */
+  /** The delay from the node's loss of membership until it is fenced. */
   public long delayMs(NodeName node) {
     return config.optionsOf(node).delayMs(links.getOrDefault(node, 0));
   }

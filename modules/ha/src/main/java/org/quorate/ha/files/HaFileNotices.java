@@ -17,10 +17,11 @@ import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.Sites;
 
-/** What was skipped, or read with a guess, in the files of the HA manager that people edit. */
+/** Lists the parts of the user-edited HA files that were skipped or interpreted by guessing. */
 public final class HaFileNotices {
   /**
-   * Of the line {@code ha} in quorate.cfg. Its readers skip others, which a later release may add.
+   * The known keys of the line {@code ha} in quorate.cfg. Its parsers skip others, which a later
+   * release may add.
    */
   private static final List<String> SETTINGS =
       List.of(
@@ -35,10 +36,10 @@ public final class HaFileNotices {
 
   private final HaFiles files;
 
-  /** By file: what its reader has to say. */
+  /** For each file, the function that returns its parser's notices. */
   private final Map<String, Function<String, List<FileNotice>>> readers = new TreeMap<>();
 
-  /** A setting whose reader refuses it. */
+  /** A setting that its parser rejects. */
   private interface Setting {
     Object read() throws IOException;
   }

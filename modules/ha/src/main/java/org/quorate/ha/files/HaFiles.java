@@ -32,8 +32,9 @@ import org.quorate.model.config.SectionConfig;
 import org.quorate.model.tree.Tree;
 
 /**
- * The files of the HA manager. Reading a missing file gives its empty value; a broken one throws
- * InvalidInput with one sentence; an IOException means that the file system did not answer.
+ * The files of the HA manager. Reading a missing file returns its empty value, an invalid file
+ * throws InvalidInput with one sentence, and an IOException means that the file system did not
+ * respond.
  */
 public final class HaFiles {
   public static final String MANAGER_STATUS = "ha/manager_status";
@@ -43,8 +44,8 @@ public final class HaFiles {
   public static final String DATACENTER = "datacenter.cfg";
 
   /**
-   * Taken lines wait in a file of this name and an id until the round that took them is done,
-   * should its master die.
+   * Taken lines are kept in a file with this name and an id until their round completes, in case
+   * the master dies.
    */
   private static final String COMMANDS_TAKEN = "crm_commands.taken";
 
@@ -56,7 +57,7 @@ public final class HaFiles {
 
   private static final Pattern GUEST_FILE = Pattern.compile("([1-9][0-9]{2,8})\\.conf");
 
-  /** What {@link Resources} are made of. */
+  /** The source texts of {@link Resources}. */
   private record ResourcesText(String text, Map<ServiceId, NodeName> homes, String held) {}
 
   private final Tree tree;
@@ -76,7 +77,7 @@ public final class HaFiles {
     this.besideProxmoxVe = besideProxmoxVe;
   }
 
-  /** Of a host that keeps Proxmox VE, which replicates guests and publishes no replicas. */
+  /** For a Proxmox VE host, which replicates guests but publishes no replica state. */
   public static HaFiles besideProxmoxVe(Tree tree) {
     return new HaFiles(tree, true);
   }
@@ -121,7 +122,7 @@ public final class HaFiles {
     return "nodes/" + node + "/lrm_status";
   }
 
-  /** Where each guest's configuration lies. */
+  /** The node that holds each guest's configuration. */
   public Map<ServiceId, NodeName> homes() throws IOException {
     Map<ServiceId, NodeName> homes = new TreeMap<>();
     for (String name : tree.list("nodes")) {
@@ -219,11 +220,11 @@ public final class HaFiles {
   }
 
   /**
-   * Takes all queued lines, or those that were taken before and not forgotten. Call with the lock
-   * "domain-ha" held, and {@link #forgetCommands} when their round is done: until then they are
-   * given out again.
+   * Takes all queued lines, or the batch that was taken earlier and not discarded. Call with the
+   * lock "domain-ha" held, and call {@link #forgetCommands} when their round completes: until then
+   * they are returned again.
    *
-   * @param id for the batch if one is begun, used for no other
+   * @param id a unique id, used if a new batch is started
    */
   public CommandBatch takeCommands(String id) throws IOException {
     List<String> left = taken();
@@ -267,8 +268,8 @@ public final class HaFiles {
   }
 
   /**
-   * Hands a guest over: removes the lock of an operation that died with its node, then moves its
-   * configuration in one step. Done already counts as done.
+   * Transfers a guest to another node: removes the lock of an operation that died with its node,
+   * then moves its configuration atomically. Idempotent.
    */
   public void moveGuest(ServiceId sid, NodeName from, NodeName to) throws IOException {
     String source = guestPath(sid, from);
@@ -320,7 +321,7 @@ public final class HaFiles {
         .orElse(LrmReading.MAX_WORKERS_DEFAULT);
   }
 
-  /** {@code ha: shutdown_policy=} of datacenter.cfg; an unknown word counts as conditional. */
+  /** {@code ha: shutdown_policy=} of datacenter.cfg; an unknown value counts as conditional. */
   public ShutdownRequest.Policy shutdownPolicy() throws IOException {
     String word =
         datacenter("ha")

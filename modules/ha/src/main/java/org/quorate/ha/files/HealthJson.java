@@ -21,25 +21,25 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What a node knows of the health of its guests and did to them, as a status value all nodes see:
- * {@code {"guests":[{"sid":"vm:100","state":"suspect","strikes":2,"answered":1,"check":"agent",
+ * The health of a node's guests and its actions on them, as a cluster-wide status value: {@code
+ * {"guests":[{"sid":"vm:100","state":"suspect","strikes":2,"answered":1,"check":"agent",
  * "since":1790000000,"due":1790000040,"failed":1790000020,"why":"connection refused","reason":""}],
- * "actions":[{"ago":75,"sid":"vm:100","order":"restart"}]}}. Times are wall seconds, and {@code
- * ago} how long ago when it was shown.
+ * "actions":[{"ago":75,"sid":"vm:100","order":"restart"}]}}. Times are wall clock seconds; {@code
+ * ago} is the age at the time of publication.
  */
 public final class HealthJson {
   /** The status value's name. */
   public static final String KEY = "quorate-ha-health";
 
-  /** Of the 32 KiB that the cluster's status store takes; the healthy ones are left out first. */
+  /** Within the cluster status store's limit of 32 KiB; healthy guests are omitted first. */
   private static final int TEXT_MAX = 30_000;
 
-  /** What is older is shown by nobody. */
+  /** No node publishes older actions. */
   private static final long AGO_MAX_SECONDS = Health.WINDOW_MS / 1000;
 
   private HealthJson() {}
 
-  /** All that a node shows. */
+  /** A node's complete published value. */
   public record Shown(List<PublishedHealth> guests, List<PastAction> actions) {
     public static final Shown NOTHING = new Shown(List.of(), List.of());
 
@@ -50,10 +50,10 @@ public final class HealthJson {
   }
 
   /**
-   * The text to show.
+   * The text to publish.
    *
-   * @param failed the last look at each guest that did not bring an answer
-   * @param nowMs on the clock of the memory
+   * @param failed the last failed probe of each guest
+   * @param nowMs on the same clock as the memory
    */
   public static String text(
       HealthMemory memory,
@@ -110,7 +110,7 @@ public final class HealthJson {
     return json.toString();
   }
 
-  /** What can be read of a node's value, which may be damaged or of another version. */
+  /** Parses the readable part of a node's value, which may be damaged or from another version. */
   public static Shown parse(byte[] value) {
     JsonNode json;
     try {
@@ -123,7 +123,7 @@ public final class HealthJson {
       try {
         guests.add(guest(one));
       } catch (InvalidInput other) {
-        continue; // of a version that knows more
+        continue; // written by a newer version
       }
     }
     List<PastAction> actions = new ArrayList<>();

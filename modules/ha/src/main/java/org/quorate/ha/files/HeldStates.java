@@ -13,10 +13,10 @@ import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 
 /**
- * What is wanted of services whose state is {@code ignored} only while the host's own programs work
- * on their guests: with any other state those programs would ask the HA manager instead of doing
- * it. The file {@code ha/quorate-held.cfg} keeps the state that people asked for, from before it is
- * changed until it is back.
+ * The requested states of services that are set to {@code ignored} only while the host's own
+ * programs operate on their guests. In any other state those programs would delegate the operation
+ * to the HA manager. The file {@code ha/quorate-held.cfg} keeps the user's requested state from
+ * before it is overridden until it is restored.
  */
 public final class HeldStates {
   public static final String PATH = "ha/quorate-held.cfg";
@@ -25,16 +25,16 @@ public final class HeldStates {
   private static final String NODE = "node";
 
   /**
-   * One service.
+   * One held service.
    *
-   * @param state what is wanted of it
-   * @param node whose programs work on it
+   * @param state its requested state
+   * @param node the node whose programs operate on it
    */
   public record Held(RequestedState state, NodeName node) {}
 
   private HeldStates() {}
 
-  /** Reads the file's text; what cannot be read is left out. */
+  /** Parses the file's text, skipping unreadable entries. */
   public static Map<ServiceId, Held> parse(String text) {
     Map<ServiceId, Held> held = new TreeMap<>();
     for (Section section : SectionConfig.parse(text).sections()) {
@@ -45,13 +45,13 @@ public final class HeldStates {
                 RequestedState.parse(section.get(STATE).orElse("")),
                 new NodeName(section.get(NODE).orElse(""))));
       } catch (InvalidInput broken) {
-        continue; // its service stays ignored until somebody sets its state
+        continue; // its service stays ignored until a user sets its state
       }
     }
     return held;
   }
 
-  /** The services as people want them. */
+  /** The services with the states that users requested. */
   static Resources applied(Resources resources, Map<ServiceId, Held> held) {
     Map<ServiceId, ServiceConfig> managed = new TreeMap<>(resources.managed());
     held.forEach(
@@ -66,21 +66,20 @@ public final class HeldStates {
   }
 
   /**
-   * From now on the host's programs do what they are asked for this guest. Call with the lock
-   * "domain-ha" held.
+   * Lets the host's programs operate on this guest directly. Call with the lock "domain-ha" held.
    */
   public static void hold(HaFiles files, ServiceId sid, NodeName node) throws IOException {
     SectionConfig config = files.resourcesConfig();
     Optional<Section> section = config.section(sid.name());
     String state = section.flatMap(one -> one.get(STATE)).orElse(RequestedState.STARTED.text());
     if (section.isEmpty()) {
-      return; // not the HA manager's any more
+      return; // no longer managed by HA
     }
     boolean ignored = state.equals(RequestedState.IGNORED.text());
     SectionConfig held = read(files);
     Optional<Section> before = held.section(sid.name());
     if (ignored && before.isEmpty()) {
-      return; // people want it so
+      return; // a user requested this state
     }
     Section entry =
         (ignored ? before.orElseThrow() : Section.of(sid.type(), sid.name()).with(STATE, state))
@@ -91,7 +90,7 @@ public final class HeldStates {
     }
   }
 
-  /** The state is what people asked for again. Call with the lock "domain-ha" held. */
+  /** Restores the user's requested state. Call with the lock "domain-ha" held. */
   public static void giveBack(HaFiles files, ServiceId sid) throws IOException {
     SectionConfig held = read(files);
     Optional<Section> entry = held.section(sid.name());
@@ -115,7 +114,7 @@ public final class HeldStates {
     }
   }
 
-  /** The same for all services that this node's programs worked on. */
+  /** Restores the requested states of all services that this node's programs operated on. */
   public static void giveBackAll(HaFiles files, NodeName node) throws IOException {
     for (Map.Entry<ServiceId, Held> entry : parse(read(files).text()).entrySet()) {
       if (entry.getValue().node().equals(node)) {

@@ -11,7 +11,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** JSON objects with fields we know and fields we only keep. */
+/** JSON objects with known fields, and unknown fields that are preserved. */
 final class Json {
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
@@ -22,8 +22,8 @@ final class Json {
   }
 
   /**
-   * @param file named in the refusal
-   * @throws InvalidInput when the text is not one JSON object
+   * @param file named in the error
+   * @throws InvalidInput if the text is not one JSON object
    */
   static ObjectNode parse(String text, String file) {
     try {
@@ -56,7 +56,7 @@ final class Json {
         : fallback;
   }
 
-  /** Perl's truth: absent, null, 0, "0" and "" are false. */
+  /** Perl's truthiness: absent, null, 0, "0" and "" are false. */
   static boolean truth(JsonNode object, String field) {
     JsonNode value = object.path(field);
     if (value.isMissingNode() || value.isNull()) {

@@ -19,9 +19,9 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * {@code ha/ledger/NODE.json}: what the cluster knows about the loss of a node, for the
- * administrator and for whichever node is master. Several nodes may contribute; each adds what it
- * saw to what is there.
+ * {@code ha/ledger/NODE.json}: the cluster's evidence about the loss of a node, for the
+ * administrator and the current master. Several nodes may contribute; each merges its observations
+ * into the file.
  *
  * @param open entries since the node was lost, by wall clock; empty while it is a member
  * @param proven the proof, if there is one
@@ -39,8 +39,8 @@ public record LedgerFile(
 
   /**
    * @param proof a label of {@link Proof}
-   * @param locks digests of the HA manager's locks that the node held then: as long as they are the
-   *     same, it has done nothing since
+   * @param locks digests of the HA locks that the node held at that time; while they are unchanged,
+   *     it has been inactive since
    */
   public record Proven(String proof, long wallMs, long sinceLossMs, String by, Set<String> locks) {
     public Proven {
@@ -53,7 +53,7 @@ public record LedgerFile(
     history = history.stream().map(List::copyOf).toList();
   }
 
-  /** Where all of them are, with a slash at the end. */
+  /** The directory of all ledger files, with a trailing slash. */
   public static final String DIRECTORY = "ha/ledger/";
 
   public static String path(NodeName node) {
@@ -70,7 +70,7 @@ public record LedgerFile(
   }
 
   /**
-   * This file with what a node's open ledger adds to it.
+   * Returns this file merged with a node's open ledger.
    *
    * @param locks digests of the locks that the lost node holds
    */
@@ -113,7 +113,7 @@ public record LedgerFile(
         locks);
   }
 
-  /** A daemon that was restarted sees an old loss anew. */
+  /** A restarted daemon detects an old loss again. */
   private boolean knownLoss(Entry entry) {
     return entry.kind().equals(Evidence.Kind.MEMBERSHIP_LOST.label())
         && open.stream()
@@ -121,10 +121,10 @@ public record LedgerFile(
   }
 
   /**
-   * This file after the node's return: the open entries become history. Unchanged when nothing is
-   * open, since several nodes see the return.
+   * Returns this file after the node's return: the open entries become history. It is unchanged if
+   * nothing is open, since several nodes observe the return.
    *
-   * @param last what the one who saw the return knows of that loss; may be empty
+   * @param last the observer's evidence about that loss; may be empty
    */
   public LedgerFile closed(List<Evidence> last) {
     if (open.isEmpty()) {

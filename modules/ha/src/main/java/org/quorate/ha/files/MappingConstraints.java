@@ -17,13 +17,14 @@ import org.quorate.model.config.PropertyString;
 
 /** Ties a guest to the nodes for which its mapped devices and directories are defined. */
 final class MappingConstraints {
-  /** Where the mappings lie, below {@code /etc/pve}. */
+  /** The directory of the mappings, below {@code /etc/pve}. */
   static final String DIRECTORY = "mapping/";
 
   /**
-   * Options that name a mapping.
+   * Options that reference a mapping.
    *
-   * @param property that has its name; {@code first} is the one whose key may be left out
+   * @param property the property that holds its name; {@code first} is the property whose key may
+   *     be omitted
    */
   private record Kind(Pattern option, String first, String property, String file) {}
 
@@ -41,7 +42,8 @@ final class MappingConstraints {
   private MappingConstraints() {}
 
   /**
-   * A mapping that cannot be read, or names no node, ties nothing: the start tells what is wrong.
+   * A mapping that is unreadable or names no node imposes no restriction: the start reports the
+   * error.
    */
   static List<HostConstraints.Tie> of(String config, Files files) throws IOException {
     List<HostConstraints.Tie> ties = new ArrayList<>();

@@ -21,15 +21,18 @@ import org.quorate.model.ServiceId;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What nodes have and guests take: sizes and measured use from the status values that every node's
- * quorate-api publishes, the most that a guest may take from its configuration. A node that
- * publishes nothing is not known, and static and dynamic scheduling then do without for the round.
+ * Node capacity and guest resource usage. Capacity and measured usage come from the status values
+ * that every node's quorate-api publishes, and a guest's maximum from its configuration. If a node
+ * publishes nothing, static and dynamic scheduling are unavailable for the round.
  */
 public final class NodeLoads {
-  /** Of quorate-api: {@code {"cpu":0.1,"maxcpu":8,"mem":…,"maxmem":…}}, cpu as a part of all. */
+  /**
+   * Published by quorate-api: {@code {"cpu":0.1,"maxcpu":8,"mem":…,"maxmem":…}}, with cpu as a
+   * fraction of all cores.
+   */
   public static final String NODE = "quorate-node";
 
-  /** Of quorate-api: {@code {"100":{"status":"running","cpu":0.1,"mem":…}}}. */
+  /** Published by quorate-api: {@code {"100":{"status":"running","cpu":0.1,"mem":…}}}. */
   static final String GUESTS = "quorate-guests";
 
   private static final String CONFIG = ".conf";
@@ -43,7 +46,7 @@ public final class NodeLoads {
   private final HaFiles files;
   private final Published published;
 
-  /** What each guest may use, by its configuration; forgotten when that file changed. */
+  /** Each guest's configured maximum; evicted when its configuration changes. */
   private final Map<ServiceId, Demand> maxima = new HashMap<>();
 
   /** Paths that changed since the last round; any thread adds, the next round takes all. */
@@ -54,7 +57,7 @@ public final class NodeLoads {
     this.published = published;
   }
 
-  /** All that the mode needs; nothing for basic. */
+  /** Reads what the scheduler mode needs; nothing for basic. */
   public PlacementReading.Loads read(SchedulerMode mode, Collection<NodeName> online)
       throws IOException {
     return switch (mode) {
@@ -104,8 +107,8 @@ public final class NodeLoads {
   }
 
   /**
-   * A file changed; any, if the path is empty. From any thread. Whoever does not tell is answered
-   * with what was read before: thousands of configurations are not read in every round.
+   * Invalidates a changed file, or all files if the path is empty. Thread-safe. Without this call
+   * cached values are returned, so that thousands of configurations are not read in every round.
    */
   public void changed(String path) {
     if (path.isEmpty() || path.endsWith(CONFIG)) {
@@ -113,7 +116,7 @@ public final class NodeLoads {
     }
   }
 
-  /** What changed meanwhile is read; what changes from now on is read by the next round. */
+  /** Evicts the files changed so far; later changes are picked up by the next round. */
   private void forgetChanged(Map<ServiceId, NodeName> homes) {
     Set<String> paths = Set.copyOf(changed);
     changed.removeAll(paths);
@@ -136,14 +139,14 @@ public final class NodeLoads {
     }
     Optional<String> config = files.tree().read(HaFiles.guestPath(sid, home));
     if (config.isEmpty()) {
-      return Demand.NONE; // on its way to another node
+      return Demand.NONE; // migrating to another node
     }
     Demand read = GuestText.size(sid.type(), config.get());
     maxima.put(sid, read);
     return read;
   }
 
-  /** Reads the value of {@link #NODE}; empty when the node did not say what it has. */
+  /** Parses the value of {@link #NODE}; empty if the node did not report its capacity. */
   public static Optional<NodeLoad> load(byte[] value) {
     return object(value, NODE).flatMap(NodeLoads::load);
   }

@@ -4,10 +4,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers what was last made of a text, since most files of a working cluster do not change
- * between two rounds. Thread-safe.
+ * Caches the last value parsed from a text, since most files of a healthy cluster do not change
+ * between rounds. Thread-safe.
  *
- * @param <K> the text, and what else the value depends on
+ * @param <K> the text, and anything else the value depends on
  * @param <V> an immutable value
  */
 public final class ParseCache<K, V> {
@@ -16,7 +16,7 @@ public final class ParseCache<K, V> {
   /** The last text and its value; null = none yet. */
   private volatile @Nullable Last<K, V> last;
 
-  /** The remembered value if the text is the same, else what is made of it now. */
+  /** Returns the cached value if the text is unchanged, and parses the text otherwise. */
   public V of(K key, Function<K, V> parse) {
     Last<K, V> before = last;
     if (before != null && before.key.equals(key)) {
@@ -27,7 +27,7 @@ public final class ParseCache<K, V> {
     return value;
   }
 
-  /** The value is known without parsing: it was just written as this text. */
+  /** Caches a value that was just written as this text, without parsing. */
   public void remember(K key, V value) {
     last = new Last<>(key, value);
   }

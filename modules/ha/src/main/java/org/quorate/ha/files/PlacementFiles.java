@@ -18,12 +18,15 @@ import org.quorate.model.config.SectionConfig;
 import org.quorate.model.config.Sites;
 import org.quorate.model.tree.Tree;
 
-/** The files that decide where services go. */
+/** The files that control service placement. */
 public final class PlacementFiles {
   public static final String RULES = "ha/rules.cfg";
   public static final String GROUPS = "ha/groups.cfg";
 
-  /** Groups that were made rules, as they were: who names one later means its nodes. */
+  /**
+   * The original definitions of groups converted to rules: a later reference to such a group means
+   * its nodes.
+   */
   public static final String MIGRATED = "ha/groups.migrated";
 
   private final HaFiles files;
@@ -35,10 +38,11 @@ public final class PlacementFiles {
   }
 
   /**
-   * What the machine needs of them. Sections that cannot be read have no effect.
+   * Reads the state machine's placement input. Unreadable sections have no effect.
    *
-   * @param settings of the scheduler, read apart because a broken line must not make rules void
-   * @param away storages that nodes said to be away
+   * @param settings of the scheduler, read separately because an invalid line must not disable the
+   *     rules
+   * @param away the storages that nodes report as unreachable
    */
   public PlacementReading read(
       SchedulerSettings settings,
@@ -75,7 +79,7 @@ public final class PlacementFiles {
         StartConstraints.NONE);
   }
 
-  /** Where the nodes stand. */
+  /** The site of each node. */
   public Sites sites() throws IOException {
     return Sites.parse(tree.read(Sites.PATH).orElse(""));
   }
@@ -96,11 +100,11 @@ public final class PlacementFiles {
   }
 
   /**
-   * Writes the rules that take the place of groups, then takes the groups out of the resources and
-   * removes their file: cut off in between, the next try finds the groups still there. Call with
-   * the lock "domain-ha" held.
+   * Writes the rules that replace the groups, then removes the groups from the resources and
+   * deletes their file. If interrupted, the next attempt still finds the groups. Call with the lock
+   * "domain-ha" held.
    *
-   * @param staying groups whose services do not return to better nodes
+   * @param staying groups whose services do not fail back
    */
   public void migrateGroups(RulesFile rules, List<String> staying) throws IOException {
     tree.directories("ha");
@@ -118,7 +122,10 @@ public final class PlacementFiles {
     tree.remove(GROUPS);
   }
 
-  /** A group without services has no rule; without this, nobody would know its nodes any more. */
+  /**
+   * Saves the converted groups: a group without services has no rule, so its node list would
+   * otherwise be lost.
+   */
   private void keepMigrated() throws IOException {
     SectionConfig kept =
         tree.read(MIGRATED).map(SectionConfig::parse).orElseGet(SectionConfig::empty);
@@ -129,7 +136,7 @@ public final class PlacementFiles {
   }
 
   /**
-   * Keeps what the rules of groups say whose last services are taken out. Call with the lock
+   * Saves the settings of group rules whose last services are being removed. Call with the lock
    * "domain-ha" held, before the rules are written.
    */
   public void keepEmptied(RulesFile before, RulesFile after) throws IOException {
@@ -144,7 +151,7 @@ public final class PlacementFiles {
     }
   }
 
-  /** The groups that were made rules. */
+  /** The groups that were converted to rules. */
   public GroupsFile migratedGroups() throws IOException {
     return GroupsFile.parse(tree.read(MIGRATED).orElse(""));
   }

@@ -6,9 +6,9 @@ import org.quorate.ha.profile.ProfileSettings;
 import org.quorate.ha.profile.RingFacts;
 import org.quorate.model.config.PropertyString;
 
-/** The files that decide how fast HA may be. */
+/** The files that determine the HA timing profile. */
 public final class ProfileFiles {
-  /** What has no place in the files of Proxmox VE. */
+  /** The file for settings that Proxmox VE's files do not support. */
   public static final String QUORATE = "quorate.cfg";
 
   private static final String COROSYNC = "corosync.conf";
@@ -28,7 +28,7 @@ public final class ProfileFiles {
     return ProfileSettings.of(line());
   }
 
-  /** The settings as they are written, also those that are not known. */
+  /** The raw settings, including unknown ones. */
   Map<String, String> line() throws IOException {
     return files
         .line(QUORATE, "ha")

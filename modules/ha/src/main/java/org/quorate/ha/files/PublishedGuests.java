@@ -6,12 +6,12 @@ import java.util.TreeSet;
 import org.quorate.model.InvalidInput;
 import tools.jackson.core.JacksonException;
 
-/** Reads from what a node's quorate-api publishes which guests have halted. */
+/** Determines the halted guests from the status that a node's quorate-api publishes. */
 public final class PublishedGuests {
   /** The status value's name. */
   public static final String KEY = NodeLoads.GUESTS;
 
-  /** QEMU's run states from which only a reset leads on. */
+  /** QEMU run states that only a reset can leave. */
   public static final Set<String> HALTED = Set.of("guest-panicked", "internal-error", "shutdown");
 
   private PublishedGuests() {}

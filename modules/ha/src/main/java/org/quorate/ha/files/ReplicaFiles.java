@@ -46,7 +46,7 @@ public final class ReplicaFiles {
   private record Texts(String jobs, String storages, String resources) {}
 
   /**
-   * What those files say.
+   * The parsed content of those files.
    *
    * @param maxMinutes of each HA guest that has a job
    */
@@ -181,7 +181,7 @@ public final class ReplicaFiles {
     return Optional.of(guest);
   }
 
-  /** A guest whose configuration moved during the reading goes nowhere until the next one. */
+  /** A guest whose configuration moved during the reading is not placed until the next reading. */
   private static ReplicatedGuest staying(Settings now, ServiceId sid, @Nullable NodeName listed) {
     NodeName owner =
         listed != null ? listed : now.lookup().jobs(VmId.parse(sid.name())).getFirst().target();

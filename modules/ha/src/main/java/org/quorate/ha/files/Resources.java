@@ -15,9 +15,9 @@ import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 
 /**
- * {@code ha/resources.cfg} joined with the guests' places.
+ * {@code ha/resources.cfg} joined with the guests' nodes.
  *
- * @param managed sections the HA manager works on: their guest exists
+ * @param managed sections that the HA manager handles, because their guest exists
  * @param problems sections and lines that are skipped
  * @param homeless sections whose guest does not exist
  */
@@ -32,9 +32,9 @@ public record Resources(
   }
 
   /**
-   * Reads the file's text.
+   * Parses the file's text.
    *
-   * @param homes where each guest's configuration lies
+   * @param homes the node that holds each guest's configuration
    */
   public static Resources read(String text, Map<ServiceId, NodeName> homes) {
     SectionConfig config = SectionConfig.parse(text);

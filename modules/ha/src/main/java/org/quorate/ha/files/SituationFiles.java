@@ -31,19 +31,19 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Reads a whole cluster as its files tell; what no file tells comes from whoever asks. */
+/** Reads the state of a whole cluster from its files; the caller supplies the live state. */
 public final class SituationFiles {
   private final HaFiles files;
 
-  /** What is not in the files. */
+  /** Live state that is not in the files. */
   public interface Live {
-    /** Whether the node is there; empty = as the HA manager last saw it. */
+    /** Whether the node is online; empty = as the HA manager last saw it. */
     Optional<Boolean> online(NodeName node);
 
-    /** The node's size, with its use as far as it is known. */
+    /** The node's capacity, and its usage if known. */
     Optional<NodeLoad> load(NodeName node);
 
-    /** The storages that the node said to be away; empty when it said nothing. */
+    /** The storages that the node reported as unreachable; empty if it reported nothing. */
     default Optional<StorageOutages> absences(NodeName node) {
       return Optional.empty();
     }
@@ -60,7 +60,7 @@ public final class SituationFiles {
       return true;
     }
 
-    /** Whether the guest runs; empty = as the HA manager and its configuration let expect. */
+    /** Whether the guest runs; empty = infer it from the HA manager and the configuration. */
     Optional<Boolean> running(ServiceId sid, NodeName home);
   }
 
@@ -88,19 +88,19 @@ public final class SituationFiles {
   }
 
   /**
-   * What the administrator promised.
+   * The configured number of node failures to tolerate.
    *
-   * @throws InvalidInput naming what is wrong in {@code quorate.cfg}
+   * @throws InvalidInput naming the error in {@code quorate.cfg}
    */
   public FailoverTarget promise() throws IOException {
     return FailoverTarget.of(new ProfileFiles(files).line());
   }
 
   /**
-   * Reads.
+   * Reads the situation.
    *
-   * @throws IOException when the files cannot be read
-   * @throws InvalidInput when the manager's status or the resources are broken
+   * @throws IOException if the files cannot be read
+   * @throws InvalidInput if the manager status or the resources are invalid
    */
   public Situation read(Live live) throws IOException {
     ManagerStatus status = files.managerStatus();
@@ -191,7 +191,10 @@ public final class SituationFiles {
     return guests;
   }
 
-  /** What the HA manager has not taken up yet runs if it is to. */
+  /**
+   * A service that the HA manager has not picked up yet counts as running if it is requested to
+   * run.
+   */
   private static boolean seemsToRun(
       @Nullable ServiceRecord record, @Nullable ServiceConfig config, String text) {
     if (record != null) {

@@ -30,7 +30,7 @@ public final class StartReportJson {
 
   private StartReportJson() {}
 
-  /** What the nodes show; one that shows nothing, or something else, is left out. */
+  /** The nodes' published reports; a node with a missing or invalid value is omitted. */
   public static Map<NodeName, StartReport> shown(
       Collection<NodeName> nodes, NodeLoads.Published published) {
     Map<NodeName, StartReport> all = new TreeMap<>();
@@ -72,7 +72,7 @@ public final class StartReportJson {
     return services;
   }
 
-  /** The text to show. */
+  /** The text to publish. */
   public static String text(StartReport report) {
     ObjectNode json = Json.object();
     ObjectNode obstacles = json.putObject("obstacles");

@@ -43,7 +43,7 @@ public final class StatusJson {
   private StatusJson() {}
 
   /**
-   * @throws InvalidInput when the text is not a manager status, or one with states we do not know
+   * @throws InvalidInput if the text is not a manager status, or contains unknown states
    */
   public static ManagerStatus manager(String text) {
     if (text.isBlank()) {
@@ -161,7 +161,7 @@ public final class StatusJson {
   }
 
   /**
-   * @throws InvalidInput when the text is not an LRM's status, or one with words we do not know
+   * @throws InvalidInput if the text is not an LRM status, or contains unknown values
    */
   public static LrmStatus lrm(String text) {
     ObjectNode json = Json.parse(text, "lrm_status");

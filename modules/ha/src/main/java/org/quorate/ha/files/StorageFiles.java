@@ -19,7 +19,7 @@ import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 
-/** Joins the storages that are away with the disks of the services. */
+/** Joins the unreachable storages with the services' disks. */
 final class StorageFiles {
   private final HaFiles files;
 
@@ -28,7 +28,7 @@ final class StorageFiles {
   }
 
   /**
-   * Reads guests' configurations, and only when something is away.
+   * Reads the guests' configurations, but only if a storage is unreachable.
    *
    * @param resources the text of {@code ha/resources.cfg}
    */
@@ -53,7 +53,7 @@ final class StorageFiles {
     return new StorageConstraints(guests);
   }
 
-  /** Those that the guest writes to: it goes on without its cloud-init drive. */
+  /** The disks that the guest writes to; it keeps running without its cloud-init drive. */
   private static List<Situation.Disk> disks(String text) {
     GuestConfig config = GuestConfig.parse(text);
     return GuestText.disks(config).stream()
@@ -61,7 +61,7 @@ final class StorageFiles {
         .toList();
   }
 
-  /** Empty when no storage of its disks is away from any node. */
+  /** Empty if all storages of its disks are reachable from every node. */
   private static Optional<StorageConstraints.Guest> guest(
       Section section,
       List<Situation.Disk> disks,
@@ -94,7 +94,7 @@ final class StorageFiles {
         : Optional.empty();
   }
 
-  /** A word that cannot be read does nothing but tell. */
+  /** An invalid value falls back to the policy that only logs. */
   private static StoragePolicy policy(Section section) {
     try {
       return section.get(StoragePolicy.KEY).map(StoragePolicy::parse).orElse(StoragePolicy.TELL);

@@ -11,9 +11,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The storages that are away from a node, as it shows them to all: {@code {"away":{"filer":75}}}.
+ * The storages that are unreachable from a node, as it publishes them: {@code
+ * {"away":{"filer":75}}}.
  *
- * @param seconds by the storage's name, for how long it was away when that was shown
+ * @param seconds by storage name, the duration of the outage at the time of publication
  */
 public record StorageOutages(Map<String, Long> seconds) {
   /** The status value's name. */
@@ -23,7 +24,7 @@ public record StorageOutages(Map<String, Long> seconds) {
     seconds = Map.copyOf(seconds);
   }
 
-  /** What the nodes show; one that shows nothing, or something else, is left out. */
+  /** The nodes' published values; a node with a missing or invalid value is omitted. */
   public static Map<NodeName, StorageOutages> shown(
       Collection<NodeName> nodes, NodeLoads.Published published) {
     Map<NodeName, StorageOutages> all = new TreeMap<>();
@@ -46,7 +47,7 @@ public record StorageOutages(Map<String, Long> seconds) {
     }
   }
 
-  /** The text to show. */
+  /** The text to publish. */
   public String text() {
     ObjectNode json = Json.object();
     ObjectNode away = json.putObject("away");

@@ -38,7 +38,7 @@ public final class TieFiles {
 
   private Texts texts = new Texts("", "");
 
-  /** What {@link #texts} say. */
+  /** The parsed content of {@link #texts}. */
   private Map<String, Situation.Storage> storages = StorageText.parse("");
 
   public TieFiles(HaFiles files) {
@@ -57,7 +57,8 @@ public final class TieFiles {
   /**
    * The ties of those services that have any. From one thread at a time.
    *
-   * @param reread whether the guests of a node are read anew: a failover relies on no old answer
+   * @param reread whether to re-read the guests of a node: a failover must not rely on cached
+   *     answers
    */
   public Map<ServiceId, HostConstraints> read(
       Map<ServiceId, ServiceConfig> services, Predicate<NodeName> reread) throws IOException {
@@ -79,7 +80,7 @@ public final class TieFiles {
     return ties(services, reread);
   }
 
-  /** Reads the ties of one guest anew, counting no replica as a copy of its disks. */
+  /** Re-reads the ties of one guest, without counting replicas as copies of its disks. */
   HostConstraints withoutReplicas(ServiceId sid, NodeName home) throws IOException {
     return ties(sid, home, StorageText.parse(text("storage.cfg")), false);
   }

@@ -15,23 +15,23 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The starts that wait on a node, as a status value all nodes see: {@code
+ * The waiting starts of a node, as a cluster-wide status value: {@code
  * {"waits":[{"sid":"vm:101","rule":"web-after-db","after":["vm:100"],"ready":"agent",
- * "since":1790000000,"until":1790000300}]}}. Without {@code until} they wait for ever.
+ * "since":1790000000,"until":1790000300}]}}. Without {@code until} they wait indefinitely.
  */
 public final class WaitsJson {
   /** The status value's name. */
   public static final String KEY = "quorate-ha-waits";
 
-  /** Of the 32 KiB that the cluster's status store takes; those that do not fit are left out. */
+  /** Within the cluster status store's limit of 32 KiB; entries that do not fit are omitted. */
   private static final int TEXT_MAX = 30_000;
 
   private WaitsJson() {}
 
   /**
-   * The text to show.
+   * The text to publish.
    *
-   * @param waits by wall time
+   * @param waits in wall time
    */
   public static String text(Collection<StartWait> waits) {
     ObjectNode json = Json.object();
@@ -57,7 +57,7 @@ public final class WaitsJson {
     return one;
   }
 
-  /** What can be read of a node's value, which may be damaged or of another version. */
+  /** Parses the readable part of a node's value, which may be damaged or from another version. */
   public static List<StartWait> parse(byte[] value) {
     List<StartWait> waits = new ArrayList<>();
     JsonNode all;
@@ -70,7 +70,7 @@ public final class WaitsJson {
       try {
         waits.add(wait(one));
       } catch (InvalidInput other) {
-        continue; // of a version that knows more
+        continue; // written by a newer version
       }
     }
     return waits;
@@ -91,7 +91,7 @@ public final class WaitsJson {
         until == 0 ? OptionalLong.empty() : OptionalLong.of(ms(until)));
   }
 
-  /** Of any number. */
+  /** Converts seconds to milliseconds, clamping out-of-range values. */
   private static long ms(long seconds) {
     return Math.clamp(seconds, 0, Integer.MAX_VALUE * 2L) * 1000;
   }

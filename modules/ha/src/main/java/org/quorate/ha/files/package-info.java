@@ -1,6 +1,6 @@
 /**
- * The HA manager's files below {@code /etc/pve}: read and written as plain files, atomically and
- * with a time limit, since the file system stands still while the membership changes.
+ * The HA manager's files below {@code /etc/pve}. They are read and written as plain files,
+ * atomically and with a timeout, since the file system blocks during a membership change.
  */
 @NullMarked
 package org.quorate.ha.files;

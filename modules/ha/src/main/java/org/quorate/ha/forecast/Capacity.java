@@ -12,26 +12,26 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * How many nodes may be lost together, whichever they are, so that every HA guest runs again:
- * memory, rules, storages and quorum all count.
+ * The failover capacity: how many arbitrary nodes may fail at once such that every HA guest is
+ * recovered. It considers memory, rules, storages and quorum.
  *
- * @param nodes how many
- * @param exact every set of nodes was tried; otherwise those with the most HA memory
- * @param open more nodes might be lost: it was not tried
- * @param broken what the loss of one node more would mean, for the first set that goes wrong; null
- *     = no set was tried that goes wrong
+ * @param nodes the number of tolerated node failures
+ * @param exact every set of nodes was simulated; otherwise only those with the most HA memory
+ * @param open more failures might be tolerated, but were not simulated
+ * @param broken the forecast for the first failing set with one more node; null = no simulated set
+ *     failed
  */
 public record Capacity(int nodes, boolean exact, boolean open, @Nullable Forecast broken) {
-  /** Sets of nodes that are tried for one number. */
+  /** The maximum number of node sets simulated per set size. */
   private static final int SETS_MAX = 60;
 
-  /** Guests times sets: what is tried within a second or two. */
+  /** Guests times sets: the amount that can be simulated within a second or two. */
   private static final int WORK_MAX = 8_000;
 
   /**
-   * What the cluster can bear as it is.
+   * Computes how many node failures the cluster currently tolerates.
    *
-   * @param most more nodes are not tried
+   * @param most the maximum number of failures to simulate
    */
   public static Capacity of(Situation situation, int most) {
     Forecasts forecasts = new Forecasts(situation, ForecastTimings.AT_ONCE);
@@ -71,7 +71,10 @@ public record Capacity(int nodes, boolean exact, boolean open, @Nullable Forecas
     return bytes;
   }
 
-  /** Sets of so many nodes, the heaviest first; false when there are more than asked for. */
+  /**
+   * Enumerates the node sets of that size, most heavily loaded first; returns false if there are
+   * more than requested.
+   */
   private static boolean choose(
       List<NodeName> nodes, int size, int max, List<SortedSet<NodeName>> sets) {
     int[] chosen = new int[size];
@@ -101,7 +104,7 @@ public record Capacity(int nodes, boolean exact, boolean open, @Nullable Forecas
     }
   }
 
-  /** For people: what can be borne, and what goes wrong beyond. */
+  /** For display: the tolerated failures, and what fails beyond them. */
   public String sentence() {
     String tolerated =
         nodes == 0
@@ -115,7 +118,7 @@ public record Capacity(int nodes, boolean exact, boolean open, @Nullable Forecas
     return tolerated + (broken == null ? "" : "; " + beyond());
   }
 
-  /** What goes wrong when one node more is lost; empty when nothing does. */
+  /** What fails if one more node is lost; empty if nothing does. */
   String beyond() {
     if (broken == null) {
       return "";

@@ -7,7 +7,10 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.ServiceId;
 
-/** Whether a cluster has come to rest after a loss: nothing moves and nothing is waited for. */
+/**
+ * Decides whether a cluster has reached a steady state after a failure: nothing is migrating or
+ * waiting.
+ */
 final class Convergence {
   private Convergence() {}
 

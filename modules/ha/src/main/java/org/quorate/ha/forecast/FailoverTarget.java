@@ -7,11 +7,11 @@ import org.quorate.model.Quoted;
 import org.quorate.model.ServiceId;
 
 /**
- * What the administrator promised: so many nodes may be lost. Parts of the line {@code ha} of
- * {@code /etc/pve/quorate.cfg}: {@code ha: absorb=1,enforce=refuse}.
+ * The configured number of node failures that the cluster must tolerate. It is set in the line
+ * {@code ha} of {@code /etc/pve/quorate.cfg}: {@code ha: absorb=1,enforce=refuse}.
  *
- * @param nodes {@code absorb}: 0 = nothing is promised, {@value #NODES_MAX} at most
- * @param refuse {@code enforce}: {@code refuse} what breaks it, or {@code warn} of it (default)
+ * @param nodes {@code absorb}: 0 = no requirement, at most {@value #NODES_MAX}
+ * @param refuse {@code enforce}: {@code refuse} a violation, or {@code warn} about it (default)
  */
 public record FailoverTarget(int nodes, boolean refuse) {
   static final int NODES_MAX = 9;
@@ -19,9 +19,9 @@ public record FailoverTarget(int nodes, boolean refuse) {
   public static final FailoverTarget NONE = new FailoverTarget(0, false);
 
   /**
-   * Reads the parts of the line; those unknown are left alone.
+   * Parses the line's properties, ignoring unknown ones.
    *
-   * @throws InvalidInput naming the part that is wrong
+   * @throws InvalidInput naming the invalid property
    */
   public static FailoverTarget of(Map<String, String> ha) {
     String nodes = ha.getOrDefault("absorb", "0");
@@ -46,7 +46,9 @@ public record FailoverTarget(int nodes, boolean refuse) {
     return capacity.nodes() >= nodes;
   }
 
-  /** Why the guest should not be started, with the remedy; empty when the promise is kept. */
+  /**
+   * Why the guest should not be started, with the remedy; empty if the requirement is still met.
+   */
   public Optional<String> objection(ServiceId sid, Capacity with) {
     if (isKeptBy(with)) {
       return Optional.empty();

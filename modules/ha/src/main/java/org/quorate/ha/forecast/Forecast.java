@@ -11,17 +11,17 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * What the loss of nodes would mean.
+ * The predicted consequences of a node failure.
  *
- * @param lost the nodes
- * @param votes of those that are left, with the witness
- * @param quorum votes that are needed
- * @param settled the cluster came to rest; false when it was given up
- * @param restarts guests of the lost nodes that run again, in the order of their starts
- * @param stranded guests that ran on the lost nodes and do not run again, and others that stop
- * @param moves guests of other nodes that move as a consequence
- * @param endsMs from the loss until the last guest runs again
- * @param witnessAway the cluster has a quorum device, which gives no votes now
+ * @param lost the failed nodes
+ * @param votes of the remaining nodes and the witness
+ * @param quorum the votes required
+ * @param settled the cluster reached a steady state; false if the simulation gave up
+ * @param restarts guests of the lost nodes that are recovered, in start order
+ * @param stranded guests of the lost nodes that are not recovered, and other guests that stop
+ * @param moves guests of other nodes that migrate as a consequence
+ * @param endsMs from the failure until the last guest runs again
+ * @param witnessAway the cluster has a quorum device that is not voting now
  * @param warnings about the fence devices of the lost nodes
  */
 public record Forecast(
@@ -37,13 +37,13 @@ public record Forecast(
     List<String> warnings) {
 
   /**
-   * A guest that runs again.
+   * A guest that is recovered.
    *
-   * @param orderedMs from the loss to the order to start it
-   * @param runsMs from the loss until it runs
-   * @param refusals nodes that could not start it before, each with the reason
-   * @param waits what the start order lets it wait for
-   * @param probe that looks at it; empty = none
+   * @param orderedMs from the failure to the start command
+   * @param runsMs from the failure until it runs
+   * @param refusals nodes that failed to start it first, each with the reason
+   * @param waits its waits due to the start order
+   * @param probe its health probe; empty = none
    * @param replica that it fails over to, on another node than {@code to} if it migrates
    *     afterwards; empty = its disks are shared
    * @param passedOver replicas that are newer than that one
@@ -78,23 +78,23 @@ public record Forecast(
   public record PassedOver(Replica replica, String why) {}
 
   /**
-   * A start that comes after others.
+   * A start that depends on other services.
    *
-   * @param rule of the start order, by its name
-   * @param inVain they were not ready within the rule's time
+   * @param rule the name of the start order rule
+   * @param inVain they were not ready within the rule's timeout
    */
   public record Wait(String rule, SortedSet<ServiceId> after, boolean inVain) {}
 
   /**
-   * A guest that does not run again by itself.
+   * A guest that is not recovered automatically.
    *
-   * @param why one sentence, with the remedy where there is one
+   * @param why one sentence, with the remedy if there is one
    * @param highlyAvailable it is under HA management
    */
   public record Stranded(
       ServiceId sid, String name, NodeName from, boolean highlyAvailable, String why) {}
 
-  /** A guest that moves although its node is there. */
+  /** A guest that migrates although its node has not failed. */
   public record Move(ServiceId sid, String name, NodeName from, NodeName to) {}
 
   public Forecast {
@@ -104,17 +104,17 @@ public record Forecast(
     warnings = List.copyOf(warnings);
   }
 
-  /** Whether those left may go on at all. */
+  /** Whether the remaining nodes have quorum. */
   public boolean quorate() {
     return votes >= quorum;
   }
 
-  /** Whether every HA guest that ran runs again. */
+  /** Whether every HA guest that was running is recovered. */
   public boolean everyHaGuestRuns() {
     return quorate() && settled && stranded.stream().noneMatch(Stranded::highlyAvailable);
   }
 
-  /** What the loss of these nodes, together and at once, would mean. */
+  /** Forecasts the simultaneous failure of these nodes. */
   public static Forecast of(Situation situation, Set<NodeName> lost, ForecastTimings pace) {
     return new Forecasts(situation, pace).losing(new TreeSet<>(lost));
   }

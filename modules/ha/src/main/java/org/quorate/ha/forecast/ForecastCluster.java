@@ -34,23 +34,23 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * The copy of a cluster in which a forecast is played: its files, locks and guests, and what its
- * nodes' daemons did so far. Time passes only from one event to the next.
+ * The simulated cluster on which a forecast runs: its files, locks and guests, and its daemons'
+ * actions so far. Time advances from one event to the next.
  */
 final class ForecastCluster {
   /** More rounds of all daemons together mean that the cluster does not settle. */
   private static final int ROUNDS_MAX = 200_000;
 
-  /** What clocks may differ, and the round in which the promise is seen to be over. */
+  /** Covers clock drift, and the round that detects the lease's expiry. */
   private static final long LEASE_MARGIN_MS = 1_000;
 
-  /** The end of a move that has not gone on yet. */
+  /** The end time of a migration that is suspended. */
   private static final long STANDS_STILL = Long.MAX_VALUE;
 
-  /** Before the rehearsal began. */
+  /** A time before the simulation began. */
   static final long LONG_AGO_MS = -86_400_000;
 
-  /** One work on a guest, from its order to its end. */
+  /** One guest operation, from its command to its completion. */
   record GuestAction(
       ServiceId sid,
       NodeName node,
@@ -58,14 +58,14 @@ final class ForecastCluster {
       long orderedMs,
       long endMs,
       @Nullable String refusal) {
-    /** The same, ending then if it stood still. */
+    /** Returns a copy that ends at that time if it was suspended. */
     GuestAction goingOn(long newEndMs) {
       return endMs == STANDS_STILL
           ? new GuestAction(sid, node, work, orderedMs, newEndMs, refusal)
           : this;
     }
 
-    /** Where the guest is to be. */
+    /** The guest's destination node. */
     NodeName at() {
       NodeName target = work.job().target();
       return target == null ? node : target;
@@ -78,7 +78,7 @@ final class ForecastCluster {
   final ForecastTimings pace;
   final GuestFit fit;
 
-  /** The rehearsal's clock; only ever moves on. */
+  /** The simulation's clock; monotonic. */
   long nowMs;
 
   /** What the master wrote last. */
@@ -87,7 +87,10 @@ final class ForecastCluster {
   final TreeMap<NodeName, LrmStatus> lrms;
   final TreeMap<ServiceId, ServiceConfig> services;
 
-  /** Rules, loads and replicas; replaced when groups become rules and when replicas age or move. */
+  /**
+   * Rules, loads and replicas; replaced when groups are converted to rules and when replicas age or
+   * move.
+   */
   PlacementReading placement;
 
   /** Guests that run on each node, lost ones included until they are recovered. */
@@ -96,13 +99,13 @@ final class ForecastCluster {
   /** Nodes without power; none comes back. */
   final TreeSet<NodeName> lost = new TreeSet<>();
 
-  /** Lost nodes whose proof is there by now. */
+  /** Lost nodes that are proven off by now. */
   final Set<NodeName> provenOff = new HashSet<>();
 
-  /** Ended work on guests, in order. */
+  /** Completed guest operations, in order. */
   final List<GuestAction> done = new ArrayList<>();
 
-  /** Work on guests that goes on. */
+  /** Guest operations in progress. */
   final List<GuestAction> underWay = new ArrayList<>();
 
   final List<OrderRule> order;
@@ -113,31 +116,35 @@ final class ForecastCluster {
   /** The replica that each guest was recovered from since the loss. */
   final Map<ServiceId, Forecast.Replica> failovers = new HashMap<>();
 
-  /** The newer replicas that those recoveries passed over. */
+  /** The newer replicas that those recoveries skipped. */
   final Map<ServiceId, List<Forecast.PassedOver>> passedOver = new HashMap<>();
 
-  /** When the nodes were lost, which is the present of the situation; empty before. */
+  /** When the nodes failed, which corresponds to the situation's current time; empty until then. */
   private OptionalLong lossMs = OptionalLong.empty();
 
   /** When each guest last came up. */
   private final Map<ServiceId, Long> startedMs = new HashMap<>();
 
-  /** When each lost node's proof comes; gone when it is there. */
+  /** When each lost node will be proven off; removed once it is. */
   private final Map<NodeName, Long> proofsMs = new HashMap<>();
 
-  /** Who holds each lock, and since when it was last touched. */
+  /** Each lock's holder and last refresh time. */
   private final Map<LockName, Held> locks = new HashMap<>();
 
-  /** Of the nodes that live. */
+  /** The daemons of the surviving nodes. */
   private final TreeMap<NodeName, ForecastDaemons> daemons = new TreeMap<>();
 
-  /** Counts up, so that each round draws other numbers, the same in every rehearsal. */
+  /**
+   * Incremented so that each round gets different random numbers, reproducibly in every simulation.
+   */
   private long entropy;
 
-  /** Rounds so far, for the limit on them. */
+  /** The rounds so far, to enforce their limit. */
   private int rounds;
 
-  /** Whether moves begin and get no further; on during {@link #playWithoutMoves} alone. */
+  /**
+   * Whether migrations are suspended after they begin; true only during {@link #playWithoutMoves}.
+   */
   private boolean nothingMoves;
 
   ForecastCluster(Situation situation, ForecastTimings pace) {
@@ -172,7 +179,7 @@ final class ForecastCluster {
             });
   }
 
-  /** The same cluster again, so that several things can be tried from one moment on. */
+  /** Copies the cluster, so that several scenarios can start from the same state. */
   ForecastCluster copy() {
     ForecastCluster copy = new ForecastCluster(situation, pace);
     copy.nowMs = nowMs;
@@ -192,7 +199,7 @@ final class ForecastCluster {
     return copy;
   }
 
-  /** These nodes are gone from this moment on. */
+  /** Fails these nodes now. */
   void lose(Set<NodeName> nodes) {
     lossMs = OptionalLong.of(nowMs);
     lost.addAll(nodes);
@@ -205,7 +212,7 @@ final class ForecastCluster {
     wakeAll();
   }
 
-  /** After what time the node is proven off; empty = never, so that its lock has to run out. */
+  /** The time until the node is proven off; empty = never, so its lock must expire. */
   private OptionalLong proofMs(NodeName node) {
     Situation.Member member = situation.members().get(node);
     if (pace.everyNodeProven()) {
@@ -221,14 +228,17 @@ final class ForecastCluster {
         : OptionalLong.empty();
   }
 
-  /** Plays until this moment; guests start and stop, and moves begin and get no further. */
+  /**
+   * Simulates until this time; guests start and stop, but migrations are suspended after they
+   * begin.
+   */
   void playWithoutMoves(long untilMs) {
     nothingMoves = true;
     var unused = play(untilMs, false);
     nothingMoves = false;
   }
 
-  /** Plays until nothing more is to come, or this moment; false when it never settles. */
+  /** Simulates until a steady state or this time; returns false if the cluster never settles. */
   boolean playUntilRest(long untilMs) {
     return play(untilMs, true);
   }
@@ -272,7 +282,7 @@ final class ForecastCluster {
     placement = placement.with(placement.replicas().afterFailover(sid, to));
   }
 
-  /** Keeps what the manager says about replicas that it passes over. */
+  /** Records the manager's reports about skipped replicas. */
   void report(HaEvent event) {
     if (event.event().equals(NodeReasons.REPLICA_PASSED_OVER)
         && event.fields().get("service") instanceof ServiceId sid
@@ -283,7 +293,10 @@ final class ForecastCluster {
     }
   }
 
-  /** With its age at the loss: later the guest writes nothing that could be lost. */
+  /**
+   * The replica with its age at the failure: after that the guest writes nothing that could be
+   * lost.
+   */
   private Forecast.Replica replica(ServiceId sid, NodeName node) {
     ReplicaPlacement atLoss =
         placement.replicas().at(situation.placement().replicas().nowSeconds());
@@ -357,20 +370,27 @@ final class ForecastCluster {
     return running.computeIfAbsent(node, same -> new TreeSet<>());
   }
 
-  /** When the guest answers whoever looks; what ran when the rehearsal began does. */
+  /**
+   * When the guest starts to pass probes; guests running at the start of the simulation already do.
+   */
   long servesAtMs(ServiceId sid) {
     Long started = startedMs.get(sid);
     return started == null ? LONG_AGO_MS : started + pace.readyMs();
   }
 
-  /** A rule holds a start back: remembered by its name, with all it named at first. */
+  /**
+   * Records that a rule delays a start, by the rule's name and with all its initial dependencies.
+   */
   void waits(StartWait wait) {
     waited
         .computeIfAbsent(wait.service(), same -> new TreeMap<>())
         .merge(wait.rule(), wait, (old, now) -> old.sinceMs() == now.sinceMs() ? old : now);
   }
 
-  /** A start on the node that waits for an obstacle, or for ever for what does not run. */
+  /**
+   * Whether a start on the node waits for an obstacle, or indefinitely for a service that is not
+   * running.
+   */
   boolean waitsInVain(ServiceId sid, NodeName node) {
     if (placement.starts().obstacle(sid, node).isPresent() && !runs(sid)) {
       return true;
@@ -384,7 +404,7 @@ final class ForecastCluster {
     return running.values().stream().anyMatch(there -> there.contains(sid));
   }
 
-  /** A daemon orders work on a guest; whether it will succeed is known from the start. */
+  /** Starts a guest operation for a daemon; its outcome is determined immediately. */
   void order(NodeName node, LrmCommand.Work work) {
     ServiceId sid = work.job().service();
     Optional<String> refusal =
@@ -406,7 +426,7 @@ final class ForecastCluster {
     underWay.add(new GuestAction(sid, node, work, nowMs, endMs, refusal.orElse(null)));
   }
 
-  /** A guest that does not run needs no memory where it goes. */
+  /** A stopped guest needs no memory on its target. */
   private Optional<String> refusalToMove(ServiceId sid, NodeName node, @Nullable NodeName target) {
     if (target == null) {
       return Optional.of("it has no target");
@@ -457,7 +477,7 @@ final class ForecastCluster {
     locks.computeIfPresent(lock, (same, held) -> held.node().equals(node) ? null : held);
   }
 
-  /** A fencer's work is done when it has the lock: the next one may need it too. */
+  /** Fencing is complete once the lock is acquired, and the next fencer may need the lock too. */
   void releaseOthers(NodeName node) {
     locks
         .entrySet()
@@ -468,7 +488,7 @@ final class ForecastCluster {
                     && !lock.getKey().equals(LockName.agent(node)));
   }
 
-  /** What every node has seen of the others. A foreign master counts from its own beginning. */
+  /** Every node's observations of the others. A foreign master counts only from its own start. */
   PresenceHistory attendance() {
     Map<NodeName, Long> absentSinceMs = new HashMap<>();
     if (lossMs.isPresent() && !pace.equals(ForecastTimings.ROUNDS)) {

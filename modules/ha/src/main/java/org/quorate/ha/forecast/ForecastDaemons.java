@@ -23,15 +23,15 @@ import org.quorate.ha.status.ManagerStatus;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** The CRM and the LRM of one node of a rehearsal, and when each has its next round. */
+/** The CRM and the LRM of one simulated node, and the time of each one's next round. */
 final class ForecastDaemons {
-  /** Where time does not matter, nobody waits for a worker. */
+  /** In untimed simulations no job waits for a worker. */
   private static final int UNLIMITED = Integer.MAX_VALUE;
 
   private final ForecastCluster world;
   private final NodeName node;
 
-  /** Ended jobs that the LRM does not know of yet; its next round takes them. */
+  /** Finished jobs not yet passed to the LRM; its next round consumes them. */
   private final List<FinishedJob> finished = new ArrayList<>();
 
   /** The CRM's memory; replaced by each of its rounds. */
@@ -40,7 +40,7 @@ final class ForecastDaemons {
   /** The LRM's memory; replaced by each of its rounds. */
   private LrmMemory lrm = LrmMemory.initial();
 
-  /** What its start order remembers. */
+  /** The node's start order state. */
   private ForecastStartOrder order;
 
   /** When the CRM's next round is due; sooner when it is woken. */
@@ -76,7 +76,7 @@ final class ForecastDaemons {
     crmAtMs = Math.min(crmAtMs, world.nowMs + world.pace.reactionMs());
   }
 
-  /** Others do not care for news of LRMs. */
+  /** Wakes only a master; other CRMs ignore LRM updates. */
   void wakeMaster() {
     if (crm.state() == CrmState.MASTER) {
       wakeCrm();
@@ -87,7 +87,7 @@ final class ForecastDaemons {
     lrmAtMs = Math.min(lrmAtMs, world.nowMs + world.pace.reactionMs());
   }
 
-  /** Another node told that something is ready. */
+  /** Called when another node reports a service as ready. */
   void wakeIfWaiting() {
     if (!order.waiting().isEmpty()) {
       wakeLrm();
@@ -104,7 +104,7 @@ final class ForecastDaemons {
     lrmAtMs = Math.min(lrmAtMs, world.nowMs + world.pace.reactionMs());
   }
 
-  /** The rounds that are due; how many they were. */
+  /** Runs the rounds that are due, and returns their number. */
   int work() {
     int rounds = 0;
     if (crmAtMs <= world.nowMs) {
@@ -171,7 +171,7 @@ final class ForecastDaemons {
     done.commands().forEach(this::carryOut);
   }
 
-  /** By the start order, or for an obstacle that the node reports. */
+  /** The services waiting for the start order or for an obstacle that the node reports. */
   private Set<ServiceId> waiting() {
     Set<ServiceId> waiting = new HashSet<>(order.waiting());
     waiting.addAll(world.placement.starts().report(node).obstacles().keySet());

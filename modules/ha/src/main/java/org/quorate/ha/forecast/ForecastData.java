@@ -11,7 +11,9 @@ import org.quorate.model.ServiceId;
 public final class ForecastData {
   private ForecastData() {}
 
-  /** Times are seconds from the loss; {@code text} is all of it for people. */
+  /**
+   * Times are seconds since the failure; {@code text} is the whole forecast in human-readable form.
+   */
   public static Map<String, Object> of(Forecast forecast) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("lost", forecast.lost().stream().map(NodeName::value).toList());

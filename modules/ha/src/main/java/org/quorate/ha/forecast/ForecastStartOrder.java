@@ -16,15 +16,18 @@ import org.quorate.ha.status.LrmStatus;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** The start order on one node of a rehearsal: what its LRM tells the others, and what waits. */
+/**
+ * The start order on one simulated node: the ready services that its LRM publishes, and the waiting
+ * starts.
+ */
 final class ForecastStartOrder {
   private final ForecastCluster world;
   private final NodeName node;
 
-  /** The machine's; replaced by each look. */
+  /** The state machine's memory; replaced by each evaluation. */
   private StartOrder.Memory memory;
 
-  /** Looks that will have found a guest ready by the next round. */
+  /** Probes that will have succeeded by the next round. */
   private Set<ReadyWatch.Look> answers = Set.of();
 
   /** The last decision. */
@@ -33,7 +36,7 @@ final class ForecastStartOrder {
   /** The last decision. */
   private Map<ServiceId, List<StartWait>> waiting = Map.of();
 
-  /** Of a node as it is found: what runs there has run for long. */
+  /** For a node in its initial state: its running guests count as having run for a long time. */
   ForecastStartOrder(ForecastCluster world, NodeName node) {
     this.world = world;
     this.node = node;
@@ -57,7 +60,9 @@ final class ForecastStartOrder {
     return waiting.keySet();
   }
 
-  /** What the start waits for until something happens; empty = nothing, or only for some time. */
+  /**
+   * The services that the start waits for indefinitely; empty = none, or the wait has a timeout.
+   */
   Set<ServiceId> waitsForEver(ServiceId sid) {
     Set<ServiceId> after = new TreeSet<>();
     for (StartWait wait : waiting.getOrDefault(sid, List.of())) {
@@ -68,7 +73,10 @@ final class ForecastStartOrder {
     return after;
   }
 
-  /** Looks anew, before each round of the LRM; whether an answer makes another round necessary. */
+  /**
+   * Re-evaluates the order before each LRM round; returns whether a probe result requires another
+   * round.
+   */
   boolean look() {
     if (world.order.isEmpty()) {
       return false;
@@ -113,9 +121,7 @@ final class ForecastStartOrder {
     return status.telling(ready);
   }
 
-  /**
-   * The rules where time does not matter: what runs is ready, and nobody waits in vain for long.
-   */
+  /** The rules for untimed simulations: a running service is ready, and timeouts are short. */
   static List<OrderRule> atOnce(List<OrderRule> rules) {
     return rules.stream()
         .map(

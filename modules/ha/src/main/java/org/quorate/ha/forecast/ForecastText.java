@@ -8,11 +8,11 @@ import java.util.Objects;
 import java.util.Optional;
 import org.quorate.ha.placement.ReplicatedGuest;
 
-/** A forecast as people read it. */
+/** A forecast as human-readable text. */
 public final class ForecastText {
   private ForecastText() {}
 
-  /** Lines without their ends. */
+  /** The lines, without line terminators. */
   public static List<String> of(Map<?, ?> forecast) {
     List<String> lines = new ArrayList<>();
     List<?> restarts = rows(forecast, "restarts");

@@ -23,20 +23,20 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * Several forecasts from one moment: the cluster is brought to it once. Until then nothing moves,
- * for a loss meets guests where they are now.
+ * Computes several forecasts from one starting state, which is simulated only once. No guest
+ * migrates before that point, because a failure hits guests where they are now.
  */
 public final class Forecasts {
-  /** A new master learns who is there, and what is under way ends. */
+  /** Time for a new master to learn the membership, and for operations in progress to end. */
   private static final long BEFORE_MS = 25_000;
 
-  /** Locks, fencing and the tries of failing starts take minutes; longer means never. */
+  /** Lock expiry, fencing and start retries take minutes; anything slower counts as never. */
   private static final long AFTER_MS = 1_800_000;
 
   private final Situation situation;
   private final ForecastCluster before;
 
-  /** The cluster at rest, from which each forecast starts; made by the first one. */
+  /** The steady state from which each forecast starts; computed by the first forecast. */
   private @Nullable ForecastCluster calm;
 
   public Forecasts(Situation situation, ForecastTimings pace) {
@@ -47,7 +47,7 @@ public final class Forecasts {
     }
   }
 
-  /** What the loss of these nodes would mean. */
+  /** Forecasts the failure of these nodes. */
   public Forecast losing(SortedSet<NodeName> lost) {
     SortedSet<NodeName> left = new TreeSet<>(situation.online());
     left.removeAll(lost);
@@ -61,7 +61,7 @@ public final class Forecasts {
     return new Story(after, lost).told(count, settled && Convergence.isOver(after));
   }
 
-  /** What the loss of each node that is there would mean, one at a time. */
+  /** Forecasts the failure of each online node, one at a time. */
   public List<Forecast> losingEach() {
     return situation.online().stream().map(node -> losing(new TreeSet<>(Set.of(node)))).toList();
   }
@@ -112,7 +112,7 @@ public final class Forecasts {
         : "no quorum is left: nothing is started";
   }
 
-  /** The cluster as it comes to rest without a loss: what moves there moves anyway. */
+  /** The steady state without a failure; migrations in it would happen anyway. */
   private ForecastCluster calm() {
     ForecastCluster known = calm;
     if (known == null) {
@@ -132,7 +132,7 @@ public final class Forecasts {
     return config == null ? home : config.home();
   }
 
-  /** Reads out of a played rehearsal what became of every guest. */
+  /** Extracts each guest's outcome from a completed simulation. */
   private final class Story {
     private final ForecastCluster after;
     private final SortedSet<NodeName> lost;

@@ -8,7 +8,10 @@ import org.quorate.ha.situation.Situation;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Whether a guest can run on a node: its disks and devices are there, and memory enough. */
+/**
+ * Checks whether a guest can run on a node: its disks and devices are available, and there is
+ * enough memory.
+ */
 final class GuestFit {
   private final Situation situation;
 
@@ -16,7 +19,7 @@ final class GuestFit {
     this.situation = situation;
   }
 
-  /** Why the guest cannot run there, whatever else does; empty when it can. */
+  /** Why the guest cannot run on the node, regardless of other guests; empty if it can. */
   Optional<String> barrier(ServiceId sid, NodeName node) {
     Situation.Guest guest = situation.guests().get(sid);
     if (guest == null || guest.home().equals(node)) {
@@ -37,7 +40,8 @@ final class GuestFit {
   }
 
   /**
-   * Why the guest does not fit beside these; empty when it does, or the node's memory is unknown.
+   * Why the guest does not fit alongside these guests; empty if it fits, or the node's memory is
+   * unknown.
    */
   Optional<String> lackOfMemory(ServiceId sid, NodeName node, Collection<ServiceId> there) {
     Long memory = memory(node);

@@ -1,7 +1,7 @@
 /**
- * What would happen: the machines of CRM and LRM run on a copy of a real cluster, in which nodes
- * are lost. {@link org.quorate.ha.situation.Situation} is what they start from, {@link
- * org.quorate.ha.forecast.Forecast} what becomes of it. JDK only: no clock, file or thread.
+ * Failure forecasts: the CRM and LRM state machines run on a copy of a real cluster in which nodes
+ * fail. {@link org.quorate.ha.situation.Situation} is the input, and {@link
+ * org.quorate.ha.forecast.Forecast} the result. JDK only: no clock, file or thread.
  */
 @org.jspecify.annotations.NullMarked
 package org.quorate.ha.forecast;

@@ -25,26 +25,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
-/** Guests of this node by way of quorate-api; whether one runs is seen at its process. */
+/** Controls this node's guests through quorate-api; a guest's process shows whether it runs. */
 public final class ApiGuests implements Guests {
   private static final Logger LOG = LoggerFactory.getLogger(ApiGuests.class);
   private static final Duration POLL = Duration.ofMillis(100);
 
-  /** While quorate-api restarts; it listens again within seconds. */
+  /** Covers a restart of quorate-api, which listens again within seconds. */
   private static final Duration ABSENT_MAX = Duration.ofSeconds(60);
 
-  /** A start or a shutdown beyond its own timeout; a migration may take hours. */
+  /** The allowance for a start or shutdown beyond its own timeout; a migration may take hours. */
   private static final Duration TASK_MARGIN = Duration.ofSeconds(240);
 
   private static final Duration MOVE_MAX = Duration.ofHours(12);
 
-  /** A daemon that takes over a migration brings it to an end within this. */
+  /** A daemon that takes over a migration finishes it within this time. */
   private static final Duration SETTLING_MAX = Duration.ofSeconds(120);
 
-  /** QEMU's states from which a guest goes on. */
+  /** QEMU run states from which a guest can resume. */
   private static final Set<String> PAUSED = Set.of("paused", "io-error");
 
-  /** Between two starts of a guest with a hook script that has an obstacle. */
+  /** The interval between start attempts of a guest that has a hook script and an obstacle. */
   private static final Duration HOOK_PAUSE = Duration.ofSeconds(60);
 
   private static final String START = "/status/start";
@@ -61,7 +61,7 @@ public final class ApiGuests implements Guests {
   private final Failures failures;
   private final Set<String> cancelled = ConcurrentHashMap.newKeySet();
 
-  /** How long quorate-api gives each guest's start, as of its last check: large ones take long. */
+  /** Each guest's start timeout in quorate-api, as of its last check; large guests take long. */
   private final Map<ServiceId, Duration> startLimits = new ConcurrentHashMap<>();
 
   /** When each guest's last start ended. */
@@ -70,13 +70,13 @@ public final class ApiGuests implements Guests {
   /** Moves a stopped guest without quorate-api; false when that is not possible. */
   private final BiPredicate<ServiceId, NodeName> directMove;
 
-  /** Hears why work on a guest failed. */
+  /** Receives the reason why a guest operation failed. */
   @FunctionalInterface
   public interface Failures {
     /**
-     * Tells.
+     * Reports a failure.
      *
-     * @param why as quorate-api says it
+     * @param why the message from quorate-api
      */
     void failed(ServiceId sid, String why);
   }
@@ -91,7 +91,7 @@ public final class ApiGuests implements Guests {
     this(api, run, self, nodes, tasks, failures, (sid, target) -> false);
   }
 
-  /** The same, where a stopped guest can leave while quorate-api is down. */
+  /** As above, but a stopped guest can be relocated while quorate-api is down. */
   public ApiGuests(
       LocalApi api,
       Path run,
@@ -242,9 +242,10 @@ public final class ApiGuests implements Guests {
   }
 
   /**
-   * Whether the guest arrived although its task failed: a task ends with the daemon that carries it
-   * out, and the next daemon goes on with the migration, to one of its ends. That it is not here is
-   * no proof, for /etc/pve may be away: it has arrived when its file is seen there.
+   * Whether the guest arrived although its task failed. A task ends with the daemon that runs it,
+   * and the next daemon completes or aborts the migration. The guest's absence here is no proof,
+   * because /etc/pve may be unavailable: it has arrived only when its configuration is seen on the
+   * target.
    */
   private boolean arrived(ServiceId sid, NodeName target) {
     Path there = nodes.resolve(target.value()).resolve("qemu-server").resolve(sid.name() + ".conf");
@@ -308,8 +309,8 @@ public final class ApiGuests implements Guests {
   }
 
   /**
-   * Waits for a task of this kind that was begun before and not seen to end, also by an earlier
-   * daemon; empty when there is none.
+   * Waits for an unfinished task of this kind, including one started by an earlier daemon; empty if
+   * there is none.
    */
   private Optional<Boolean> awaitEarlier(ServiceId sid, String action, Duration limit) {
     return tasks
@@ -323,7 +324,7 @@ public final class ApiGuests implements Guests {
                     () -> upid.equals(TaskRecord.UNKNOWN) ? active(sid, action) : upid));
   }
 
-  /** Starts a task and waits for its end; true when it ended well. */
+  /** Starts a task and waits for it; returns true on success. */
   private boolean task(ServiceId sid, String action, Map<String, String> given, Duration limit) {
     Map<String, String> parameters = new LinkedHashMap<>(given);
     parameters.put("skiplock", "1");
@@ -342,7 +343,10 @@ public final class ApiGuests implements Guests {
         });
   }
 
-  /** What is surely over is forgotten; of anything else it stays known that it may go on. */
+  /**
+   * Removes the record of a task that has definitely ended; any other task stays recorded as
+   * possibly running.
+   */
   private boolean attempt(ServiceId sid, String action, Duration limit, Callable<String> begin) {
     try {
       String upid = begin.call();
@@ -371,7 +375,7 @@ public final class ApiGuests implements Guests {
     failures.failed(sid, action.substring(action.lastIndexOf('/') + 1) + " failed: " + why);
   }
 
-  /** A task that takes too long is asked to end. */
+  /** Asks a task to stop when it exceeds its timeout. */
   private boolean awaitEnd(ServiceId sid, String action, String upid, Duration limit)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
@@ -397,7 +401,10 @@ public final class ApiGuests implements Guests {
     return false;
   }
 
-  /** The running task of this kind whose beginning was not answered; empty text when none runs. */
+  /**
+   * The running task of this kind whose start request got no response; an empty string if none
+   * runs.
+   */
   private String active(ServiceId sid, String action) throws IOException, InterruptedException {
     Map<String, String> filter = Map.of("source", "active", "vmid", sid.name());
     for (JsonNode row : whenPresent("GET", node + "/tasks", filter)) {

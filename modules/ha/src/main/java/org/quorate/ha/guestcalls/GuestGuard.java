@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops this node's HA guests when their node lost its cluster. Which guests these are is kept in a
- * file, for a daemon that is started while {@code /etc/pve} is away.
+ * Stops this node's HA guests when the node has lost contact with the cluster. The guest list is
+ * kept in a file, for a daemon that starts while {@code /etc/pve} is unavailable.
  */
 public final class GuestGuard {
   private static final Logger LOG = LoggerFactory.getLogger(GuestGuard.class);
@@ -27,10 +27,10 @@ public final class GuestGuard {
   private final Path record;
   private final GuestProcesses processes;
 
-  /** Asks the LRM's jobs; set once when the daemon is wired. */
+  /** Queries the LRM's jobs; set once when the daemon is wired. */
   private final AtomicReference<BooleanSupplier> startUnderWay = new AtomicReference<>(() -> false);
 
-  /** Empty when they cannot be read: then nobody can say that none runs. */
+  /** Empty if the list is unreadable; it is then impossible to prove that no guest runs. */
   private volatile Optional<Set<ServiceId>> guests;
 
   /**
@@ -42,15 +42,18 @@ public final class GuestGuard {
     this.guests = read(record);
   }
 
-  /** Says whether a guest may still come up by an order that was given before; asks it to end. */
+  /**
+   * Sets the callback that reports whether an earlier command may still start a guest, and cancels
+   * that command.
+   */
   public void ordersBy(BooleanSupplier cancelStarts) {
     startUnderWay.set(cancelStarts);
   }
 
   /**
-   * These are the node's HA guests from now on; call it before one of them is started.
+   * Records the node's HA guests; call before any of them is started.
    *
-   * @throws IOException when that cannot be written down: start nothing new then
+   * @throws IOException if the list cannot be written; no further guest may be started then
    */
   public void protect(Set<ServiceId> now) throws IOException {
     if (!guests.equals(Optional.of(now))) {
@@ -62,17 +65,18 @@ public final class GuestGuard {
   }
 
   /**
-   * Kills what runs of them.
+   * Kills the running HA guests.
    *
-   * @return whether none runs and none is about to; call again otherwise
+   * @return whether none runs and none is about to start; call again otherwise
    */
   public boolean stopAll() {
-    // In this order: what is not under way now cannot come up later, for nothing new may start.
+    // Order matters: no new start is allowed, so a guest that is not starting now cannot come up
+    // later.
     boolean coming = startUnderWay.get().getAsBoolean();
     return guests.map(known -> processes.stop(known, LOOK_MS)).orElse(false) && !coming;
   }
 
-  /** Whom such a file names; empty when it cannot be read. */
+  /** The guests listed in such a file; empty if it cannot be read. */
   public static Optional<Set<ServiceId>> read(Path record) {
     try {
       return Optional.of(

@@ -21,15 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the LRM's jobs beside its rounds, each on a thread of its own; their ends are fetched
- * by the next round. How many run at once is the machine's business ({@code max_workers}). Jobs are
- * written down from their beginning until their result was told, so that a daemon that is started
- * again waits for them instead of beginning them twice.
+ * Executes the LRM's jobs outside its rounds, each on its own thread; the next round collects the
+ * results. The state machine limits their concurrency ({@code max_workers}). Jobs are recorded from
+ * their start until their result is published, so a restarted daemon waits for them instead of
+ * starting them twice.
  */
 public final class GuestJobs {
   private static final Logger LOG = LoggerFactory.getLogger(GuestJobs.class);
 
-  /** What does not serve rarely shuts down either. */
+  /** An unresponsive guest rarely shuts down cleanly either. */
   private static final int UNHEALTHY_STOP_SECONDS = 20;
 
   private final Guests guests;
@@ -37,18 +37,18 @@ public final class GuestJobs {
   private final Runnable wake;
   private final JobRecord record;
 
-  /** Jobs with a thread of their own now. */
+  /** Jobs that currently have a thread. */
   private final Set<Job> running = new HashSet<>();
 
-  /** Ended jobs that no round has fetched yet. */
+  /** Finished jobs that no round has collected yet. */
   private final List<FinishedJob> finished = new ArrayList<>();
 
-  /** Begun, and not told yet. */
+  /** Started jobs whose result is not published yet. */
   private final Map<Job, Optional<Boolean>> open = new LinkedHashMap<>();
 
   /**
-   * @param mayStart whether this node's lease is young enough; asked right before a start
-   * @param wake called when a job ended
+   * @param mayStart whether this node's lease is fresh enough; checked immediately before a start
+   * @param wake called when a job has finished
    * @param record survives this process but not a reboot: {@code /run/quorate/ha-jobs}
    */
   public GuestJobs(Guests guests, BooleanSupplier mayStart, Runnable wake, Path record) {
@@ -59,8 +59,8 @@ public final class GuestJobs {
   }
 
   /**
-   * Starts the job's guest, unless that can only fail. An obstacle that shows up during the start
-   * makes its failure not count either.
+   * Starts the job's guest, unless the start is certain to fail. A failure does not count if an
+   * obstacle appears during the start.
    *
    * @param proven see {@link Guests#start(ServiceId, boolean)}
    * @param blocked checks now whether something keeps a guest from starting here
@@ -82,7 +82,7 @@ public final class GuestJobs {
     begin(job, () -> guests.stop(job.service(), job.timeoutSeconds()));
   }
 
-  /** Stops a guest that should run and serve, and does not serve; not what the job wants. */
+  /** Stops a running but unhealthy guest; this is not the job's target state. */
   public void stopUnhealthy(Job job) {
     begin(
         job,
@@ -97,9 +97,9 @@ public final class GuestJobs {
   }
 
   /**
-   * Goes on with what an earlier daemon began. Call it once, before anything else.
+   * Resumes the jobs of an earlier daemon. Call once, before anything else.
    *
-   * @return the jobs whose ends will be told
+   * @return the jobs whose results will be reported
    */
   public Map<ServiceId, Job> takeOver() {
     Map<ServiceId, Job> left = new TreeMap<>();
@@ -138,14 +138,14 @@ public final class GuestJobs {
     }
   }
 
-  /** The ends since the last call. */
+  /** The jobs that finished since the last call. */
   public synchronized List<FinishedJob> takeFinished() {
     List<FinishedJob> taken = List.copyOf(finished);
     finished.clear();
     return taken;
   }
 
-  /** The master can read the results of these. */
+  /** Called once the master can read the results of these jobs. */
   public synchronized void told(List<FinishedJob> ends) {
     boolean fewer = false;
     for (FinishedJob end : ends) {
@@ -157,8 +157,9 @@ public final class GuestJobs {
   }
 
   /**
-   * Whether a job that may bring up a guest on this node goes on; asks quorate-api to end it. False
-   * while the lease is too old to start means: nothing comes up any more.
+   * Returns whether a job that may start a guest on this node is still running, and asks
+   * quorate-api to cancel it. False while the lease is too old for starts means that no guest can
+   * come up any more.
    */
   public boolean cancelStarts() {
     List<Job> starting;
@@ -181,7 +182,7 @@ public final class GuestJobs {
     launch(job, () -> new FinishedJob(job, work.getAsBoolean()));
   }
 
-  /** A job that goes on already (its round was repeated) is not begun twice. */
+  /** A job that is already running, because its round was repeated, is not started twice. */
   private synchronized void launch(Job job, Supplier<FinishedJob> work) {
     if (running.add(job)) {
       open.put(job, Optional.empty());

@@ -20,15 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends guests' processes without asking anybody, and proves that they ended. A process is held by a
- * descriptor of the kernel (pidfd), which never means another one; it has ended when all its
- * threads have, not when a signal was sent. Works without {@code /etc/pve} and without quorate-api.
+ * Kills guest processes directly, and proves that they have exited. A process is tracked by a
+ * pidfd, which never refers to another process. It has exited when all its threads have, not when a
+ * signal was sent. Works without {@code /etc/pve} and without quorate-api.
  */
 public final class GuestProcesses implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GuestProcesses.class);
   private static final int NO_SUCH_PROCESS = 3;
 
-  /** The directory, and the guest's number. */
+  /** Captures the directory and the VMID. */
   private static final Pattern PID_FILE = Pattern.compile("(.*)/([1-9][0-9]{2,8})\\.pid");
 
   private final Path run;
@@ -41,8 +41,8 @@ public final class GuestProcesses implements AutoCloseable {
 
   /**
    * @param run guests' pid files
-   * @param proc of the kernel
-   * @param containers where the kernel shows containers' groups, a directory for each
+   * @param proc the procfs mount
+   * @param containers the parent of the containers' cgroups, with one directory each
    */
   public GuestProcesses(Path run, Path proc, Path containers) {
     this.run = run;
@@ -55,7 +55,7 @@ public final class GuestProcesses implements AutoCloseable {
   }
 
   /**
-   * Kills whatever of these guests runs, and waits a little.
+   * Kills those of these guests that run, and waits briefly.
    *
    * @return whether it is proven that none of them runs; call again otherwise
    */
@@ -139,8 +139,8 @@ public final class GuestProcesses implements AutoCloseable {
   }
 
   /**
-   * The number of the guest whose QEMU has this command line, by its pid file. Others may keep
-   * files of the same name elsewhere.
+   * The VMID of the guest whose QEMU has this command line, from its pid file. Other programs may
+   * keep files of the same name elsewhere.
    */
   Optional<String> vmid(List<String> words) {
     int option = words.indexOf("-pidfile");
@@ -151,12 +151,12 @@ public final class GuestProcesses implements AutoCloseable {
     return file.matches() && isRun(file.group(1)) ? Optional.of(file.group(2)) : Optional.empty();
   }
 
-  /** Proxmox VE's guests name it {@code /var/run}, which leads to {@code /run}. */
+  /** Proxmox VE's guests use the path {@code /var/run}, a link to {@code /run}. */
   private boolean isRun(String directory) {
     return run.toString().equals(directory) || ("/var" + run).equals(directory);
   }
 
-  /** A QEMU that hangs at its end shows no command line any more. */
+  /** A QEMU that hangs while exiting no longer shows a command line. */
   private Optional<Long> byFile(ServiceId guest) {
     try {
       String pid = ReadLimit.DEFAULT.readString(run.resolve(guest.name() + ".pid")).strip();
@@ -168,7 +168,7 @@ public final class GuestProcesses implements AutoCloseable {
     }
   }
 
-  /** Containers are not Quorate's to stop: a running one is never proven gone. */
+  /** Quorate does not stop containers, so a running one is never proven gone. */
   private boolean isContainer(ServiceId guest) {
     return guest.type().equals("ct") && Files.exists(containers.resolve(guest.name()));
   }

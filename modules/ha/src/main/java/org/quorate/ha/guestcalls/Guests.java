@@ -8,35 +8,34 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * What the LRM's jobs do to the guests of this node. The methods may block for minutes; what they
- * return is seen at the guest itself, not taken from an answer.
+ * The operations of the LRM's jobs on this node's guests. The methods may block for minutes. Their
+ * results come from the guest's observed state, not from an API response.
  */
 public interface Guests {
   /** The services among these whose guest runs on this node now. */
   Set<ServiceId> running(Set<ServiceId> services) throws IOException;
 
-  /** Those among these that are on their way to this node: they do not run yet. */
+  /** Those of these services that are migrating to this node and do not run yet. */
   default Set<ServiceId> arriving(Set<ServiceId> services) {
     return Set.of();
   }
 
   /**
-   * What would make a start on this node fail now, wherever the guest is; empty = nothing known.
+   * What would make a start on this node fail now, wherever the guest is; empty = no known
+   * obstacle.
    *
-   * @throws IOException when that could not be found out
+   * @throws IOException if the check itself failed
    */
   default Optional<String> obstacle(ServiceId sid) throws IOException {
     return Optional.empty();
   }
 
-  /**
-   * Whether a person or an I/O error has paused the guest: it will go on, and must not be reset.
-   */
+  /** Whether a user or an I/O error has paused the guest: it will resume, and must not be reset. */
   default boolean isPaused(ServiceId sid) {
     return false;
   }
 
-  /** QEMU's state if the guest has a process and can never go on, as after a panic. */
+  /** QEMU's run state if the guest has a process but can never resume, as after a panic. */
   default Optional<String> haltedState(ServiceId sid) {
     return Optional.empty();
   }
@@ -47,7 +46,7 @@ public interface Guests {
   /**
    * Starts a guest that was recovered from another node; true = it runs.
    *
-   * @param proven the former node is proven off, so that locks it left on images do not count
+   * @param proven the former node is proven off, so its stale image locks are ignored
    */
   default boolean start(ServiceId sid, boolean proven) {
     return start(sid);
@@ -61,19 +60,22 @@ public interface Guests {
    */
   boolean stop(ServiceId sid, @Nullable Integer timeoutSeconds);
 
-  /** Moves the guest and its configuration; true = it is there. */
+  /** Migrates the guest and its configuration; true = it is on the target. */
   boolean move(ServiceId sid, NodeName target, boolean live);
 
-  /** Whether a start was ordered, also by an earlier daemon, and not seen to end. */
+  /**
+   * Whether a start was requested, possibly by an earlier daemon, and is not known to have
+   * finished.
+   */
   default boolean startUnderWay(ServiceId sid) {
     return false;
   }
 
-  /** Whether any order that may bring up a guest here was not seen to end. */
+  /** Whether any operation that may start a guest here is not known to have finished. */
   default boolean anyStartUnderWay() {
     return false;
   }
 
-  /** Asks for the end of what is under way for the guest; returns at once. */
+  /** Requests cancellation of the guest's operation in progress; returns immediately. */
   default void cancel(ServiceId sid) {}
 }

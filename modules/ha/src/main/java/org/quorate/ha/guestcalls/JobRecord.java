@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The LRM's jobs that were begun and whose end it has not taken, in a file: their results survive a
- * restart of the daemon. A line: service, uid, command, target, seconds, outcome (ok or failed);
- * {@code -} = none.
+ * A file of the started jobs whose results the LRM has not consumed, so that they survive a daemon
+ * restart. Line format: service, uid, command, target, seconds, outcome (ok or failed); {@code -} =
+ * none.
  */
 final class JobRecord {
   private static final Logger LOG = LoggerFactory.getLogger(JobRecord.class);
@@ -31,7 +31,7 @@ final class JobRecord {
   /**
    * One line.
    *
-   * @param ok how it ended; empty while it goes on
+   * @param ok the job's result; empty while it runs
    */
   record Entry(Job job, Optional<Boolean> ok) {}
 
@@ -41,7 +41,7 @@ final class JobRecord {
     this.file = file;
   }
 
-  /** What an earlier daemon left; broken lines are left out. */
+  /** Reads the jobs of an earlier daemon, skipping invalid lines. */
   Map<Job, Optional<Boolean>> read() {
     Map<Job, Optional<Boolean>> jobs = new LinkedHashMap<>();
     try {

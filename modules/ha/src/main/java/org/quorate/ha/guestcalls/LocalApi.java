@@ -23,10 +23,10 @@ import tools.jackson.databind.node.ObjectNode;
 public final class LocalApi {
   public static final Path SOCKET = Path.of("/run/quorate/api.sock");
 
-  /** A call only starts a task or reads; more than that is a daemon that hangs. */
+  /** A call only starts a task or reads; if it takes longer, the daemon hangs. */
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  /** A daemon that lives takes a connection at once. */
+  /** A healthy daemon accepts a connection immediately. */
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
 
   private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -37,7 +37,7 @@ public final class LocalApi {
     this.socket = socket;
   }
 
-  /** The API said no: surely not done. */
+  /** The API refused the call: definitely not executed. */
   public static final class Refused extends IOException {
     private static final long serialVersionUID = 1L;
     private static final int UNAVAILABLE = 503;
@@ -49,13 +49,13 @@ public final class LocalApi {
       this.status = status;
     }
 
-    /** It could not do it now, and nothing follows from that. */
+    /** Whether the refusal is temporary and therefore inconclusive. */
     public boolean isForNow() {
       return status == UNAVAILABLE;
     }
   }
 
-  /** Nobody listens: surely not done, try again. */
+  /** No daemon is listening: definitely not executed, and safe to retry. */
   public static final class Absent extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -65,10 +65,10 @@ public final class LocalApi {
   }
 
   /**
-   * One call.
+   * Makes one call.
    *
-   * @return the answer's data
-   * @throws IOException any other one: the call may have happened
+   * @return the response data
+   * @throws IOException of any other type if the call may have been executed
    */
   public JsonNode call(String method, String path, Map<String, String> parameters)
       throws IOException {
@@ -76,9 +76,9 @@ public final class LocalApi {
   }
 
   /**
-   * The same where the call itself waits for something.
+   * Makes a call that itself blocks.
    *
-   * @param limit for the answer
+   * @param limit the response timeout
    */
   public JsonNode call(String method, String path, Map<String, String> parameters, Duration limit)
       throws IOException {

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import org.quorate.model.NodeName;
 import tools.jackson.databind.JsonNode;
 
-/** The storages that this node's API finds away. */
+/** The storages that this node's API reports as unreachable. */
 public final class LocalStorages {
   private final LocalApi api;
   private final NodeName self;
@@ -16,7 +16,7 @@ public final class LocalStorages {
     this.self = self;
   }
 
-  /** Their names, and for how many seconds they have been away. */
+  /** Their names, and for how many seconds each has been unreachable. */
   public Map<String, Long> away() throws IOException {
     Map<String, Long> away = new TreeMap<>();
     for (JsonNode storage : api.call("GET", "/nodes/" + self + "/storage", Map.of())) {

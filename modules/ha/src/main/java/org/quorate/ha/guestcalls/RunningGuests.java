@@ -9,9 +9,9 @@ import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.HostProcess;
 
 /**
- * Which guests run, by their pid file and process, so that it is known while quorate-api is away. A
- * pid that now belongs to something else is told by its command line. One that is ending runs until
- * all of its threads have ended: it may still write.
+ * Determines the running guests from their pid files and processes, which also works while
+ * quorate-api is down. A reused pid is detected by its command line. An exiting process counts as
+ * running until all its threads have exited, since it may still write.
  */
 public final class RunningGuests {
   private final Path run;
@@ -23,14 +23,14 @@ public final class RunningGuests {
   }
 
   /**
-   * Whether the guest runs here; "no" also when the files cannot be read, and for a QEMU that waits
-   * for its migration to arrive.
+   * Whether the guest runs here; false also if the files cannot be read, and for a QEMU that waits
+   * for an incoming migration.
    */
   public boolean runs(ServiceId sid) {
     return hasQemu(sid) && !Files.exists(mark(sid));
   }
 
-  /** Whether a QEMU waits here for the guest to arrive. */
+  /** Whether a QEMU waits here for the guest's incoming migration. */
   public boolean arrives(ServiceId sid) {
     return Files.exists(mark(sid)) && hasQemu(sid);
   }

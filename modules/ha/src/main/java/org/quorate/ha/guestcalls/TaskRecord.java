@@ -14,14 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tasks of quorate-api that were begun and not seen to end, in a file: a daemon that is started
- * again waits for their ends and does not begin them twice. A line: {@code vm:100 /status/start
+ * A file of the quorate-api tasks that were started and are not known to have finished. A restarted
+ * daemon waits for them instead of starting them twice. Line format: {@code vm:100 /status/start
  * UPID…}.
  */
 final class TaskRecord {
   private static final Logger LOG = LoggerFactory.getLogger(TaskRecord.class);
 
-  /** In place of the UPID: the task was ordered, and the order not answered. */
+  /** Replaces the UPID of a task whose request got no response. */
   static final String UNKNOWN = "?";
 
   private record Key(String service, String action) implements Comparable<Key> {
@@ -34,7 +34,7 @@ final class TaskRecord {
 
   private final Path file;
 
-  /** Tasks that were begun and whose end is not known; the same as in the file. */
+  /** Started tasks that are not known to have finished; mirrors the file. */
   private final Map<Key, String> tasks = new TreeMap<>();
 
   TaskRecord(Path file) {

@@ -1,4 +1,4 @@
-/** Starting, stopping and moving guests by calls to quorate-api, and seeing which ones run. */
+/** Starts, stops and migrates guests through quorate-api, and detects which ones run. */
 @NullMarked
 package org.quorate.ha.guestcalls;
 

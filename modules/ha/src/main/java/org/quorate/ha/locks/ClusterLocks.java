@@ -13,43 +13,46 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes, refreshes and gives back locks of the cluster. All of it goes through the cluster's total
- * order, so that at most one node holds a lock whatever the clocks say.
+ * Acquires, refreshes and releases cluster locks. All operations go through the cluster's total
+ * order, so at most one node holds a lock regardless of clocks.
  *
- * <p>Any failure counts as "not held": the lock may be ours then, but nobody relies on it.
+ * <p>Any failure counts as "not held": this node may still own the lock, but nothing relies on it.
  */
 public final class ClusterLocks {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterLocks.class);
   private static final String DIRECTORY = "priv/lock/";
 
   /**
-   * A lock touched so recently is ours without touching it again: rounds that follow each other
-   * closely must not flood the cluster. Small against the lifetime of 120 s.
+   * A lock refreshed this recently counts as held without another refresh, so that rounds in quick
+   * succession do not flood the cluster. Small compared to the lifetime of 120 s.
    */
   static final Duration FRESH = Duration.ofSeconds(2);
 
-  /** A manager whose round takes longer hangs: its lock is not refreshed for it any more. */
+  /** A manager whose round takes longer is hung, and its lock is no longer refreshed for it. */
   static final Duration HANGS = Duration.ofSeconds(30);
 
-  /** Pause between requests to drop somebody else's outlived lock; each is a message to all. */
+  /**
+   * The interval between requests to drop another node's expired lock; each is a cluster-wide
+   * message.
+   */
   static final Duration ASK_AGAIN = Duration.ofSeconds(5);
 
   private final LockStore store;
   private final LongSupplier monotonicNs;
 
   /**
-   * When the last refresh of each lock began that succeeded; gone when one fails or the lock is
-   * released.
+   * When the last successful refresh of each lock began; removed when a refresh fails or the lock
+   * is released.
    */
   private final Map<LockName, Long> touchedNs = new ConcurrentHashMap<>();
 
   /** When the holder's round last asked for the lock. */
   private final Map<LockName, Long> takenNs = new ConcurrentHashMap<>();
 
-  /** When dropping somebody else's outlived lock was last asked for. */
+  /** When this node last requested to drop another node's expired lock. */
   private final Map<LockName, Long> askedNs = new ConcurrentHashMap<>();
 
-  /** What threads that take the same lock wait for; one object a lock, never removed. */
+  /** Monitors that serialize the threads acquiring the same lock; one per lock, never removed. */
   private final Map<LockName, Object> turns = new ConcurrentHashMap<>();
 
   public ClusterLocks(LockStore store, LongSupplier monotonicNs) {
@@ -65,7 +68,7 @@ public final class ClusterLocks {
    * @return whether this node holds the lock now
    */
   public boolean take(LockName lock, int self, IntPredicate provenOff) {
-    // Each lock has its turns to itself: one that hangs must not hold up the others.
+    // Each lock has its own monitor, so that one that hangs does not block the others.
     synchronized (turns.computeIfAbsent(lock, name -> new Object())) {
       return takeInTurn(lock, self, provenOff);
     }
@@ -98,10 +101,10 @@ public final class ClusterLocks {
   }
 
   /**
-   * Refreshes a lock between the rounds that take it. It is never taken by this, and one that
-   * cannot be refreshed is left for the next round to judge.
+   * Refreshes a lock between the rounds that acquire it. This never acquires the lock, and leaves a
+   * failed refresh for the next round to handle.
    *
-   * @return whether it was refreshed a moment ago
+   * @return whether the lock was refreshed just now
    */
   public boolean refresh(LockName lock) {
     synchronized (turns.computeIfAbsent(lock, name -> new Object())) {
@@ -120,25 +123,25 @@ public final class ClusterLocks {
         LOG.debug("lock {}: {}", lock.directory(), failed.getMessage());
         return false;
       }
-      return touchedNs.replace(lock, touched, began); // unless it was given back meanwhile
+      return touchedNs.replace(lock, touched, began); // unless it was released meanwhile
     }
   }
 
-  /** The lock is not refreshed between rounds any more, until one takes it. */
+  /** Stops refreshing the lock between rounds, until a round acquires it again. */
   public void letLapse(LockName lock) {
     takenNs.remove(lock);
   }
 
   /**
-   * When the last refresh of the lock that succeeded began, milliseconds of this object's clock;
-   * empty when this node does not hold it.
+   * When the last successful refresh of the lock began, in milliseconds of this object's clock;
+   * empty if this node does not hold it.
    */
   public OptionalLong beganMs(LockName lock) {
     Long touched = touchedNs.get(lock);
     return touched == null ? OptionalLong.empty() : OptionalLong.of(touched / 1_000_000);
   }
 
-  /** Gives back a lock that this node holds. */
+  /** Releases a lock that this node holds. */
   public void release(LockName lock, int self) throws IOException {
     touchedNs.remove(lock);
     Optional<LockStore.Owner> owner = store.owner(path(lock));
@@ -147,16 +150,15 @@ public final class ClusterLocks {
     }
   }
 
-  /**
-   * Takes another node's lock away on all nodes, unless it was refreshed since it had the digest.
-   */
+  /** Breaks another node's lock cluster-wide, unless it was refreshed since it had this digest. */
   public boolean breakUnchanged(LockName lock, String digest) throws IOException {
     return store.breakLock(path(lock), digest);
   }
 
   /**
-   * Returns when this node has applied every change that was ordered before the call. It asks to
-   * break the lock in a state that it never had, which every node refuses in its turn.
+   * Returns once this node has applied every change that was ordered before the call. It requests
+   * to break the lock with a digest that the lock never had, which every node rejects in delivery
+   * order.
    */
   public void catchUp(LockName lock, String digest) throws IOException {
     var unused = store.breakLock(path(lock), "0".repeat(digest.length()));

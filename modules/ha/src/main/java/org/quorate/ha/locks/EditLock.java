@@ -15,9 +15,9 @@ import org.quorate.ha.LockName;
 import org.quorate.model.tree.Tree;
 
 /**
- * The lock under which files of the cluster are edited: a directory in {@code priv/lock} against
- * other nodes, for the HA files {@code domain-ha}, and a local file against other processes of this
- * node, to which the cluster's lock is one holder.
+ * The lock for editing cluster files. A directory in {@code priv/lock} ({@code domain-ha} for the
+ * HA files) excludes other nodes. A local file excludes this node's other processes, since the
+ * cluster lock treats them all as one holder.
  */
 public final class EditLock {
   /** In {@code /run/quorate}; the same for all of a node's processes. */
@@ -26,7 +26,7 @@ public final class EditLock {
   private static final LockName HA = new LockName("domain-ha");
   private static final Duration RETRY = Duration.ofMillis(20);
 
-  /** Edits take milliseconds; someone who died with the lock blocks editing for 120 s. */
+  /** Edits take milliseconds; a holder that died blocks editing for 120 s. */
   private static final Duration WAIT = Duration.ofSeconds(10);
 
   private final ClusterLocks locks;
@@ -51,10 +51,10 @@ public final class EditLock {
   }
 
   /**
-   * Runs an edit while nobody else edits; it must end well before the lock's lifetime of 120 s.
+   * Runs an edit exclusively; it must finish well within the lock's lifetime of 120 s.
    *
    * @param self this node's id
-   * @throws IOException when the lock was not free in time: nothing was done
+   * @throws IOException if the lock was not acquired in time; nothing was changed
    */
   public synchronized <T> T hold(int self, Callable<T> edit) throws Exception {
     long deadline = System.nanoTime() + WAIT.toNanos();
@@ -82,7 +82,7 @@ public final class EditLock {
           return free;
         }
       } catch (OverlappingFileLockException held) {
-        // By another lock of this process; it is waited for as for any other.
+        // Held by another lock in this process; wait for it as for any other holder.
       }
       pause(deadline);
     }

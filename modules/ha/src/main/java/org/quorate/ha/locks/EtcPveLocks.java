@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Locks as directories in {@code /etc/pve/priv/lock}: creating takes, touching refreshes, time 0
- * asks the file system to drop an outlived one, removing gives back.
+ * Locks as directories in {@code /etc/pve/priv/lock}: creating one acquires it, touching it
+ * refreshes it, setting its time to 0 asks the file system to drop it if expired, and removing it
+ * releases it.
  */
 public final class EtcPveLocks implements LockStore {
   private static final Logger LOG = LoggerFactory.getLogger(EtcPveLocks.class);
@@ -44,7 +45,7 @@ public final class EtcPveLocks implements LockStore {
     try {
       tree.touch(path, Instant.EPOCH);
     } catch (IOException refused) {
-      // The usual answer: the request is on its way, the change of time itself is refused.
+      // The normal result: the request was sent, and the time change itself is refused.
       LOG.debug("requested the release of {}: {}", path, refused.getMessage());
     }
   }

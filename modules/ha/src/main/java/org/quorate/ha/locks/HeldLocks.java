@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 
 /**
- * Remembers which locks this node holds, so that a refresh asks nobody who holds them: the refresh
- * itself fails when it is another one.
+ * Caches which locks this node holds, so that a refresh need not query the owner: the refresh
+ * itself fails if another node holds the lock.
  */
 public final class HeldLocks implements LockStore {
   private static final String OWN = "own";
@@ -16,7 +16,7 @@ public final class HeldLocks implements LockStore {
   private final LockStore store;
   private final IntSupplier self;
 
-  /** Taken or refreshed by this process, and neither given back nor refused since. */
+  /** Acquired or refreshed by this process, and neither released nor refused since. */
   private final Set<String> held = ConcurrentHashMap.newKeySet();
 
   /**

@@ -4,33 +4,33 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Where locks are kept: all nodes see the same store, and its operations happen in one order for
- * all of them. Paths are below {@code /etc/pve}. An IOException leaves open whether it happened.
+ * The lock store. All nodes see the same store, and its operations are totally ordered. Paths are
+ * below {@code /etc/pve}. After an IOException the outcome is unknown.
  */
 public interface LockStore {
   /**
-   * Who holds a lock.
+   * The holder of a lock.
    *
-   * @param nodeid Corosync's number
-   * @param digest names exactly this state of the lock; every touch changes it
+   * @param nodeid its Corosync node ID
+   * @param digest identifies exactly this state of the lock; every refresh changes it
    */
   record Owner(int nodeid, String digest) {}
 
-  /** Empty when nobody holds the lock. */
+  /** Empty if the lock is free. */
   Optional<Owner> owner(String path) throws IOException;
 
-  /** Takes a free lock for this node; false when somebody holds it. */
+  /** Acquires a free lock for this node; returns false if it is held. */
   boolean create(String path) throws IOException;
 
-  /** Starts this node's own lock's lifetime of 120 s anew; fails when it is not its own. */
+  /** Restarts the 120 s lifetime of this node's lock; fails if this node does not hold it. */
   void refresh(String path) throws IOException;
 
-  /** Has a lock dropped whose lifetime is over; otherwise nothing happens. */
+  /** Drops the lock if it has expired; does nothing otherwise. */
   void dropIfOutlived(String path) throws IOException;
 
-  /** Gives this node's own lock back. */
+  /** Releases this node's own lock. */
   void remove(String path) throws IOException;
 
-  /** Takes the lock away on all nodes at once, if it still is in the state of the digest. */
+  /** Breaks the lock cluster-wide at once, if it still matches the digest. */
   boolean breakLock(String path, String digest) throws IOException;
 }

@@ -1,13 +1,14 @@
 package org.quorate.ha.lrm;
 
 /**
- * A job of this LRM ended.
+ * A finished job of this LRM.
  *
- * @param ok the guest is as the job wanted it; an outcome that is not known counts as false
- * @param deferred a start that could only fail: it is no try, and is asked for again
+ * @param ok the guest is in the job's target state; an unknown outcome counts as false
+ * @param deferred a start that was certain to fail; it does not count as an attempt and is
+ *     requested again
  */
 public record FinishedJob(Job job, boolean ok, boolean deferred) {
-  /** A job that was carried out. */
+  /** A job that was executed. */
   public FinishedJob(Job job, boolean ok) {
     this(job, ok, false);
   }

@@ -6,13 +6,13 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * Work for one service.
+ * An operation on one service.
  *
- * @param uid of the service record it is for; null = the stop of a node's shutdown, which reports
- *     to nobody
- * @param command the service state to bring about
- * @param target where a migrate or relocate goes
- * @param timeoutSeconds a stop may take; null = the guest's own time; 0 = at once by force
+ * @param uid of the service record that it belongs to; null = a stop for a node shutdown, whose
+ *     result is not reported
+ * @param command the target service state
+ * @param target the target node of a migrate or relocate
+ * @param timeoutSeconds of a stop; null = the guest's own timeout; 0 = immediate hard stop
  */
 public record Job(
     ServiceId service,

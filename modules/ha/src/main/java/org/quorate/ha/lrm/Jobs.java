@@ -23,42 +23,42 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.ServiceId;
 
-/** The work of an LRM: queued, running and ended jobs. At most one runs for a service. */
+/** An LRM's queued, running and finished jobs. At most one job runs per service. */
 final class Jobs {
-  /** What guests there are; fa is the failing resource of scenarios. */
+  /** The guest types; fa is the failing resource used by test scenarios. */
   private static final Set<String> TYPES = Set.of("vm", "ct", "fa");
 
-  /** The start after the stop of an unhealthy guest is none of the tries after a failure. */
+  /** The start that follows the stop of an unhealthy guest does not count as a retry. */
   private static final int BEFORE_THE_FIRST_TRY = -1;
 
   private final LrmReading reading;
   private final Answers answers;
   private final List<LrmCommand> commands;
 
-  /** Jobs done within this round, where the reading wants that: the place of the next answer. */
+  /**
+   * The number of jobs executed within this round, if the reading requests that; the index of the
+   * next answer.
+   */
   private int done;
 
-  /** Jobs that wait for a worker, one a service; asked for anew in each round. */
+  /** Jobs that wait for a worker, one per service; requeued in each round. */
   final TreeMap<ServiceId, Job> queue;
 
-  /** How often a queued service waited because all workers were busy; gone when its job begins. */
+  /**
+   * How often a queued service waited because all workers were busy; removed when its job starts.
+   */
   final Map<ServiceId, Integer> passedOver;
 
-  /** Jobs under way; one goes when its end is told. */
+  /** Running jobs; a job is removed when its result arrives. */
   final TreeMap<ServiceId, Job> running;
 
-  /**
-   * Ends of jobs by the uid that asked for them, for the master; kept while its status has that
-   * uid.
-   */
+  /** Job results by requesting uid, for the master; kept while its status has that uid. */
   final Map<String, JobResult> results;
 
-  /**
-   * Failed starts in a row; forgotten when one succeeds or the master knows the service no more.
-   */
+  /** Consecutive failed starts; reset when a start succeeds or the master drops the service. */
   final Map<ServiceId, Integer> startTries;
 
-  /** Stops that failed while the daemon prepares to end. */
+  /** Stops that failed during the daemon's shutdown. */
   int shutdownErrors;
 
   Jobs(LrmMemory memory, LrmReading reading, Answers answers, List<LrmCommand> commands) {
@@ -94,7 +94,7 @@ final class Jobs {
 
   void queueAndRun(ManagerStatus seen) {
     startTries.keySet().retainAll(seen.services().keySet());
-    queue.values().removeIf(job -> job.uid() != null); // what is not begun is asked for anew
+    queue.values().removeIf(job -> job.uid() != null); // jobs that have not started are requeued
     for (Map.Entry<ServiceId, ServiceRecord> entry : seen.services().entrySet()) {
       ServiceRecord service = entry.getValue();
       boolean here = service.node().equals(reading.self()) && !service.uid().isEmpty();
@@ -127,9 +127,9 @@ final class Jobs {
   }
 
   /**
-   * Disarmed with ignore, services are their administrators' from the moment that is wanted: what
-   * they stop is not started again. Only moves that disarming waits for go on. A scenario's LRM
-   * works on until it lets go, as the original's does.
+   * In disarm mode ignore, administrators control the services from the moment of the request: a
+   * guest that they stop is not restarted. Only migrations that disarming waits for continue. In
+   * scenarios the LRM keeps working until it releases its lock, as Proxmox VE's does.
    */
   private boolean isLeftAlone(ManagerStatus seen, ServiceState state) {
     return reading.armsFirst()
@@ -138,7 +138,7 @@ final class Jobs {
         && state != ServiceState.RELOCATE;
   }
 
-  /** What runs already needs no order. */
+  /** The start order does not apply to a guest that is already running. */
   private boolean waits(ServiceId sid, ServiceRecord service) {
     return service.state() == ServiceState.STARTED
         && reading.waiting().contains(sid)
@@ -146,9 +146,9 @@ final class Jobs {
   }
 
   /**
-   * A guest that somebody backs up, clones or moves is left to that operation until it unlocks the
-   * guest: a start, stop or move of ours would break it, and waiting loses nothing. Only a stop by
-   * force is meant to break it. What is as wanted already needs no work.
+   * A guest that is being backed up, cloned or moved is left to that operation until it is
+   * unlocked: an HA start, stop or migration would break the operation, and waiting costs nothing.
+   * Only a hard stop is meant to interrupt it. A guest already in its target state needs no job.
    */
   private boolean isInOtherHands(ServiceId sid, ServiceRecord service) {
     boolean runs = reading.runningGuests().contains(sid);
@@ -204,7 +204,9 @@ final class Jobs {
     }
   }
 
-  /** Begins queued jobs as far as workers are free; who was passed over oftenest comes first. */
+  /**
+   * Starts queued jobs while workers are free; the service that was skipped most often comes first.
+   */
   void run(ManagerStatus seen) {
     List<Job> waiting = new ArrayList<>(queue.values());
     waiting.removeIf(job -> running.containsKey(job.service()));
@@ -231,7 +233,9 @@ final class Jobs {
     return reading.maxWorkers() == LrmReading.WITHIN_THE_ROUND;
   }
 
-  /** Begins one job; an exit code when there is nothing to wait for, null when it runs. */
+  /**
+   * Starts one job; returns an exit code if there is nothing to wait for, or null if it is running.
+   */
   private @Nullable Integer begin(Job job) {
     ServiceId sid = job.service();
     if (!TYPES.contains(sid.type())) {
@@ -265,8 +269,8 @@ final class Jobs {
   }
 
   /**
-   * A guest that runs is as it should be, unless it does not serve: then its stop counts as a
-   * failed start, the last one if it is to be relocated.
+   * A running guest needs no action unless it is unhealthy. Its stop then counts as a failed start,
+   * and as the last attempt if it is to be relocated.
    */
   private @Nullable Integer attend(Job job, ServiceConfig config) {
     Remedy remedy = reading.unhealthy().get(job.service());
@@ -303,7 +307,7 @@ final class Jobs {
     return perform(new LrmCommand.MoveGuest(job, live));
   }
 
-  /** Begins the work, or has it done within the round; then the exit code. */
+  /** Starts the operation, or executes it within the round and returns its exit code. */
   private @Nullable Integer perform(LrmCommand.Work work) {
     Job job = work.job();
     boolean moves = work instanceof LrmCommand.MoveGuest;
@@ -390,7 +394,9 @@ final class Jobs {
     results.keySet().retainAll(current);
   }
 
-  /** Tries once a round, at most 1 + max_restart times, before the failure is reported. */
+  /**
+   * Retries once per round, for at most 1 + max_restart attempts, before it reports the failure.
+   */
   private int afterRestartPolicy(Job job, int code) {
     ServiceId sid = job.service();
     if (code == ExitCode.SUCCESS) {

@@ -45,33 +45,33 @@ import org.quorate.ha.status.ServiceState;
  * only when its configuration is on this node.
  */
 public final class Lrm {
-  /** Rounds without any service after which the lock is given back. */
+  /** Rounds without any service after which the lock is released. */
   public static final int IDLE_ROUNDS_MAX = 60;
 
-  /** How long an LRM that must restart waits for a lock it lost before it ends anyway. */
+  /** How long a restarting LRM waits for a lost lock before it exits anyway. */
   static final long RESTART_WITHOUT_LOCK_MAX_MS = 90_000;
 
   private final LrmReading reading;
   private final Answers answers;
 
-  /** What this round wants done, in order; a new list for each call. */
+  /** The commands of this round, in order; a new list for each call. */
   private final List<LrmCommand> commands = new ArrayList<>();
 
   private final Jobs jobs;
 
-  /** Changed by {@code become} alone. */
+  /** Changed only by {@code become}. */
   private LrmState state;
 
   /**
-   * What services here have to expect, as others read it; follows the master's word, or the wish to
-   * end.
+   * The published mode, which determines how this node's services are handled; follows the master's
+   * status or a shutdown request.
    */
   private LrmMode mode;
 
-  /** Whether this LRM relies on the watchdog; from taking its lock to giving it back. */
+  /** Whether this LRM relies on the watchdog; true from acquiring its lock until releasing it. */
   private boolean watchdogOpen;
 
-  /** Whether this process has shown its status once; nothing is begun before. */
+  /** Whether this process has written its status once; no job starts before that. */
   private boolean statusWritten;
 
   /** The master's status as last read; kept while it cannot be read. */
@@ -81,14 +81,17 @@ public final class Lrm {
   private long stateSinceMs;
 
   /**
-   * Rounds in a row without a service here; back to 0 when there is one or the lock is given back.
+   * Consecutive rounds without a local service; reset when there is one or the lock is released.
    */
   private int idleRounds;
 
-  /** What the daemon was asked to prepare for; null = nothing. Never taken back. */
+  /** The pending shutdown request; null = none. Never reset. */
   private @Nullable ShutdownRequest shutdown;
 
-  /** Whether this round let go of all services because the node goes off; told in its status. */
+  /**
+   * Whether this round released all services because the node is powering off; published in its
+   * status.
+   */
   private boolean switchedOff;
 
   private Lrm(LrmMemory memory, LrmReading reading, Answers answers) {
@@ -115,7 +118,10 @@ public final class Lrm {
     }
   }
 
-  /** The daemon is asked to end: its mode says at once what its services have to expect. */
+  /**
+   * Handles a shutdown request: the mode immediately announces how the node's services will be
+   * handled.
+   */
   public static Step.Done<LrmMemory, LrmCommand> announceShutdown(
       LrmMemory memory, LrmReading reading) {
     Lrm lrm = new Lrm(memory, reading, Answers.none());
@@ -176,7 +182,7 @@ public final class Lrm {
     return shutdown != null && shutdown.noTakeover();
   }
 
-  /** Takes over what the master says; false when that cannot be read. */
+  /** Loads the master's status; returns false if it is unreadable. */
   private boolean refresh() {
     ManagerStatus status = reading.managerStatus();
     if (status == null) {
@@ -196,7 +202,7 @@ public final class Lrm {
     return true;
   }
 
-  /** Services are frozen here, and nobody would reset this node if it were lost with them. */
+  /** Whether services are frozen here while no watchdog would reset this node if it were lost. */
   private boolean mustArmFirst(@Nullable ManagerStatus status) {
     return reading.armsFirst()
         && state == LrmState.WAIT_FOR_AGENT_LOCK
@@ -276,9 +282,10 @@ public final class Lrm {
   }
 
   /**
-   * Not while the master defers disarming, and not before the others can read that this node is
-   * unguarded: if they armed again while it is away, they would recover guests that run here with
-   * nobody to reset them. A scenario's LRM lets go at once, as the original's does.
+   * Whether lock and watchdog may be released. Not while the master defers disarming, and not
+   * before this node has published that it is unguarded: if HA were re-armed while it is offline,
+   * other nodes would recover guests that still run here without a watchdog. In scenarios the LRM
+   * releases immediately, as Proxmox VE's does.
    */
   private boolean mayLetGo() {
     Disarm disarm = seen.disarm();
@@ -289,9 +296,9 @@ public final class Lrm {
   }
 
   /**
-   * Whether services may run here without lock and watchdog. Said as soon as disarming is wanted,
-   * and taken back when this node has both again or nothing runs here. A node in maintenance that
-   * was emptied has neither: a guest may be moved to it by hand.
+   * Whether services may run here without lock and watchdog. Published as soon as disarming is
+   * requested, and cleared when this node has both again or runs nothing. An evacuated node in
+   * maintenance has neither, and a guest may be migrated to it manually.
    */
   private boolean isUnguarded() {
     ManagerStatus now = reading.managerStatus() == null ? seen : reading.managerStatus();
@@ -300,7 +307,10 @@ public final class Lrm {
         && (mode == LrmMode.DISARM || !watchdogOpen && (now.disarm() != null || still));
   }
 
-  /** A guest of this node runs that is to be stopped: somebody started it while HA was disarmed. */
+  /**
+   * Whether a local guest runs that should be stopped, because it was started while HA was
+   * disarmed.
+   */
   private boolean runsUnasked(@Nullable ManagerStatus status) {
     return reading.armsFirst()
         && status != null
@@ -312,20 +322,23 @@ public final class Lrm {
                         && reading.runningGuests().contains(service.getKey()));
   }
 
-  /** The cluster is disarmed: neither lock nor watchdog until it is armed again. */
+  /** Releases lock and watchdog until HA is re-armed. */
   private void letGo(boolean inMaintenance) {
     report(HaEvent.of("disarm_lrm_released", "maintenance", inMaintenance));
     releaseLock();
     become(LrmState.WAIT_FOR_AGENT_LOCK);
   }
 
-  /** Begins what waits; true when nothing is left or runs. */
+  /** Starts queued jobs; returns true if none is queued or running. */
   private boolean noWorkLeft() {
     jobs.run(seen);
     return jobs.noneLeft();
   }
 
-  /** Services of a lost node will be started elsewhere; who has its lock by then begins at once. */
+  /**
+   * Whether a lost node's services are about to fail over; an LRM that already holds its lock can
+   * start them immediately.
+   */
   private boolean mayRecoverSoon() {
     return reading.armsFirst()
         && seen.nodes().entrySet().stream()
@@ -362,9 +375,9 @@ public final class Lrm {
   }
 
   /**
-   * A node that was lost with its lock and has no service any more would keep it for ever, and look
-   * as if guests had to be protected from it. Told before its status, which may say that guests run
-   * here without a lock.
+   * Releases a stale agent lock. A node that was lost with its lock and has no services left would
+   * otherwise keep it forever, and appear to be a danger to guests. This precedes the status write,
+   * which may say that guests run here without a lock.
    */
   private void giveBackLeftLock() {
     boolean idle =
@@ -398,7 +411,7 @@ public final class Lrm {
 
   private void workTowardsShutdown() {
     if (reading.armsFirst() && mode == LrmMode.MAINTENANCE) {
-      return; // the lock was taken in this round; the next one goes on in maintenance
+      return; // the lock was acquired in this round; the next round continues in maintenance
     }
     if (reading.armsFirst() && shutdown != null && shutdown.nodeGoesDown()) {
       jobs.queueStopsOfRunning(); // a migration may have brought a guest since the shutdown began
@@ -439,7 +452,7 @@ public final class Lrm {
 
   private void workWithoutLock() {
     if (shutdown == null) {
-      return; // and the watchdog stays unfed: that is what fences this node
+      return; // and the watchdog is no longer fed, which fences this node
     }
     if (active() == 0) {
       closeWatchdog();
@@ -500,7 +513,10 @@ public final class Lrm {
     return answer.held();
   }
 
-  /** The watchdog first: between the two, the lock still keeps others from starting our guests. */
+  /**
+   * Closes the watchdog first: in between, the lock still keeps other nodes from starting this
+   * node's guests.
+   */
   private void releaseLock() {
     if (watchdogOpen) {
       closeWatchdog();
@@ -521,7 +537,7 @@ public final class Lrm {
     stateSinceMs = reading.nowMs();
   }
 
-  /** Writes what the master reads of this node; false when nothing can be written. */
+  /** Writes this node's status for the master; returns false if it cannot be written. */
   private boolean writeStatus() {
     if (reading.managerStatus() == null) {
       report(HaEvent.problem("lrm_status_unwritable", "reason", "cfs_not_mounted"));

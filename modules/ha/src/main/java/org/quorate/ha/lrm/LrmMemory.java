@@ -9,18 +9,18 @@ import org.quorate.ha.status.ManagerStatus;
 import org.quorate.model.ServiceId;
 
 /**
- * What an LRM remembers from round to round. A daemon that is started again has running jobs and
- * results by {@link #takingOver}; all else is lost.
+ * The LRM's state between rounds. A restarted daemon recovers running jobs and results through
+ * {@link #takingOver}; everything else is lost.
  *
  * @param seen manager status as last read
  * @param stateSinceMs when the state was entered
- * @param idleRounds active rounds in a row without any service on this node
- * @param queue jobs not yet begun
+ * @param idleRounds consecutive active rounds without any service on this node
+ * @param queue jobs not yet started
  * @param passedOver how often a queued service had to wait because all workers were busy
- * @param running jobs begun and not yet ended
+ * @param running jobs started and not yet finished
  * @param results to be read by the master, by uid
- * @param startTries failed starts in a row
- * @param shutdown the request being worked on
+ * @param startTries consecutive failed starts
+ * @param shutdown the request being processed
  * @param shutdownErrors stop jobs of that shutdown that failed
  */
 public record LrmMemory(
@@ -48,9 +48,9 @@ public record LrmMemory(
   }
 
   /**
-   * With what an earlier daemon of this node left.
+   * Returns a copy with the state of an earlier daemon on this node.
    *
-   * @param left its jobs that it did not see to end, or whose end it did not tell
+   * @param left its jobs that were unfinished or whose result was not published
    * @param told the results in its status
    */
   public LrmMemory takingOver(Map<ServiceId, Job> left, Map<String, JobResult> told) {

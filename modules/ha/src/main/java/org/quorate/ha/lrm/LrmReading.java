@@ -11,7 +11,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * All the LRM read for one round.
+ * The LRM's input for one round.
  *
  * @param nowMs monotonic clock of this node
  * @param wallSeconds wall clock, only for the timestamp in {@code lrm_status}
@@ -19,23 +19,23 @@ import org.quorate.model.ServiceId;
  * @param managerStatus null = unreadable; {@link ManagerStatus#empty()} when there is no file
  * @param services resources whose guest exists; null = unreadable
  * @param runningGuests services whose guest runs on this node now
- * @param finished jobs that ended since the last round
- * @param shutdown what this daemon was asked to prepare for; null = nothing
+ * @param finished jobs that finished since the last round
+ * @param shutdown the pending shutdown request; null = none
  * @param maxWorkers jobs that may run at once ({@code max_workers} of datacenter.cfg); {@link
- *     #WITHIN_THE_ROUND} = they are done one after the other within the round, so that the machine
- *     asks for each
- * @param rechecks all managers are Quorate's: a started service is looked after in every round,
- *     without the master having to ask anew by a new uid, which would be a change of {@code
- *     manager_status} and of {@code lrm_status} in every round
- * @param waiting services whose start must wait, by the start order or for an obstacle on this node
- * @param armsFirst services that froze while the daemon was restarted are let go on only when lock
- *     and watchdog are there again; without it (a scenario of the original) the master is told at
- *     once, and a node lost in that moment runs guests that nobody resets
- * @param toldUnguarded this node's status as the others read it says {@link LrmStatus#unguarded}
- * @param unhealthy services whose guest runs and does not serve, with what is to be done
- * @param leftLock this node's agent lock is still there from an earlier life of the node, and no
- *     start of a guest is under way; told to an LRM that waits for work
- * @param locked services whose guest is in the hands of somebody else's operation, such as a backup
+ *     #WITHIN_THE_ROUND} = jobs run sequentially within the round, and the machine requests each
+ *     one
+ * @param rechecks all managers are Quorate's, so a started service is rechecked in every round
+ *     without a new uid from the master, which would change {@code manager_status} and {@code
+ *     lrm_status} in every round
+ * @param waiting services whose start must wait for the start order or for an obstacle on this node
+ * @param armsFirst services frozen during a daemon restart are unfrozen only once lock and watchdog
+ *     are held again; without this (in Proxmox VE scenarios) the master is notified immediately,
+ *     and a node lost at that moment runs guests without a watchdog
+ * @param toldUnguarded this node's published status says {@link LrmStatus#unguarded}
+ * @param unhealthy services whose guest is running but unhealthy, with the remedy
+ * @param leftLock this node's agent lock remains from an earlier life of the node, and no guest
+ *     start is in progress; set for an LRM that waits for work
+ * @param locked services whose guest is locked by another operation, such as a backup
  */
 public record LrmReading(
     long nowMs,
@@ -69,7 +69,7 @@ public record LrmReading(
     locked = Set.copyOf(locked);
   }
 
-  /** Where nobody looks at the guests' health, at their locks, or back at an earlier life. */
+  /** For callers without health probes, guest locks or stale agent locks. */
   public LrmReading(
       long nowMs,
       long wallSeconds,

@@ -1,13 +1,13 @@
 package org.quorate.ha.lrm;
 
-/** What is to be done with a service whose guest runs and does not serve. */
+/** The action for a service whose guest is running but unhealthy. */
 public enum Remedy {
-  /** Stopped and started here; failures count as those of any start. */
+  /** Stop and start it on this node; failures count like those of any start. */
   RESTART("restart"),
 
   /**
-   * Stopped and reported as a service that cannot be started here: the master places it elsewhere,
-   * by its rules and within {@code max_relocate}.
+   * Stop it and report that it cannot start on this node; the master then relocates it, subject to
+   * its rules and {@code max_relocate}.
    */
   RELOCATE("relocate");
 

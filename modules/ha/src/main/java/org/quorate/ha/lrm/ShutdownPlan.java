@@ -3,7 +3,7 @@ package org.quorate.ha.lrm;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.status.LrmMode;
 
-/** Which mode an LRM enters when it is asked to end. */
+/** The mode that an LRM enters on a shutdown request. */
 final class ShutdownPlan {
   private ShutdownPlan() {}
 
@@ -29,7 +29,7 @@ final class ShutdownPlan {
     };
   }
 
-  /** What the services of the node have to expect. */
+  /** The event that announces how the node's services will be handled. */
   static HaEvent event(LrmMode before, LrmMode after, ShutdownRequest.Kind kind) {
     String plan =
         before == LrmMode.MAINTENANCE

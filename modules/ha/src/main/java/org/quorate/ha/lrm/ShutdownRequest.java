@@ -3,10 +3,10 @@ package org.quorate.ha.lrm;
 import java.util.Locale;
 
 /**
- * What an LRM was asked to prepare for, with {@code datacenter.cfg}'s shutdown policy.
+ * A shutdown request for an LRM, with {@code datacenter.cfg}'s shutdown policy.
  *
- * @param noTakeover the node goes down and no other node will take its guests: the LRM stops those
- *     that run and does not wait for a master
+ * @param noTakeover the node is going down and no other node will take over its guests: the LRM
+ *     stops the running ones and does not wait for a master
  */
 public record ShutdownRequest(Kind kind, Policy policy, boolean noTakeover) {
   /** A request that follows the policy. */
@@ -19,7 +19,7 @@ public record ShutdownRequest(Kind kind, Policy policy, boolean noTakeover) {
     return new ShutdownRequest(kind, policy == Policy.MIGRATE ? Policy.CONDITIONAL : policy, true);
   }
 
-  /** Whether the node ends, and not only the daemon. */
+  /** Whether the node shuts down, and not only the daemon. */
   public boolean nodeGoesDown() {
     return switch (kind) {
       case RESTART_DAEMON -> false;
@@ -27,13 +27,13 @@ public record ShutdownRequest(Kind kind, Policy policy, boolean noTakeover) {
     };
   }
 
-  /** Why the LRM ends. */
+  /** Why the LRM stops. */
   public enum Kind {
     RESTART_DAEMON,
     REBOOT_NODE,
     POWER_OFF_NODE;
 
-    /** The word in events. */
+    /** The value used in events. */
     String text() {
       return switch (this) {
         case RESTART_DAEMON -> "restart";
@@ -43,14 +43,14 @@ public record ShutdownRequest(Kind kind, Policy policy, boolean noTakeover) {
     }
   }
 
-  /** {@code ha: shutdown_policy=} of datacenter.cfg; an unknown word counts as conditional. */
+  /** {@code ha: shutdown_policy=} of datacenter.cfg; an unknown value counts as conditional. */
   public enum Policy {
     CONDITIONAL,
     FREEZE,
     FAILOVER,
     MIGRATE;
 
-    /** The word in the settings and in events. */
+    /** The value used in the settings and in events. */
     public String text() {
       return name().toLowerCase(Locale.ROOT);
     }

@@ -1,3 +1,3 @@
-/** The local resource manager: executes on its node what the master decided. */
+/** The local resource manager: executes the master's decisions on its node. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.ha.lrm;

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.quorate.model.ServiceId;
 
-/** Looks for services that wait for themselves in the end. */
+/** Detects cycles in the start order. */
 final class CycleFinder {
   private final List<OrderRule> rules;
   private final Map<ServiceId, TreeSet<ServiceId>> after = new TreeMap<>();
@@ -26,7 +26,7 @@ final class CycleFinder {
     }
   }
 
-  /** One circle, from a service to itself; empty = there is none. */
+  /** One cycle, from a service back to itself; empty = there is none. */
   Optional<List<ServiceId>> find() {
     for (ServiceId start : after.keySet()) {
       Optional<List<ServiceId>> way = way(start, start);
@@ -37,7 +37,7 @@ final class CycleFinder {
     return Optional.empty();
   }
 
-  /** The rules that are part of no circle. */
+  /** The rules that are not part of any cycle. */
   List<OrderRule> without() {
     return rules.stream().filter(rule -> !closesOne(rule)).toList();
   }
@@ -53,7 +53,7 @@ final class CycleFinder {
     return false;
   }
 
-  /** A shortest way along "after", both ends included. */
+  /** A shortest path along "after", including both ends. */
   private Optional<List<ServiceId>> way(ServiceId from, ServiceId to) {
     Map<ServiceId, ServiceId> cameFrom = new TreeMap<>();
     Set<ServiceId> seen = new HashSet<>();

@@ -19,7 +19,7 @@ import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 
 /**
- * {@code ha/quorate-order.cfg}: a file of Quorate's own, where foreign managers do not look.
+ * {@code ha/quorate-order.cfg}: a Quorate-specific file that foreign managers do not read.
  *
  * <pre>
  * start-order: web-after-db
@@ -29,8 +29,8 @@ import org.quorate.model.config.SectionConfig;
  * &lt;TAB&gt;timeout 300
  * </pre>
  *
- * A section that cannot be read has no effect and is named in {@link #problems()}; so have the
- * rules of a circle, which is named too. Immutable.
+ * A section that cannot be read has no effect and is named in {@link #problems()}, as are the rules
+ * that form a cycle. Immutable.
  */
 public final class OrderFile {
   /** Below {@code /etc/pve}. */
@@ -83,17 +83,17 @@ public final class OrderFile {
     return new OrderFile(SectionConfig.empty());
   }
 
-  /** Reads any text. */
+  /** Parses any text without failing. */
   public static OrderFile parse(String text) {
     return new OrderFile(SectionConfig.parse(text));
   }
 
-  /** Those that have an effect. */
+  /** The effective rules. */
   public List<OrderRule> rules() {
     return effective;
   }
 
-  /** Those that could be read, disabled and circular ones included. */
+  /** All readable rules, including disabled and cyclic ones. */
   public List<OrderRule> all() {
     return all;
   }
@@ -104,9 +104,9 @@ public final class OrderFile {
   }
 
   /**
-   * With the rule, in place of the one of its name.
+   * Returns a copy with this rule added or replaced by name.
    *
-   * @throws InvalidInput when the rules would go in a circle, which is named
+   * @throws InvalidInput naming the cycle, if the rules would form one
    */
   public OrderFile with(OrderRule rule) {
     List<OrderRule> then = new ArrayList<>(all);
@@ -146,7 +146,8 @@ public final class OrderFile {
   }
 
   /**
-   * The rules without this resource; one that is left with nothing to wait, or to wait for, goes.
+   * Returns a copy without this resource; a rule left without dependents or dependencies is
+   * removed.
    */
   public OrderFile without(ServiceId resource) {
     SectionConfig left = file;

@@ -9,13 +9,13 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.ServiceId;
 
 /**
- * Services that start after others are ready, wherever and for whatever reason they start.
+ * Makes services start after others are ready, wherever and for whatever reason they start.
  *
- * @param resources those that wait
- * @param after those they wait for, as far as these are wanted started
- * @param ready what shows that one of {@code after} is ready
- * @param timeoutSeconds they wait no longer: a broken dependency must not keep everything down; 0 =
- *     they wait for ever
+ * @param resources the dependent services
+ * @param after their dependencies, if these are requested to be started
+ * @param ready the probe that shows that a service in {@code after} is ready
+ * @param timeoutSeconds the maximum wait, since a broken dependency must not keep everything down;
+ *     0 = wait indefinitely
  */
 public record OrderRule(
     String id,
@@ -33,7 +33,7 @@ public record OrderRule(
 
   public static final int TIMEOUT_MAX_SECONDS = 86_400;
 
-  /** Running is all that is asked. */
+  /** By default a service is ready as soon as it runs. */
   public static final Probe READY_DEFAULT = new Probe.Delay(0);
 
   public OrderRule {

@@ -10,20 +10,20 @@ import org.quorate.ha.readiness.Probe;
 import org.quorate.model.ServiceId;
 
 /**
- * Knows which of a node's running services are ready, for those that others come after. Ready once
- * is ready until it ends: the order is about starting, not about health.
+ * Tracks which of a node's running services are ready, for services that have dependents. A ready
+ * service stays ready until it stops: the order concerns startup, not health.
  */
 public final class ReadyWatch {
   private ReadyWatch() {}
 
-  /** A service and what shows that it is ready. */
+  /** A service and its readiness probe. */
   public record Look(ServiceId service, Probe probe) {}
 
   /**
-   * What is remembered.
+   * The state between rounds.
    *
-   * @param runsSinceMs since when each service is seen running here
-   * @param answered what was seen ready since
+   * @param runsSinceMs since when each service has been seen running here
+   * @param answered the probes that have succeeded since then
    */
   public record Memory(Map<ServiceId, Long> runsSinceMs, Set<Look> answered) {
     public Memory {
@@ -37,18 +37,18 @@ public final class ReadyWatch {
   }
 
   /**
-   * What is to be told and done.
+   * The result of a round.
    *
-   * @param ready services that satisfy every rule in which others come after them
-   * @param toLook what is to be asked now
+   * @param ready services that satisfy every rule in which they are a dependency
+   * @param toLook the probes to run now
    */
   public record Decision(Memory memory, Set<ServiceId> ready, Set<Look> toLook) {}
 
   /**
-   * Each round.
+   * Call in each round.
    *
    * @param running services that run on this node
-   * @param answers what answered since the last round
+   * @param answers the probes that succeeded since the last round
    */
   public static Decision decide(
       Memory memory, List<OrderRule> rules, Set<ServiceId> running, Set<Look> answers, long nowMs) {

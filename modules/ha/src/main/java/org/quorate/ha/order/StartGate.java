@@ -14,18 +14,18 @@ import org.quorate.ha.status.ServiceConfig;
 import org.quorate.model.ServiceId;
 
 /**
- * Decides which starts of a node wait. A start waits while something it comes after is wanted
- * started and not ready, but no longer than its rule's timeout, counted from when it was wanted
- * here first; time without quorum, in which nothing could start, does not count. What is not wanted
- * started, or not managed, is not waited for.
+ * Decides which starts on a node must wait. A start waits while a dependency is requested to be
+ * started but is not ready, at most for its rule's timeout. The timeout counts from the first start
+ * request on this node, and excludes time without quorum, in which nothing could start.
+ * Dependencies that are not managed or not requested to be started are ignored.
  */
 public final class StartGate {
   private StartGate() {}
 
   /**
-   * What is remembered.
+   * The state between rounds.
    *
-   * @param wantedSinceMs since when each service is to be started here
+   * @param wantedSinceMs since when each service has been due to start here
    */
   public record Memory(Map<ServiceId, Long> wantedSinceMs) {
     public Memory {
@@ -38,13 +38,13 @@ public final class StartGate {
   }
 
   /**
-   * What is.
+   * The input of a round.
    *
    * @param nowMs monotonic clock of this node
    * @param quorate whether this node may start anything
-   * @param services as configured, the whole cluster's
+   * @param services the configured services of the whole cluster
    * @param wanted services that this node is to start and that do not run
-   * @param ready services that are ready, by those that run them
+   * @param ready services that their nodes report as ready
    */
   public record Situation(
       long nowMs,
@@ -55,14 +55,14 @@ public final class StartGate {
       Set<ServiceId> ready) {}
 
   /**
-   * What is decided.
+   * The result of a round.
    *
    * @param waiting which starts wait, and by which rules
    */
   public record Decision(
       Memory memory, Map<ServiceId, List<StartWait>> waiting, List<HaEvent> events) {}
 
-  /** Decides anew; each round. */
+  /** Re-evaluates the waits; call in each round. */
   public static Decision decide(Memory memory, Situation now) {
     Map<ServiceId, Long> since = new TreeMap<>();
     Map<ServiceId, List<StartWait>> waiting = new TreeMap<>();

@@ -15,22 +15,23 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * The start order on one node: which of its services are ready, for the others to read, and which
- * of its starts wait.
+ * The start order on one node: which of its services it publishes as ready, and which of its starts
+ * wait.
  *
- * <p>A node's word stands in a file that outlives the node: after a power cut it still calls ready
- * what has yet to be started; and a node whose files are away cannot take it back. So it counts
- * only when the node was heard since it last joined, or since this node began to listen, and for
- * {@value #WORD_MAX_MS} ms after it was heard last; one that works is heard every few seconds.
+ * <p>A node's report is stored in a file that outlives the node. After a power failure it still
+ * lists services as ready that have yet to be started, and a node without access to the files
+ * cannot retract it. A report therefore counts only if the node has been heard from since it last
+ * joined, or since this node began to listen, and only for {@value #WORD_MAX_MS} ms after it was
+ * last heard. A healthy node is heard every few seconds.
  */
 public final class StartOrder {
-  /** As all readers take a status for old: three signs of life. */
+  /** Three heartbeats, the age at which all readers consider a status stale. */
   public static final long WORD_MAX_MS = 30_000;
 
   private StartOrder() {}
 
   /**
-   * What is remembered.
+   * The state between rounds.
    *
    * @param voices the other members
    */
@@ -46,12 +47,12 @@ public final class StartOrder {
   }
 
   /**
-   * Another member.
+   * The state of another member.
    *
-   * @param saidSeconds the time its word has, by its own clock
-   * @param sinceMs since when it has that time, on this node's clock * @param heard it has said
-   *     something since it was found
-   * @param readMs when its word was last read, on this node's clock
+   * @param saidSeconds the timestamp of its report, by its own clock
+   * @param sinceMs when that timestamp was first seen, on this node's clock
+   * @param heard it has reported since it was first seen
+   * @param readMs when its report was last read, on this node's clock
    */
   public record Voice(long saidSeconds, long sinceMs, boolean heard, long readMs) {
     boolean counts(long nowMs) {
@@ -60,9 +61,9 @@ public final class StartOrder {
   }
 
   /**
-   * What another member says of its services.
+   * Another member's report about its services.
    *
-   * @param saidSeconds when it last said so, by its own clock: only whether it changes matters
+   * @param saidSeconds the report's timestamp, by its own clock; only whether it changes matters
    */
   public record Word(long saidSeconds, Set<ServiceId> ready) {
     public Word {
@@ -71,16 +72,16 @@ public final class StartOrder {
   }
 
   /**
-   * All that is read for one round.
+   * The input of one round.
    *
    * @param nowMs monotonic clock of this node
    * @param quorate whether this node may start anything
    * @param status null = unreadable
-   * @param services as configured, the whole cluster's
+   * @param services the configured services of the whole cluster
    * @param running services that run on this node
-   * @param answers what answered since the last round
-   * @param words of the other members, as far as they can be read
-   * @param left nodes that were no members at some time since the last round
+   * @param answers the probes that succeeded since the last round
+   * @param words the other members' readable reports
+   * @param left nodes that were not members at some time since the last round
    */
   public record Reading(
       long nowMs,
@@ -95,10 +96,10 @@ public final class StartOrder {
       Set<NodeName> left) {}
 
   /**
-   * What is decided.
+   * The result of a round.
    *
-   * @param ready to be told to the others
-   * @param toLook what is to be asked now
+   * @param ready the services to publish as ready
+   * @param toLook the probes to run now
    * @param waiting which starts wait, and by which rules
    */
   public record Decision(
@@ -108,7 +109,7 @@ public final class StartOrder {
       Map<ServiceId, List<StartWait>> waiting,
       List<HaEvent> events) {}
 
-  /** Decides anew; each round. */
+  /** Re-evaluates the start order; call in each round. */
   public static Decision decide(Memory memory, Reading now) {
     ReadyWatch.Decision here =
         ReadyWatch.decide(memory.watch(), now.rules(), now.running(), now.answers(), now.nowMs());
@@ -145,7 +146,7 @@ public final class StartOrder {
                 voices.put(
                     node, new Voice(word.saidSeconds(), known.sinceMs(), known.heard(), nowMs));
               } else {
-                // After a long gap in reading, a changed word may be as old as the gap.
+                // After a long gap between reads, a changed report may be as old as the gap.
                 boolean heard = known != null && nowMs - known.readMs() <= WORD_MAX_MS;
                 voices.put(node, new Voice(word.saidSeconds(), nowMs, heard, nowMs));
               }
@@ -153,7 +154,7 @@ public final class StartOrder {
     return voices;
   }
 
-  /** What this node is to start. */
+  /** The services that this node is to start. */
   private static Set<ServiceId> wanted(Reading now) {
     Set<ServiceId> wanted = new TreeSet<>();
     if (now.status() != null) {

@@ -9,14 +9,14 @@ import org.quorate.ha.readiness.Probe;
 import org.quorate.model.ServiceId;
 
 /**
- * A start that a rule holds back. Times are of one clock: the node's own where it is decided, wall
- * time where other nodes see it.
+ * A start that a rule delays. All times use one clock: the node's own for decisions, wall time when
+ * published.
  *
  * @param rule its name
- * @param after what is not ready
- * @param ready what would show that it is
- * @param sinceMs when the start was wanted first
- * @param untilMs it waits no longer; empty = for ever
+ * @param after the dependencies that are not ready
+ * @param ready their readiness probe
+ * @param sinceMs when the start was first requested
+ * @param untilMs the end of the wait; empty = no timeout
  */
 public record StartWait(
     ServiceId service,
@@ -29,7 +29,7 @@ public record StartWait(
     after = Collections.unmodifiableSortedSet(new TreeSet<>(after));
   }
 
-  /** The same by a clock that is so much ahead. */
+  /** Converts the times to a clock that is ahead by this offset. */
   public StartWait ahead(long ms) {
     return new StartWait(
         service,
@@ -40,7 +40,7 @@ public record StartWait(
         untilMs.isPresent() ? OptionalLong.of(untilMs.getAsLong() + ms) : untilMs);
   }
 
-  /** {@code vm:100 to be ready (guest agent ping, since 12 s)}, and how long at most. */
+  /** {@code vm:100 to be ready (guest agent ping, since 12 s)}, followed by the maximum wait. */
   public String sentence(long nowMs) {
     String names = after.stream().map(ServiceId::toString).collect(Collectors.joining(", "));
     String most =

@@ -13,10 +13,10 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * Where those are that a service belongs to or keeps away from.
+ * The locations of a service's affinity partners.
  *
  * @param together node to the number of positive partners that are or will be there
- * @param apart nodes that negative partners are on or move to
+ * @param apart nodes that negative partners are on or migrating to
  */
 record AffinityNodes(SortedMap<NodeName, Integer> together, SortedSet<NodeName> apart) {
 

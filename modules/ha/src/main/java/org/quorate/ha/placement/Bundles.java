@@ -11,13 +11,13 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.ServiceId;
 
-/** Running services that can only be moved together. */
+/** Running services that can only migrate together. */
 public final class Bundles {
   private Bundles() {}
 
   /**
-   * The bundles by their leader, the first of their members. Services whose partners are on the
-   * move or on other nodes are in none.
+   * The bundles by their leader, which is their first member. Services whose partners are migrating
+   * or on other nodes belong to no bundle.
    */
   public static SortedMap<ServiceId, SortedSet<ServiceId>> of(
       Map<ServiceId, ServiceRecord> services, CompiledRules rules) {

@@ -10,7 +10,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * Whether a guest's configured memory fits on a node. What is not known fits.
+ * Checks whether a guest's configured memory fits on a node. An unknown size counts as fitting.
  *
  * @param nodeBytes the memory of each node
  * @param guestBytes the configured memory of each guest
@@ -22,7 +22,7 @@ public record NodeMemory(
     Map<ServiceId, NodeName> running) {
   public static final NodeMemory UNKNOWN = new NodeMemory(Map.of(), Map.of(), Map.of());
 
-  /** What the host itself needs, of a node that has more than eight times as much. */
+  /** The memory reserved for the host on a node that has more than eight times as much. */
   private static final long HOST_BYTES_MAX = 1L << 30;
 
   private static final int HOST_SHARE = 8;
@@ -34,7 +34,7 @@ public record NodeMemory(
     running = Map.copyOf(running);
   }
 
-  /** Why the guest does not fit beside those that are on the node or on their way there. */
+  /** Why the guest does not fit alongside the guests that are on the node or migrating to it. */
   public Optional<String> shortage(
       ServiceId sid, NodeName node, Map<ServiceId, ServiceRecord> services) {
     Long total = nodeBytes.get(node);

@@ -16,15 +16,17 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.config.Sites;
 
 /**
- * Chooses the node for a service: rules first, then where it is, then its site, then the nodes'
- * load. A replicated guest in recovery takes its own disks if its node is back, else the newest
- * replica that the rules allow; site and load decide only between replicas of the same point.
+ * Chooses the node for a service: by rules first, then its current node, then its site, then node
+ * load. A replicated guest in recovery uses its own disks if its node is back, and otherwise the
+ * newest replica that the rules allow; site and load decide only between replicas of the same
+ * recovery point.
  *
  * @param rules in effect
- * @param usage the nodes online and their load
- * @param services all records, as they stand at this moment of the round
- * @param sites of the nodes: who has to leave its node stays near its users and disks if it can
- * @param replicas orders the nodes for a guest in recovery; the rules are narrowed by it already
+ * @param usage the online nodes and their load
+ * @param services all records, as of this point in the round
+ * @param sites of the nodes: a service that must leave its node stays near its users and disks if
+ *     possible
+ * @param replicas orders the nodes for a guest in recovery; the rules are already narrowed by it
  */
 public record NodeSelection(
     CompiledRules rules,
@@ -39,17 +41,17 @@ public record NodeSelection(
     this(rules, usage, services, sites, ReplicaPlacement.NONE);
   }
 
-  /** Among nodes that stand together. */
+  /** For a single-site cluster. */
   public NodeSelection(CompiledRules rules, Usage usage, Map<ServiceId, ServiceRecord> services) {
     this(rules, usage, services, Sites.NONE);
   }
 
   /**
-   * What was chosen.
+   * The result of a selection.
    *
-   * @param node empty when no node is eligible
-   * @param scored false when the service's load is unknown although nodes had to be compared: they
-   *     were taken in the order of their names
+   * @param node empty if no node is eligible
+   * @param scored false if nodes had to be compared but the service's load is unknown, so they were
+   *     ordered by name
    */
   public record Choice(Optional<NodeName> node, boolean scored) {
     static Choice of(NodeName node) {
@@ -58,7 +60,7 @@ public record NodeSelection(
   }
 
   /**
-   * Chooses.
+   * Chooses the node.
    *
    * @param failback the service may leave its node for a better one
    */
@@ -71,7 +73,7 @@ public record NodeSelection(
       if (home != null && online.contains(home)) {
         return Choice.of(home);
       }
-      if (online.contains(current)) { // almost every service of almost every round ends here
+      if (online.contains(current)) { // the common case for almost every service
         return Choice.of(current);
       }
     }
@@ -110,7 +112,10 @@ public record NodeSelection(
         : byScore(sid, current, preference, preferred);
   }
 
-  /** Its own disks lose no write, so a preferred node is reached by a migration afterwards. */
+  /**
+   * Resuming on its own disks loses no writes, so the guest migrates to a preferred node
+   * afterwards.
+   */
   boolean resumesOnOwnDisks(ServiceId sid, ServiceRecord service, AffinityNodes neighbours) {
     NodeName own = service.node();
     return replicas.isInRecovery(sid, service)
@@ -119,7 +124,10 @@ public record NodeSelection(
         && !neighbours.apart().contains(own);
   }
 
-  /** Leaves only the node that most of those it belongs to are on, if one of them is eligible. */
+  /**
+   * Keeps only the node with the most positive affinity partners, if a node with partners is
+   * eligible.
+   */
   private static void gather(SortedSet<NodeName> preferred, SortedMap<NodeName, Integer> together) {
     NodeName most = null;
     for (Map.Entry<NodeName, Integer> entry : together.entrySet()) {

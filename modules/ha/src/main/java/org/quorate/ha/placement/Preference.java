@@ -1,10 +1,10 @@
 package org.quorate.ha.placement;
 
-/** What a choice of node is for. */
+/** The purpose of a node selection. */
 public enum Preference {
-  /** A service that is where it is: stay unless somewhere else is better by rule. */
+  /** A placed service: it stays unless a rule prefers another node. */
   NONE,
-  /** A service that is nowhere: the best node. */
+  /** An unplaced service: the node with the best score. */
   BEST_SCORE,
   /** Starting failed on the current node: the next one in order. */
   TRY_NEXT

@@ -14,23 +14,23 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * Why a service is, or would be, placed where it is: the choice itself is {@link NodeSelection}'s,
- * this tells what it thought of every node.
+ * Explains a service's actual or hypothetical placement. {@link NodeSelection} makes the choice;
+ * this record holds its evaluation of every node.
  *
- * @param chosen as {@link NodeSelection#choose} chose; empty when no node is eligible
- * @param decidedBy what decided
- * @param verdicts one for each node, in the order of their names
+ * @param chosen the result of {@link NodeSelection#choose}; empty if no node is eligible
+ * @param decidedBy the deciding criterion
+ * @param verdicts one for each node, ordered by name
  */
 public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdict> verdicts) {
-  /** What singled the chosen node out. */
+  /** The criterion that selected the node. */
   public enum Deciding {
     /** No node is eligible. */
     NOTHING,
-    /** It does not leave its node by itself, and may be there. */
+    /** Failback is off, and the service is allowed on its current node. */
     NO_FAILBACK,
-    /** It returns to where it was before that node's maintenance. */
+    /** The service returns to its node after that node's maintenance. */
     MAINTENANCE,
-    /** It is on an eligible node already. */
+    /** The service is already on an eligible node. */
     STAYS,
     /** Rules leave this node only. */
     RULES,
@@ -38,7 +38,7 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
     SCORE
   }
 
-  /** What is to be said of one node. */
+  /** The finding for one node. */
   public enum Finding {
     OFFLINE,
     /** A strict rule does not name it. */
@@ -47,24 +47,24 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
     LOWER_PRIORITY,
     /** Starting failed there. */
     FAILED,
-    /** Someone it must not meet is there, or on the way there. */
+    /** A negative affinity partner is on the node or migrating to it. */
     APART,
-    /** Those it belongs to are on another node. */
+    /** The positive affinity partners are on another node. */
     TOGETHER_ELSEWHERE,
     /** It has a replica, but not enough memory, and another node has both. */
     NO_MEMORY,
     /** Another node has a newer replica, or the guest's own disks. */
     OLDER_REPLICA,
-    /** A node that it could take stands at its own site, this one does not. */
+    /** Another eligible node is at the service's own site, and this one is not. */
     OTHER_SITE,
     ELIGIBLE
   }
 
   /**
-   * One node.
+   * The verdict on one node.
    *
-   * @param partners those it must not meet there, or belongs to elsewhere
-   * @param score with the service started there, lower is better; null = not known or not asked
+   * @param partners negative affinity partners on this node, or positive ones elsewhere
+   * @param score with the service started there, lower is better; null = unknown or not computed
    */
   public record Verdict(
       NodeName node, Finding finding, List<ServiceId> partners, @Nullable Double score) {
@@ -78,9 +78,9 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
   }
 
   /**
-   * Chooses and explains.
+   * Chooses a node and explains the choice.
    *
-   * @param nodes all that are to be explained
+   * @param nodes all nodes to explain
    */
   public static Ranking of(
       NodeSelection selection,
@@ -95,7 +95,7 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
     return new Ranking(chosen, looking.deciding(chosen.orElse(null), failback), verdicts);
   }
 
-  /** Every step of the selection, kept apart. */
+  /** The intermediate result of every selection step. */
   private static final class Looking {
     private final NodeSelection selection;
     private final ServiceId sid;

@@ -22,8 +22,8 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * Moves a running service, or those bound together, when the nodes have been unequally loaded for
- * some rounds. A machine of one number: the rounds of imbalance so far.
+ * Migrates a running service, with its positive affinity partners, after a load imbalance has
+ * lasted several rounds. Its only state is the number of rounds of imbalance so far.
  *
  * <pre>
  * not asked for, basic mode, or a service moves or is to move | rounds stay  | nothing
@@ -33,25 +33,24 @@ import org.quorate.model.ServiceId;
  * </pre>
  *
  * <p>A service whose {@code auto-rebalance} is off is not moved, and neither is one that it would
- * follow; its load counts all the same.
+ * follow; its load still counts.
  */
 public final class Rebalancing {
   private Rebalancing() {}
 
-  /** What to do. */
+  /** The rebalancing decision. */
   public sealed interface Outcome {
     /** Nothing to do in this round. */
     record Nothing() implements Outcome {}
 
     /**
-     * Nothing can be done while this service is where nothing is known about it: its node is not
-     * online.
+     * Rebalancing is impossible because this service's node is not online, so its load is unknown.
      *
      * @param reason {@code leader_not_in_usage} or {@code resource_not_in_usage}
      */
     record Failed(String reason, ServiceId service) implements Outcome {}
 
-    /** Move the service, as if a user had asked for it. */
+    /** Migrate the service, as if a user had requested it. */
     record Move(ServiceId leader, NodeName target, double before, double after)
         implements Outcome {}
   }
@@ -60,10 +59,10 @@ public final class Rebalancing {
   public record Step(int rounds, Outcome outcome) {}
 
   /**
-   * One round.
+   * Runs one round.
    *
    * @param rounds of imbalance so far; 0 for a new master
-   * @param configs which services may be moved; one without may be
+   * @param configs determine which services may migrate; a service without one may
    */
   public static Step step(
       int rounds,
@@ -147,7 +146,7 @@ public final class Rebalancing {
     return new Outcome.Move(migration.leader(), migration.target(), before, after);
   }
 
-  /** Whoever is bound to the leader follows it, running or not. */
+  /** The leader's positive affinity partners follow it, whether or not they are running. */
   private static boolean wouldMovePinned(
       ServiceId leader,
       CompiledRules rules,

@@ -17,7 +17,8 @@ import org.quorate.model.replication.ReplicaState;
  *
  * @param maxMinutes its {@code max-replica-age}; 0 = any age
  * @param jobs the id of the job that syncs each node's replica
- * @param missingStorages by node, a storage of its disks that {@code storage.cfg} withholds there
+ * @param missingStorages by node, a storage of its disks that {@code storage.cfg} does not enable
+ *     there
  */
 public record ReplicatedGuest(
     ServiceId sid,
@@ -166,7 +167,10 @@ public record ReplicatedGuest(
                         sid.name()));
   }
 
-  /** After a failover: the node's replica is the guest's disks, and snapshots stayed behind. */
+  /**
+   * After a failover: the node's replica has become the guest's disks, and the snapshots remain on
+   * the old node.
+   */
   ReplicatedGuest failedOverTo(NodeName node) {
     LocalDisks disks = replicas.disks();
     LocalDisks withoutSnapshots =
@@ -180,7 +184,7 @@ public record ReplicatedGuest(
     return on(node, withoutSnapshots, new TreeMap<>(replicas.replicas()));
   }
 
-  /** After a migration: the disks that it left are the newest replica. */
+  /** After a migration: the disks on the source node are the newest replica. */
   ReplicatedGuest migratedTo(NodeName node, long nowSeconds) {
     SortedMap<NodeName, ReplicaState> all = new TreeMap<>(replicas.replicas());
     long sequence = all.values().stream().mapToLong(ReplicaState::sequence).max().orElse(0) + 1;

@@ -13,8 +13,8 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * Where guests cannot start: for good by their configuration, or for now by the nodes' reports. A
- * guest is not sent to such a node; where it is, it may stay.
+ * Where guests cannot start: permanently because of their configuration, or temporarily according
+ * to the nodes' reports. A guest is not placed on such a node, but may stay on its current one.
  *
  * @param ties of the guests that have any
  * @param reports of the nodes that are up
@@ -29,7 +29,7 @@ public record StartConstraints(
     reports = Map.copyOf(reports);
   }
 
-  /** What the node reports to keep the guest from starting there. */
+  /** The obstacle that the node reports for starting the guest. */
   public Optional<String> obstacle(ServiceId sid, NodeName node) {
     return Optional.ofNullable(report(node).obstacles().get(sid));
   }
@@ -44,7 +44,7 @@ public record StartConstraints(
     return Optional.ofNullable(ties.get(sid)).flatMap(HostConstraints::pin);
   }
 
-  /** Why the guest is not sent to the node. */
+  /** Why the guest is not placed on the node. */
   public Optional<String> refusal(ServiceId sid, NodeName node) {
     return Optional.ofNullable(ties.get(sid))
         .flatMap(its -> its.barrier(node))
@@ -61,7 +61,7 @@ public record StartConstraints(
     return ready;
   }
 
-  /** An empty one of a node that reports nothing. */
+  /** The node's report; an empty report if it published none. */
   public StartReport report(NodeName node) {
     return reports.getOrDefault(node, StartReport.EMPTY);
   }

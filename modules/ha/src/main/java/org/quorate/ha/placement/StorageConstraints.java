@@ -14,19 +14,19 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * Services of which a storage is away from some node. They are placed on nodes that have all their
- * storages, as long as there is one; where they are they may stay.
+ * Services with a storage that is unreachable from some node. They are placed on nodes that reach
+ * all their storages, if there are any, but may stay on their current node.
  */
 public record StorageConstraints(Map<ServiceId, Guest> guests) {
-  /** Every storage is where it should be. */
+  /** All storages are reachable. */
   public static final StorageConstraints NONE = new StorageConstraints(Map.of());
 
   /**
    * One service.
    *
-   * @param movable its disks are on storages that several nodes share
-   * @param without the nodes that lack one of its storages, each with what is to be said of it:
-   *     {@code cannot reach storage 'filer' (for 75 s)}
+   * @param movable its disks are on shared storage
+   * @param without the nodes that cannot reach one of its storages, each with a description: {@code
+   *     cannot reach storage 'filer' (for 75 s)}
    */
   public record Guest(StoragePolicy policy, boolean movable, SortedMap<NodeName, String> without) {
     public Guest {
@@ -38,17 +38,17 @@ public record StorageConstraints(Map<ServiceId, Guest> guests) {
     guests = Map.copyOf(guests);
   }
 
-  /** What the node lacks for the service; empty when nothing is known to lack. */
+  /** Describes the service's storage that the node cannot reach; empty if none is known. */
   public Optional<String> lack(ServiceId sid, NodeName node) {
     Guest guest = guests.get(sid);
     return guest == null ? Optional.empty() : Optional.ofNullable(guest.without().get(node));
   }
 
   /**
-   * The rules, within which such services go only where their storages are.
+   * The rules, narrowed to the nodes that reach these services' storages.
    *
    * @param nodes of the cluster
-   * @param services those that the rules are asked about, and where they are
+   * @param services the services to place, and their current nodes
    */
   public CompiledRules within(
       CompiledRules rules, Set<NodeName> nodes, Map<ServiceId, ServiceRecord> services) {

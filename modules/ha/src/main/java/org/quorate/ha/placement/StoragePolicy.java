@@ -3,13 +3,15 @@ package org.quorate.ha.placement;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
-/** What is done with a service that runs on a node from which a storage of its disks is away. */
+/** The action for a running service whose node cannot reach one of its storages. */
 public enum StoragePolicy {
-  /** It stays, and the cluster's log says so. */
+  /** The service stays, and the problem is written to the cluster log. */
   TELL("tell"),
-  /** It stays until the storage is back. */
+  /** The service stays until the storage is reachable again. */
   WAIT("wait"),
-  /** It is stopped and, when that is proven, started on a node that has the storage. */
+  /**
+   * The service is stopped and, once that is proven, started on a node that reaches the storage.
+   */
   RELOCATE("relocate");
 
   /** Its property in {@code ha/resources.cfg}. */
@@ -26,9 +28,9 @@ public enum StoragePolicy {
   }
 
   /**
-   * Reads the property.
+   * Parses the property.
    *
-   * @throws InvalidInput for another word
+   * @throws InvalidInput for an unknown value
    */
   public static StoragePolicy parse(String text) {
     for (StoragePolicy policy : values()) {

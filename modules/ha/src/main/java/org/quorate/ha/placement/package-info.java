@@ -1,8 +1,8 @@
 /**
- * Which node a service goes to, and which running service should go elsewhere.
+ * Node selection for services, and rebalancing of running services.
  *
- * <p>{@link NodeSelection} chooses, {@link Rebalancing} balances. JDK only: no clock, file or
- * thread.
+ * <p>{@link NodeSelection} chooses nodes, and {@link Rebalancing} balances load. JDK only: no
+ * clock, file or thread.
  */
 @org.jspecify.annotations.NullMarked
 package org.quorate.ha.placement;

@@ -3,15 +3,15 @@ package org.quorate.ha.probe;
 import org.quorate.ha.readiness.Probe;
 
 /**
- * What is known of one guest.
+ * The health of one guest.
  *
- * @param probe the answers are of this one; another one starts anew
- * @param strikes looks in a row without an answer
- * @param answered it has answered on this node since it was given this probe
+ * @param probe the probe that the results belong to; a different probe resets the state
+ * @param strikes consecutive failed probes
+ * @param answered it has responded on this node since this probe was configured
  * @param sinceMs when the state was entered
- * @param dueMs when to look next
- * @param asked a look is under way
- * @param reason why it is braked or ordered away; empty otherwise
+ * @param dueMs when the next probe is due
+ * @param asked a probe is in progress
+ * @param reason why actions are suppressed or it is being relocated; empty otherwise
  */
 public record GuestHealth(
     Probe probe,
@@ -27,7 +27,7 @@ public record GuestHealth(
     return new GuestHealth(probe, HealthState.WAITING, 0, answered, nowMs, nowMs, false, "");
   }
 
-  /** Another state with the reason for it; a state that stays keeps its time. */
+  /** Returns a copy with this state and reason; an unchanged state keeps its entry time. */
   GuestHealth in(HealthState next, int newStrikes, long nowMs, long nextDueMs, String why) {
     return new GuestHealth(
         probe,
@@ -48,7 +48,7 @@ public record GuestHealth(
     return new GuestHealth(probe, state, strikes, answered, sinceMs, nextDueMs, false, reason);
   }
 
-  /** Sooner than planned, unless a look is under way. */
+  /** Brings the next probe forward, unless one is in progress. */
   GuestHealth dueBy(long latestMs) {
     return asked ? this : dueAt(Math.min(dueMs, latestMs));
   }

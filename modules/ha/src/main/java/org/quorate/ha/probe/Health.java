@@ -10,14 +10,13 @@ import org.quorate.ha.probe.HealthReading.Limits;
 import org.quorate.model.ServiceId;
 
 /**
- * Watches over the guests of one node that have a probe. A guest that answered once and then does
- * not for so many looks in a row ({@code strikes}), each further apart than the one before, is
- * restarted; when restarts do not help it is relocated; and all of that only as long as the {@link
- * RemedyInhibitor} is off. Only a look that ended without an answer is a strike: a look that could
- * not be made says nothing.
+ * Monitors the guests of one node that have a probe. A guest that has responded once and then fails
+ * a number of consecutive probes ({@code strikes}), run at increasing intervals, is restarted. If
+ * restarts do not help, it is relocated. Both happen only while the {@link RemedyInhibitor} is off.
+ * Only a look that ended without an answer is a strike: a look that could not be made says nothing.
  *
  * <p>Every legal change of a guest ({@code HealthTransitionsTest} reads this table).
- * <em>Steady</em>: started and running here, and nothing else goes on.
+ * <em>Steady</em>: started and running here, with no operation in progress.
  *
  * <pre>
  * | from     | to       | trigger                                                         |
@@ -44,22 +43,25 @@ public final class Health {
   /** Actions are counted over this time. */
   public static final long WINDOW_MS = 3_600_000;
 
-  /** Looks at a silent guest are at most this far apart, or its interval if that is longer. */
+  /**
+   * The maximum interval between probes of an unresponsive guest, unless its configured interval is
+   * longer.
+   */
   public static final long BACK_OFF_MAX_MS = 60_000;
 
-  /** An LRM that works has a round sooner. */
+  /** A healthy LRM runs a round within this time. */
   public static final long ORDER_MAX_MS = 60_000;
 
   private final HealthReading reading;
   private final long nowMs;
 
-  /** The guests' states under change; a copy for this step. */
+  /** A working copy of the guests' states for this step. */
   private final TreeMap<ServiceId, GuestHealth> guests = new TreeMap<>();
 
   /** Restarts and relocations of the last hour, with those of this step. */
   private final List<HealthAction> actions = new ArrayList<>();
 
-  /** What this step wants done. */
+  /** The commands of this step. */
   private final List<HealthCommand> commands = new ArrayList<>();
 
   private Health(HealthMemory memory, HealthReading reading, long nowMs) {
@@ -69,7 +71,7 @@ public final class Health {
     guests.putAll(memory.guests());
   }
 
-  /** What came out of a step. */
+  /** The result of a step. */
   public record Stepped(HealthMemory memory, List<HealthCommand> commands) {
     public Stepped {
       commands = List.copyOf(commands);
@@ -77,7 +79,7 @@ public final class Health {
   }
 
   /**
-   * One step; make one each second or when an answer came.
+   * Runs one step; call every second and when a probe result arrives.
    *
    * @param nowMs monotonic clock of this node
    */
@@ -186,14 +188,15 @@ public final class Health {
     int strikes = guest.strikes() == Integer.MAX_VALUE ? guest.strikes() : guest.strikes() + 1;
     long next = nowMs + backOffMs(check, strikes);
     if (strikes == 1) {
-      // Whether the others are silent too must be known before the last strike of this one.
+      // Whether the other guests are unresponsive too must be known before this guest's last
+      // strike.
       guests.replaceAll((other, its) -> its.dueBy(nowMs));
     }
     if (strikes < check.strikes()) {
       guests.put(sid, guest.in(HealthState.SUSPECT, strikes, nowMs, next, ""));
       return;
     }
-    // It counts as suspect while it is decided what to do.
+    // The guest counts as suspect while the action is being decided.
     GuestHealth struck = guest.in(guest.state(), strikes, nowMs, next, guest.reason());
     guests.put(sid, struck);
     decide(check, struck, limits, next);
@@ -219,7 +222,7 @@ public final class Health {
     }
   }
 
-  /** Told when it begins; the reason may change meanwhile, and is shown. */
+  /** Logs only when suppression begins; later changes of the reason are just published. */
   private void brake(ServiceId sid, GuestHealth guest, long nextMs, String reason) {
     if (guest.state() != HealthState.BRAKED) {
       tell(sid, "does not respond, and automatic recovery is suspended: " + reason);
@@ -240,7 +243,7 @@ public final class Health {
     commands.add(new HealthCommand.Apply(sid, remedy, reason));
   }
 
-  /** Restarts of the guest here since it was last sent away. */
+  /** The guest's restarts on this node since its last relocation. */
   private int restartsInVain(ServiceId sid) {
     int restarts = 0;
     for (HealthAction action : actions) {
@@ -255,7 +258,7 @@ public final class Health {
     return restarts;
   }
 
-  /** Doubling from the interval. */
+  /** Exponential back-off, doubling from the probe interval. */
   static long backOffMs(HealthCheck check, int strikes) {
     long intervalMs = check.intervalSeconds() * 1000L;
     long doubled = intervalMs << Math.min(strikes - 1, 10);

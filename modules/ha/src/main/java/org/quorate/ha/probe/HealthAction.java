@@ -4,8 +4,8 @@ import org.quorate.ha.lrm.Remedy;
 import org.quorate.model.ServiceId;
 
 /**
- * Something that was done to an unhealthy guest.
+ * An action taken on an unhealthy guest.
  *
- * @param atMs on this node's clock; what other nodes did is converted by its age
+ * @param atMs on this node's clock; other nodes' actions are converted using their age
  */
 public record HealthAction(ServiceId service, Remedy remedy, long atMs) {}

@@ -7,16 +7,17 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.ServiceId;
 
 /**
- * How a guest's health is looked at.
+ * The settings of a guest's health check.
  *
- * @param probe what must answer; a delay shows nothing and is refused
- * @param intervalSeconds between two looks at a healthy guest
- * @param timeoutSeconds an answer may take
- * @param strikes looks in a row without an answer that make the guest unhealthy
- * @param graceSeconds after a start, a move or an order in which silence does not count
+ * @param probe what must respond; a delay proves nothing and is refused
+ * @param intervalSeconds between two probes of a healthy guest
+ * @param timeoutSeconds for a response
+ * @param strikes consecutive failed probes that make the guest unhealthy
+ * @param graceSeconds the time after a start, migration or remedy in which failed probes do not
+ *     count
  * @param restarts within {@link Health#WINDOW_MS} before it is relocated; empty = the resource's
  *     {@code max_restart}
- * @throws InvalidInput when built from numbers outside these ranges
+ * @throws InvalidInput if a number is outside these ranges
  */
 public record HealthCheck(
     ServiceId service,
@@ -36,12 +37,12 @@ public record HealthCheck(
   public static final int TIMEOUT_MAX = 30;
   public static final int STRIKES_DEFAULT = 3;
 
-  /** One lost packet restarts no guest. */
+  /** A single lost packet must not restart a guest. */
   public static final int STRIKES_MIN = 2;
 
   public static final int STRIKES_MAX = 20;
 
-  /** A guest's operating system and its services take about so long to start. */
+  /** The typical boot time of a guest's operating system and services. */
   public static final int GRACE_DEFAULT = 120;
 
   public static final int GRACE_MIN = 0;
@@ -66,7 +67,7 @@ public record HealthCheck(
     restarts.ifPresent(number -> within("restarts", number, RESTARTS_MIN, RESTARTS_MAX));
   }
 
-  /** With every default. */
+  /** A check with all defaults. */
   public static HealthCheck of(ServiceId service, Probe probe) {
     return new HealthCheck(
         service,

@@ -3,11 +3,11 @@ package org.quorate.ha.probe;
 import org.quorate.ha.lrm.Remedy;
 import org.quorate.model.ServiceId;
 
-/** What the machine wants done. */
+/** A command of the health state machine. */
 public sealed interface HealthCommand {
   ServiceId service();
 
-  /** Look once and give the answer to a later step; at most one look is under way for a guest. */
+  /** Probe once and pass the result to a later step; at most one probe runs per guest. */
   record Look(HealthCheck check) implements HealthCommand {
     @Override
     public ServiceId service() {
@@ -15,11 +15,11 @@ public sealed interface HealthCommand {
     }
   }
 
-  /** For the LRM; stands until it is taken or withdrawn. */
+  /** A remedy for the LRM; pending until it is consumed or withdrawn. */
   record Apply(ServiceId service, Remedy remedy, String reason) implements HealthCommand {}
 
   record Withdraw(ServiceId service) implements HealthCommand {}
 
-  /** For people: that and why something is not done, or is over. */
+  /** A message for users: why no action is taken, or that a problem has ended. */
   record Tell(ServiceId service, String sentence) implements HealthCommand {}
 }

@@ -7,7 +7,7 @@ import org.quorate.ha.readiness.Probe;
 import org.quorate.model.ServiceId;
 
 /**
- * What is remembered from step to step.
+ * The state between steps.
  *
  * @param actions this node's own within {@link Health#WINDOW_MS}, oldest first
  */
@@ -22,10 +22,10 @@ public record HealthMemory(Map<ServiceId, GuestHealth> guests, List<HealthAction
   }
 
   /**
-   * What an earlier daemon of this node left, so that a restart of it neither forgets the brake nor
-   * takes a probe for broken that worked.
+   * Restores the state of an earlier daemon on this node, so that a restart neither resets the
+   * brake nor treats a working probe as broken.
    *
-   * @param answered guests that had answered, with the probe
+   * @param answered guests that had responded, with the probe
    */
   public static HealthMemory of(
       Map<ServiceId, Probe> answered, List<HealthAction> actions, long nowMs) {

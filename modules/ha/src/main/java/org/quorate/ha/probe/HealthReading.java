@@ -6,14 +6,14 @@ import java.util.Set;
 import org.quorate.model.ServiceId;
 
 /**
- * All that is read for one step.
+ * The input of one step.
  *
- * @param checks what is configured, also for guests of other nodes
- * @param steady services that are started and run here with nothing else going on: no job, no
- *     command, no maintenance, no disarming, no shutdown, and this node's LRM active
- * @param answers that came since the last step
- * @param taken orders that the LRM carries out since the last step
- * @param elsewhere what other nodes did
+ * @param checks the configured checks, including those for guests of other nodes
+ * @param steady services that are started and running here with no job, command, maintenance,
+ *     disarming or shutdown in progress, while this node's LRM is active
+ * @param answers probe results since the last step
+ * @param taken remedies that the LRM has consumed since the last step
+ * @param elsewhere the other nodes' actions
  */
 public record HealthReading(
     Map<ServiceId, HealthCheck> checks,
@@ -22,11 +22,11 @@ public record HealthReading(
     Set<ServiceId> taken,
     List<HealthAction> elsewhere) {
 
-  /** What came of a look. */
+  /** The result of a probe. */
   public enum Answer {
     ANSWERED,
     SILENT,
-    /** Nobody could look: nothing is said about the guest. */
+    /** The probe could not run, which is inconclusive. */
     UNKNOWN
   }
 

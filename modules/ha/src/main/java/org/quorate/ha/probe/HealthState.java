@@ -1,15 +1,15 @@
 package org.quorate.ha.probe;
 
-/** How a probed guest stands. The legal changes are in {@link Health}. */
+/** The health state of a probed guest. {@link Health} lists the legal transitions. */
 public enum HealthState {
-  /** Not looked at: it is not in steady state here. */
+  /** Not probed, because it is not in steady state on this node. */
   WAITING("waiting"),
-  /** It started or arrived a short while ago: silence does not count yet. */
+  /** It started or arrived recently, so failed probes do not count yet. */
   GRACE("grace"),
   HEALTHY("healthy"),
-  /** It did not answer, and not often enough in a row to be sure. */
+  /** It has failed probes, but fewer in a row than the threshold. */
   SUSPECT("suspect"),
-  /** It does not answer, and something forbids to act. */
+  /** It is unresponsive, but actions are suppressed. */
   BRAKED("braked"),
   /** Its restart is ordered. */
   RESTART("restart"),

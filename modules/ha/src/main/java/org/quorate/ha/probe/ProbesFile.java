@@ -22,7 +22,7 @@ import org.quorate.model.config.SectionConfig;
  * </pre>
  *
  * A section that cannot be read has no effect and is named in {@link #problems()}; the others hold.
- * What is not understood is written back as it was. Immutable.
+ * Unknown content is written back unchanged. Immutable.
  */
 public final class ProbesFile {
   /** Below {@code /etc/pve}. */
@@ -65,12 +65,12 @@ public final class ProbesFile {
     return new ProbesFile(SectionConfig.empty());
   }
 
-  /** Reads any text. */
+  /** Parses any text without failing. */
   public static ProbesFile parse(String text) {
     return new ProbesFile(SectionConfig.parse(text));
   }
 
-  /** Those that could be read, disabled ones included. */
+  /** The readable checks, including disabled ones. */
   public Map<ServiceId, HealthCheck> checks() {
     return Map.copyOf(checks);
   }
@@ -94,7 +94,9 @@ public final class ProbesFile {
     return List.copyOf(problems);
   }
 
-  /** With this probe in place of the guest's former one; keys that we do not know stay. */
+  /**
+   * Returns a copy in which this probe replaces the guest's former one; unknown keys are preserved.
+   */
   public ProbesFile with(HealthCheck check) {
     Section section =
         section(check.service())
@@ -104,9 +106,10 @@ public final class ProbesFile {
   }
 
   /**
-   * With these properties of the guest's probe set, and those set back to their default.
+   * Returns a copy with these properties of the guest's probe set, and those reset to their
+   * default.
    *
-   * @throws InvalidInput when that is no probe
+   * @throws InvalidInput if the result is not a valid probe
    */
   public ProbesFile with(ServiceId sid, Map<String, String> set, List<String> delete) {
     Section section = section(sid).orElseGet(() -> Section.of(ProbeSection.TYPE, sid.toString()));

@@ -5,15 +5,15 @@ import org.quorate.ha.readiness.ProbeUrls;
 import org.quorate.model.ServiceId;
 
 /**
- * A probed guest as its node last showed it to all others; times are wall seconds.
+ * A probed guest's health as last published by its node; times are wall clock seconds.
  *
  * @param state of {@link HealthState}, or of a later version
- * @param strikes looks in a row without an answer
- * @param answered it has answered on its node since it has this probe
- * @param check what is looked at
- * @param dueSeconds when it is looked at next
- * @param failed the last look without an answer, also if it answers again
- * @param reason why it is braked or ordered away; empty otherwise
+ * @param strikes consecutive failed probes
+ * @param answered it has responded on its node since this probe was configured
+ * @param check the probe's target
+ * @param dueSeconds when the next probe is due
+ * @param failed the last failed probe, even if the guest responds again
+ * @param reason why actions are suppressed or it is being relocated; empty otherwise
  */
 public record PublishedHealth(
     ServiceId sid,
@@ -25,14 +25,14 @@ public record PublishedHealth(
     long dueSeconds,
     Optional<Failure> failed,
     String reason) {
-  /** Longer reasons are cut: a status value holds all guests of a node. */
+  /** Longer reasons are truncated, because all guests of a node share one status value. */
   private static final int WHY_MAX = 200;
 
   public PublishedHealth {
     reason = ProbeUrls.maskedSentence(reason); // Earlier releases publish the whole URL.
   }
 
-  /** A look without an answer. */
+  /** A failed probe. */
   public record Failure(long wallSeconds, String why) {
     public Failure {
       why = ProbeUrls.maskedSentence(why).replaceAll("[\\p{Cntrl}\\s]+", " ").strip();

@@ -7,29 +7,32 @@ import java.util.Optional;
 import org.quorate.model.ServiceId;
 
 /**
- * What forbids to act on a guest that does not answer: a probe that is wrong, a network that is
- * broken between prober and guests, a service that no restart heals.
+ * Suppresses actions on an unresponsive guest in case of a misconfigured probe, a network failure
+ * between prober and guests, or a service that restarts do not fix.
  */
 public final class RemedyInhibitor {
-  /** Restarts and relocations of one guest within {@link Health#WINDOW_MS}. */
+  /** The limit on restarts and relocations of one guest within {@link Health#WINDOW_MS}. */
   public static final int GUEST_ACTIONS_MAX = 6;
 
   /**
-   * Of all guests of the cluster. Nodes that act in the same second do not know of each other, so
-   * that it may be exceeded by one for each node.
+   * The limit for all guests of the cluster. Nodes that act in the same second do not see each
+   * other's actions, so it may be exceeded by one per node.
    */
   public static final int CLUSTER_ACTIONS_MAX = 10;
 
-  /** So many guests of a node silent at once, and the majority: that has one cause outside them. */
+  /**
+   * If this many guests of a node, and the majority, are unresponsive at once, they share an
+   * external cause.
+   */
   public static final int TOGETHER_MIN = 3;
 
   private final Map<ServiceId, GuestHealth> guests;
   private final List<HealthAction> recent;
 
   /**
-   * What it is told by.
+   * Creates the brake from its inputs.
    *
-   * @param own within the window
+   * @param own this node's actions within the window
    */
   RemedyInhibitor(
       Map<ServiceId, GuestHealth> guests,
@@ -41,7 +44,7 @@ public final class RemedyInhibitor {
     elsewhere.stream().filter(action -> Health.recent(action, nowMs)).forEach(recent::add);
   }
 
-  /** Why the guest is left alone; empty when nothing forbids to act. */
+  /** Why no action is taken on the guest; empty if an action is allowed. */
   Optional<String> reason(ServiceId sid, GuestHealth guest) {
     if (!guest.answered()) {
       return Optional.of(
@@ -75,7 +78,7 @@ public final class RemedyInhibitor {
     return Optional.empty();
   }
 
-  /** Looked at, and its probe is not the one to blame. */
+  /** Whether the guest is being probed and its probe is not itself at fault. */
   private static boolean known(GuestHealth guest) {
     return switch (guest.state()) {
       case HEALTHY, SUSPECT, BRAKED -> guest.answered();

@@ -9,25 +9,25 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * What other nodes did to their guests, by what they showed last. They show ages, and this node
- * counts on from when it first saw them: so no node's clock is compared with another's, and what a
- * node did that went away is forgotten in time. A action is never taken for older than it is.
+ * The other nodes' actions on their guests, as last published. They publish ages, and this node
+ * counts on from when it first saw them. Clocks of different nodes are thus never compared, and the
+ * actions of an offline node eventually expire. An action's age is never overestimated.
  */
 public final class RemoteActions {
-  /** What each other node showed last, and when that changed. */
+  /** Each other node's last published actions, and when they changed. */
   private final Map<NodeName, Shown> nodes = new HashMap<>();
 
   /**
    * A restart or relocation.
    *
-   * @param ageMs when it was shown
+   * @param ageMs its age at the time of publication
    */
   public record PastAction(ServiceId service, Remedy remedy, long ageMs) {}
 
   private record Shown(List<PastAction> actions, long seenMs) {}
 
   /**
-   * Takes note of what a node shows now.
+   * Records a node's currently published actions.
    *
    * @param nowMs on this node's clock
    */
@@ -38,14 +38,14 @@ public final class RemoteActions {
     }
   }
 
-  /** All of it, on this node's clock. */
+  /** All actions, on this node's clock. */
   public List<HealthAction> actions() {
     List<HealthAction> all = new ArrayList<>();
     nodes.values().forEach(shown -> all.addAll(actions(shown.actions(), shown.seenMs())));
     return all;
   }
 
-  /** Actions of a node that showed them at that time, on this node's clock. */
+  /** Converts the actions that a node published at that time to this node's clock. */
   public static List<HealthAction> actions(List<PastAction> actions, long shownMs) {
     return actions.stream()
         .map(

@@ -21,10 +21,10 @@ public final class SteadyServices {
   private SteadyServices() {}
 
   /**
-   * Those of the probed services, with their own limits.
+   * The probed services in steady state, with their own limits.
    *
-   * @param reading what the LRM's last round read
-   * @param after what it left
+   * @param reading the input of the LRM's last round
+   * @param after the memory after that round
    */
   public static Map<ServiceId, HealthReading.Limits> of(
       Set<ServiceId> probed, LrmReading reading, LrmMemory after) {

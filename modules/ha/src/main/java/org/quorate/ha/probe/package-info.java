@@ -1,3 +1,5 @@
-/** The health of guests that run: strikes, restarts, relocation, and the brake; pure decisions. */
+/**
+ * Health checks of running guests: strikes, restarts, relocation and rate limits; pure decisions.
+ */
 @org.jspecify.annotations.NullMarked
 package org.quorate.ha.probe;

@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum Profile {
   /** As foreign managers expect: a lost node's lock must be older than 120 s. */
   COMPATIBLE,
-  /** Each node promises how long it may act, and the others wait no longer. */
+  /** Each node publishes how long it may act, and the other nodes wait no longer. */
   FAST;
 
   public String text() {

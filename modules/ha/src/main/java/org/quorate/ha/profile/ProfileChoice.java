@@ -5,25 +5,25 @@ import java.util.OptionalLong;
 import org.quorate.fencing.lease.Lease;
 
 /**
- * The profile in force on a node.
+ * The profile in effect on a node.
  *
- * @param reason for people: why it is this one
- * @param lease what the node itself keeps to
- * @param promiseMs how long after the beginning of its last refresh it may act, for the others to
- *     rely on; empty = they have its lock of 120 s
+ * @param reason why it was chosen, for display
+ * @param lease the limits that the node itself observes
+ * @param promiseMs how long it may act after the start of its last refresh, which other nodes rely
+ *     on; empty = they wait for its lock of 120 s
  * @param guestsFirst its guests are stopped before its host is reset
  */
 public record ProfileChoice(
     Profile profile, String reason, Lease lease, OptionalLong promiseMs, boolean guestsFirst) {
 
   /**
-   * What the node sees.
+   * The inputs of the choice.
    *
    * @param foreign name of a node whose cluster file system or LRM is not Quorate's
-   * @param ring of corosync.conf
+   * @param ring from corosync.conf
    * @param multiplexer the watchdog is behind the multiplexer
-   * @param managersOurs all that is foreign is the cluster file system: the hosts keep Proxmox VE
-   *     and gave their HA to Quorate
+   * @param managersOurs only the cluster file system is foreign: the hosts run Proxmox VE with
+   *     Quorate's HA manager
    * @param killedInTime the kernel kills a daemon that could feed the watchdog late
    */
   public record Facts(
@@ -84,8 +84,9 @@ public record ProfileChoice(
   }
 
   /**
-   * Nobody can rely on a promise there, so a node without a fence device is waited for as ever.
-   * Guests are stopped before their host only where the loss of another node never comes to that.
+   * On Proxmox VE hosts a lease promise cannot be trusted, so a node without a fence device is
+   * waited for as usual. Guests are stopped before their host only if the failure of another node
+   * can never trigger that.
    */
   private static ProfileChoice besideProxmoxVe(ProfileSettings settings, RingFacts ring) {
     Lease lease = Lease.behindMultiplexer();

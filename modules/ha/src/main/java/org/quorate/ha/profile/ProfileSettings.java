@@ -13,16 +13,17 @@ import org.quorate.model.config.Flag;
  * The line {@code ha} of {@code /etc/pve/quorate.cfg}.
  *
  * @param profile {@code profile}: empty = {@code auto}, the fastest that the cluster allows
- * @param leaseSeconds {@code lease}: the watchdog of a node that could not refresh its lock for so
- *     long is not fed any more; its guests are stopped a second before. Shorter recovers sooner,
- *     longer bears longer disturbances. {@value #LEASE_MIN} to {@value #LEASE_MAX}, by default 12
- * @param guestsFirst {@code guests-first}: a node that lost its cluster stops its HA guests and
- *     needs no reset then; empty = in the fast profile
+ * @param leaseSeconds {@code lease}: a node that cannot refresh its lock for this long stops
+ *     feeding its watchdog; its guests are stopped a second earlier. A shorter lease recovers
+ *     sooner, a longer one tolerates longer disturbances. {@value #LEASE_MIN} to {@value
+ *     #LEASE_MAX}, by default 12
+ * @param guestsFirst {@code guests-first}: a node that has lost the cluster stops its HA guests and
+ *     then needs no reset; empty = on in the fast profile
  * @param watchdog {@code watchdog}: {@code auto}, a device, {@code multiplexer}, or {@code none}
- * @param watchdogSeconds {@code watchdog-timeout}: what the device is set to; {@value
- *     #WATCHDOG_MIN} to {@value #WATCHDOG_MAX}, by default 10
+ * @param watchdogSeconds {@code watchdog-timeout}: the device's timeout; {@value #WATCHDOG_MIN} to
+ *     {@value #WATCHDOG_MAX}, by default 10
  * @param reservations {@code reservations}: storages, separated by semicolons, whose SCSI disks are
- *     reserved for the nodes, so that a lost one can be refused there; by default none
+ *     reserved for the nodes, so that a lost node can be fenced at the storage; by default none
  */
 public record ProfileSettings(
     Optional<Profile> profile,
@@ -35,10 +36,12 @@ public record ProfileSettings(
   public static final String WATCHDOG_NONE = "none";
   public static final String WATCHDOG_MULTIPLEXER = "multiplexer";
 
-  /** Below, the loss of another node would stop guests, however quick the ring is. */
+  /**
+   * With a shorter lease, the failure of another node would stop guests, however fast the ring is.
+   */
   static final int LEASE_MIN = 10;
 
-  /** Above, the foreign timing is as fast. */
+  /** With a longer lease, the compatible profile is just as fast. */
   static final int LEASE_MAX = 60;
 
   /** The loop feeds every second. */
@@ -50,9 +53,9 @@ public record ProfileSettings(
       new ProfileSettings(Optional.empty(), 12, Optional.empty(), WATCHDOG_AUTO, 10, Set.of());
 
   /**
-   * Reads the parts of the line; those absent have their default, those unknown are left alone.
+   * Parses the line's properties; absent ones get their default, and unknown ones are ignored.
    *
-   * @throws InvalidInput naming the part that is wrong
+   * @throws InvalidInput naming the invalid property
    */
   public static ProfileSettings of(Map<String, String> ha) {
     String watchdog = ha.getOrDefault("watchdog", DEFAULTS.watchdog);

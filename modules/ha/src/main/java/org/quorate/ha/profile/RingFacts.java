@@ -4,20 +4,20 @@ import java.util.List;
 import org.quorate.corosync.conf.ConfSettings;
 
 /**
- * What {@code corosync.conf} says about votes and times.
+ * The vote and timeout settings of {@code corosync.conf}.
  *
- * @param majorityVotes only nodes vote, and quorum is a majority of them: a change that a majority
- *     acknowledged is known to every later quorum. Not so beside a quorum device, which keeps no
- *     data, with {@code two_node}, where each half has quorum, or where fewer votes are expected
- *     than there are
- * @param tokenMs the token time-out in force: {@code token}, and {@code token_coefficient} for each
- *     node beyond the second (corosync.conf(5))
+ * @param majorityVotes only nodes vote, and quorum is a majority of them, so a change acknowledged
+ *     by a majority is known to every later quorum. This is false with a quorum device, which
+ *     stores no data, with {@code two_node}, where each half has quorum, and if fewer votes are
+ *     expected than exist
+ * @param tokenMs the effective token timeout: {@code token}, plus {@code token_coefficient} for
+ *     each node beyond the second (corosync.conf(5))
  */
 public record RingFacts(boolean majorityVotes, long tokenMs) {
   private static final int TOKEN_DEFAULT_MS = 3_000;
   private static final int COEFFICIENT_DEFAULT_MS = 650;
 
-  /** Reads what it knows and leaves the rest alone; it is not the judge of that file. */
+  /** Reads the known settings and ignores the rest; it does not validate the file. */
   public static RingFacts of(String corosyncConf) {
     ConfSettings conf = ConfSettings.of(corosyncConf);
     List<ConfSettings> nodes = conf.section("nodelist").sections("node");

@@ -8,7 +8,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
 /**
- * What shows that a guest serves.
+ * A check that shows whether a guest is providing its service.
  *
  * <pre>
  * agent                        the guest agent answers a ping
@@ -37,7 +37,7 @@ public sealed interface Probe {
     }
   }
 
-  /** A GET is answered. Certificates are not checked: only whether it serves is asked. */
+  /** A GET is answered. Certificates are not verified, since only availability is tested. */
   record Http(URI address) implements Probe {
     @Override
     public String text() {
@@ -50,7 +50,7 @@ public sealed interface Probe {
     }
   }
 
-  /** Time is all that is known. */
+  /** A fixed delay, with no actual check. */
   record Delay(int seconds) implements Probe {
     @Override
     public String text() {
@@ -58,7 +58,7 @@ public sealed interface Probe {
     }
   }
 
-  /** As it stands in the file. */
+  /** The probe as written in the file. */
   String text();
 
   /** For logs and messages: without the user info and the query of a URL. */
@@ -67,9 +67,9 @@ public sealed interface Probe {
   }
 
   /**
-   * Reads it.
+   * Parses a probe.
    *
-   * @throws InvalidInput saying what may stand there
+   * @throws InvalidInput naming the valid forms
    */
   static Probe parse(String text) {
     String word = text.strip();
@@ -104,7 +104,7 @@ public sealed interface Probe {
             .formatted(Quoted.of(ProbeUrls.maskedLines(text)), DELAY_MAX_SECONDS));
   }
 
-  /** How a probe is written. */
+  /** The syntax of a probe. */
   final class Grammar {
     private static final Pattern TCP =
         Pattern.compile("tcp:([A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}\\]):([1-9][0-9]{0,4})");

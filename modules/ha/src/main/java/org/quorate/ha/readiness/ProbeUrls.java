@@ -30,7 +30,7 @@ public final class ProbeUrls {
         : text;
   }
 
-  /** Of what follows the scheme. */
+  /** Masks the part that follows the scheme. */
   private static String masked(String address) {
     String head = address.split("[?#]", 2)[0];
     String query = head.equals(address) ? "" : "?" + Secret.MASK;

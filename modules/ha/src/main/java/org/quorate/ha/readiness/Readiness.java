@@ -2,13 +2,13 @@ package org.quorate.ha.readiness;
 
 import org.quorate.model.ServiceId;
 
-/** Looks whether a guest answers. */
+/** Probes whether a guest responds. */
 @FunctionalInterface
 public interface Readiness {
   /**
-   * Looks once; takes a few seconds at most.
+   * Probes once; takes a few seconds at most.
    *
-   * @return false when it does not answer, answers wrongly, or that is not known
+   * @return false if the response is missing, wrong or unknown
    */
   boolean answers(ServiceId guest, Probe probe);
 }

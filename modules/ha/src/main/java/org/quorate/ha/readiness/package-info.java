@@ -1,3 +1,3 @@
-/** Whether a guest is ready to serve: what to look at, and the port through which it is looked. */
+/** Guest readiness: the probe definitions, and the interface that runs them. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.ha.readiness;

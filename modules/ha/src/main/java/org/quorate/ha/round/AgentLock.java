@@ -3,18 +3,20 @@ package org.quorate.ha.round;
 import org.quorate.ha.status.LrmState;
 
 /**
- * When an LRM asks for its node's agent lock. A node is active only with a watchdog: without one
- * its lock is left free.
+ * Decides when an LRM requests its node's agent lock. A node is active only with a watchdog;
+ * without one it leaves its lock free.
  */
 public final class AgentLock {
-  /** Counts locks for which no watchdog could be armed; over when one was. */
+  /**
+   * The back-off after acquisitions for which no watchdog could be armed; reset when one is armed.
+   */
   private final LockBackoff standingBack = new LockBackoff();
 
   /**
-   * Whether the lock is left free without asking for it.
+   * Whether to leave the lock free without requesting it.
    *
-   * @param state the LRM's before this round
-   * @param hasLease this node's lease is in force: the others know it
+   * @param state the LRM's state before this round
+   * @param hasLease this node's lease is in effect and published
    * @param nowMs on a monotonic clock
    */
   public boolean staysFree(LrmState state, boolean hasLease, long nowMs) {
@@ -27,12 +29,12 @@ public final class AgentLock {
   }
 
   /**
-   * The lock is held and the watchdog could not be armed or shown the refresh.
+   * The lock is held, but the watchdog could not be armed or renewed.
    *
-   * @param inherited the watchdog is still armed for this LRM, also by an earlier process: guests
-   *     may run
+   * @param inherited the watchdog is still armed for this LRM, possibly by an earlier process, so
+   *     guests may be running
    * @param nowMs on a monotonic clock
-   * @return whether the lock is given back, because nothing here relies on it
+   * @return whether to release the lock, because nothing here relies on it
    */
   public boolean unarmed(LrmState state, boolean inherited, long nowMs) {
     standingBack.failed(nowMs);

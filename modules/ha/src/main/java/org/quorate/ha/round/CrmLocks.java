@@ -7,11 +7,14 @@ import org.quorate.ha.LockName;
 import org.quorate.ha.crm.CrmState;
 import org.quorate.model.NodeName;
 
-/** The locks that a CRM's rounds take, and when they are left to others or given back. */
+/** Tracks the locks that a CRM's rounds acquire, and decides when to skip or release them. */
 public final class CrmLocks {
   private final NodeName self;
 
-  /** Counts rounds that failed with the manager's lock taken; over when this node is master. */
+  /**
+   * The back-off after rounds that failed with the manager lock held; reset when this node is
+   * master.
+   */
   private final LockBackoff standingBack = new LockBackoff();
 
   /** Locks that were taken or refreshed in this round; {@link #begin} empties it. */
@@ -27,11 +30,11 @@ public final class CrmLocks {
   }
 
   /**
-   * Whether the lock is left to others without asking for it: nobody becomes master whose last
-   * attempt just failed, or whose lease the others do not know yet.
+   * Whether to leave the lock to other nodes without requesting it. A node does not become master
+   * if its last attempt just failed or its lease is not published yet.
    *
-   * @param state the CRM's before this round
-   * @param hasLease this node's lease is in force
+   * @param state the CRM's state before this round
+   * @param hasLease this node's lease is in effect
    * @param nowMs on a monotonic clock
    */
   public boolean leavesToOthers(LockName lock, CrmState state, boolean hasLease, long nowMs) {
@@ -40,21 +43,21 @@ public final class CrmLocks {
         && (standingBack.isOn(nowMs) || !hasLease);
   }
 
-  /** The lock was asked for and is held. */
+  /** Records that the requested lock is held. */
   public void took(LockName lock) {
     taken.add(lock);
   }
 
-  /** Whether the last attempt to manage failed so recently that there is no other yet. */
+  /** Whether the back-off after the last failed attempt to become master is still running. */
   public boolean standsBack(long nowMs) {
     return standingBack.isOn(nowMs);
   }
 
   /**
-   * Everything that the round wanted was done.
+   * Called when all commands of the round were executed.
    *
-   * @param state the CRM's after the round
-   * @return what it took from others and gives back now
+   * @param state the CRM's state after the round
+   * @return the locks taken from other nodes, to be released now
    */
   public List<LockName> complete(CrmState state) {
     if (state == CrmState.MASTER) {
@@ -66,11 +69,11 @@ public final class CrmLocks {
   }
 
   /**
-   * The round ended early.
+   * Called when the round was aborted.
    *
-   * @param state the CRM's, which such a round leaves as it was
+   * @param state the CRM's state, which an aborted round leaves unchanged
    * @param nowMs on a monotonic clock
-   * @return whether the manager's lock is given back, because this node could not manage with it
+   * @return whether to release the manager lock, because this node could not act as master
    */
   public boolean failed(CrmState state, long nowMs) {
     boolean inVain = state != CrmState.MASTER && taken.contains(LockName.MANAGER);

@@ -5,16 +5,16 @@ import java.util.OptionalLong;
 import org.quorate.fencing.lease.Lease;
 import org.quorate.ha.crm.CrmCommand;
 
-/** When a newly chosen lease comes into force, and what is done only on a young one. */
+/** Decides when a newly chosen lease takes effect, and which commands require a fresh lease. */
 public final class LeaseRules {
   private LeaseRules() {}
 
   /**
-   * Whether a lease counts before the others can read of it: one that ends no later than the one in
-   * force. A longer one counts when this node's status has told them.
+   * Whether a lease takes effect before it is published, which is the case if it expires no later
+   * than the current one. A longer lease takes effect once this node's status has published it.
    *
-   * @param inForce empty = the others know of none yet
-   * @param promiseMs told to the others with the chosen lease; empty = they wait for the lock
+   * @param inForce empty = no lease is published yet
+   * @param promiseMs published with the chosen lease; empty = other nodes wait for the lock
    */
   public static boolean countsAtOnce(
       Optional<Lease> inForce, Lease chosen, OptionalLong promiseMs) {
@@ -23,8 +23,8 @@ public final class LeaseRules {
   }
 
   /**
-   * Whether a command changes what all nodes share. A daemon that stood still in the middle of a
-   * round may have a successor by now, so {@link #isYoung} is asked right before.
+   * Whether a command changes shared cluster state. A daemon that stalled in the middle of a round
+   * may have a successor by now, so {@link #isYoung} is checked immediately before such a command.
    */
   public static boolean needsYoungLease(CrmCommand command) {
     return switch (command) {

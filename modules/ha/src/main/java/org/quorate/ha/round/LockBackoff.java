@@ -3,23 +3,21 @@ package org.quorate.ha.round;
 import java.time.Duration;
 
 /**
- * A node that had a lock and could not use it, for example without a watchdog, leaves it alone for
- * a while, longer each time: each attempt is two changes of {@code /etc/pve} that wake every node.
+ * Exponential back-off for a node that acquired a lock but could not use it, for example without a
+ * watchdog. Each attempt causes two changes of {@code /etc/pve} that wake every node.
  */
 final class LockBackoff {
   static final Duration FIRST = Duration.ofSeconds(1);
   static final Duration LONGEST = Duration.ofMinutes(2);
 
-  /** No attempt before this time; each failure moves it. */
+  /** No attempt is made before this time; each failure extends it. */
   private long untilMs = Long.MIN_VALUE;
 
-  /**
-   * How long the next failure makes the node wait: doubled by each, back to the first by success.
-   */
+  /** The back-off after the next failure: doubled by each failure, reset by a success. */
   private Duration pause = FIRST;
 
   /**
-   * The lock was of no use.
+   * Records that the lock could not be used.
    *
    * @param nowMs on a monotonic clock
    */
@@ -29,7 +27,7 @@ final class LockBackoff {
     pause = twice.compareTo(LONGEST) > 0 ? LONGEST : twice;
   }
 
-  /** The lock is used. */
+  /** Resets the back-off, because the lock is in use. */
   void over() {
     pause = FIRST;
   }

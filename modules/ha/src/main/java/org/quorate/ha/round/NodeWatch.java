@@ -20,15 +20,15 @@ import org.quorate.ha.status.ManagerStatus;
 import org.quorate.model.NodeName;
 
 /**
- * Watches absences and locks on every node, so that a new master does not start counting anew, and
- * a member that has lost its lease is treated like a node that is cut off.
+ * Monitors absent nodes and locks on every node, so that a new master does not restart the timers,
+ * and a member that has lost its lease is treated like a partitioned node.
  *
  * <p>A lock has <em>lapsed</em> when this node has seen it unchanged, in one unchanged view of the
  * cluster, for as long as its holder promised to act after a refresh. It may then be broken, if it
  * is still unchanged: docs/internals/design/0010-leases.md, "A member that loses its lease".
  */
 public final class NodeWatch {
-  /** How long an LRM that promises nothing may take to get its lock once it has work. */
+  /** How long an LRM without a published lease may take to acquire its lock once it has work. */
   static final long WITHOUT_LOCK_MAX_MS = 60_000;
 
   /** A lock that is held; the digest changes with every refresh. */
@@ -54,15 +54,15 @@ public final class NodeWatch {
   /** A lock that may be broken while its digest and its holder's promise are still these. */
   public record Lapsed(LockName lock, HeldLock held, long promiseMs) {}
 
-  /** What follows from the observations so far. */
+  /** The conclusion from the observations so far. */
   public record Verdict(PresenceHistory attendance, List<Lapsed> lapsed) {}
 
   /**
-   * The time in which a lock was not refreshed.
+   * A period in which a lock was not refreshed.
    *
    * @param held null = its owner does not hold it
-   * @param provenSinceMs the later of its beginning and the last change of the view
-   * @param refreshed it began with a refresh, not with this node's first look
+   * @param provenSinceMs the later of its start and the last change of the view
+   * @param refreshed it began with a refresh, not with this node's first observation
    */
   private record Silence(
       @Nullable HeldLock held, long sinceMs, long provenSinceMs, boolean refreshed) {
@@ -73,18 +73,18 @@ public final class NodeWatch {
 
   private final Map<NodeName, Long> absentSinceMs = new HashMap<>();
 
-  /** Of the manager lock and the members' agent locks. */
+  /** For the manager lock and the members' agent locks. */
   private final Map<LockName, Silence> silences = new HashMap<>();
 
   /**
-   * Members whose LRM was seen in a mode that does not end. One that says it ends and is not among
-   * them says so from before its boot.
+   * Members whose LRM was seen in a mode other than shutting down. If any other member reports that
+   * it is shutting down, the report predates its boot.
    */
   private final Set<NodeName> seenWorking = new HashSet<>();
 
   private long view;
 
-  /** This node has no quorum: what it counted so far is void. */
+  /** Discards all timers, because this node has no quorum. */
   public void interrupt() {
     absentSinceMs.clear();
     silences.clear();
@@ -137,7 +137,7 @@ public final class NodeWatch {
             ? Lease.deadlineMs(promise.getAsLong())
             : held == null ? WITHOUT_LOCK_MAX_MS : Lease.LOCK_LIFETIME_MS;
     boolean proven = now.nowMs() - silence.provenSinceMs() >= limitMs;
-    // A view that keeps changing proves nothing; the master then waits for the lock to run out.
+    // A view that keeps changing proves nothing; the master then waits for the lock to expire.
     boolean overdue = proven || now.nowMs() - silence.sinceMs() >= Lease.LOCK_LIFETIME_MS;
     boolean decides =
         now.self().equals(now.status().masterNode()) && !now.self().equals(node.name());
@@ -185,7 +185,9 @@ public final class NodeWatch {
     return after;
   }
 
-  /** Null unless the node's guests end with its lease, and its LRM reports back afterwards. */
+  /**
+   * Null unless the node's guests stop when its lease expires, and its LRM reports back afterwards.
+   */
   private static @Nullable LrmStatus guardedLrm(Reading now, NodeName node) {
     LrmStatus lrm = now.lrms().get(node);
     boolean guarded =
@@ -193,7 +195,7 @@ public final class NodeWatch {
     return guarded ? lrm : null;
   }
 
-  /** It gives its lock back on purpose. */
+  /** Whether the LRM is releasing its lock deliberately. */
   private static boolean isEnding(LrmStatus lrm) {
     return lrm.mode() == LrmMode.SHUTDOWN || lrm.mode() == LrmMode.RESTART;
   }

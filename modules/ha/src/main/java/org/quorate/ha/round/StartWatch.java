@@ -16,10 +16,10 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * One node's knowledge of the guests that it cannot start. A guest is checked before each start;
- * from then on it is checked again and again until the obstacle is gone, also after it has moved
- * away, so that it is not sent back too early. Guests that wait on other nodes are checked too, so
- * that the master learns where they could run. Thread-safe.
+ * Tracks the guests that one node cannot start. A guest is checked before each start. A blocked
+ * guest is rechecked until the obstacle is gone, even after it has migrated, so that it does not
+ * fail back too early. Guests that wait on other nodes are checked too, so that the master learns
+ * where they could run. Thread-safe.
  */
 public final class StartWatch {
   private final NodeName self;
@@ -47,7 +47,10 @@ public final class StartWatch {
     return !obstacle.get().equals(obstacles.put(sid, obstacle.get()));
   }
 
-  /** A check gave no answer: a start is tried here, and no other node's guest is invited. */
+  /**
+   * Records an inconclusive check: a local start is attempted, but this node does not offer to
+   * start another node's guest.
+   */
   public synchronized void unknown(ServiceId sid) {
     obstacles.remove(sid);
     clear.remove(sid);
@@ -83,7 +86,7 @@ public final class StartWatch {
     return due;
   }
 
-  /** What the other nodes are to know. */
+  /** The report to publish to the other nodes. */
   public synchronized StartReport report(LrmMemory lrm, Map<NodeName, StartReport> reports) {
     ManagerStatus status = lrm.seen();
     Set<ServiceId> waiting = new TreeSet<>(obstacles.keySet());

@@ -5,30 +5,30 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * When a status is to be written that may be the same as before. It must be seen to be fresh: by
- * its file, or, where every member understands it, by a sign of life that is written nowhere.
+ * Decides when to rewrite a status that may be unchanged. Readers must see that it is fresh, either
+ * from its file or, if every member supports it, from an in-memory heartbeat.
  */
 public final class StatusRewriting<T> {
-  /** Readers take a status for old after 30 s. */
+  /** Readers consider a status stale after 30 s. */
   private static final Duration SHOW = Duration.ofSeconds(9);
 
-  /** With signs of life the file only has to be there for who does not know them. */
+  /** With heartbeats, the file is rewritten only for readers that do not support them. */
   private static final Duration REWRITE_WITH_SIGNS = Duration.ofHours(1);
 
-  /** What the file holds, without its time; empty = unknown, from {@link #writing} on. */
+  /** The file's content without its timestamp; empty = unknown, as after {@link #writing}. */
   private Optional<T> written = Optional.empty();
 
   /** When the file was last written. */
   private long writtenMs;
 
-  /** When a sign of life was last given. */
+  /** When the last heartbeat was sent. */
   private long shownMs;
 
   /**
    * Whether to write the file.
    *
-   * @param undated the status without its time
-   * @param show gives the sign of life; false when that is not possible
+   * @param undated the status without its timestamp
+   * @param show sends the heartbeat; returns false if that is not possible
    */
   public boolean due(T undated, long nowMs, BooleanSupplier show) {
     if (!written.equals(Optional.of(undated))
@@ -45,7 +45,7 @@ public final class StatusRewriting<T> {
     return true;
   }
 
-  /** The file is about to be written: until it is, nobody knows what it holds. */
+  /** Marks the file's content as unknown until the pending write completes. */
   public void writing() {
     written = Optional.empty();
   }

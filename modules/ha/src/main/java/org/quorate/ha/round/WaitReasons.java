@@ -14,7 +14,7 @@ import org.quorate.model.ServiceId;
  * lasts: after a boot a guest waits for quorate-api for a moment, and then for its storage.
  */
 public final class WaitReasons {
-  /** For one wait; a reason that contains a changing figure must not flood the log. */
+  /** The limit per wait; a reason that contains a changing number must not flood the log. */
   static final int LOGGED_MAX = 4;
 
   /** The reasons that were logged of each guest, until it no longer waits. */

@@ -9,15 +9,15 @@ public enum Affinity {
   POSITIVE,
   NEGATIVE;
 
-  /** The word in {@code rules.cfg}. */
+  /** The value in {@code rules.cfg}. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }
 
   /**
-   * Reads the word in {@code rules.cfg}.
+   * Parses the value in {@code rules.cfg}.
    *
-   * @throws InvalidInput for any other word
+   * @throws InvalidInput for an unknown value
    */
   public static Affinity parse(String text) {
     return switch (text) {

@@ -7,11 +7,11 @@ import java.util.Set;
 import org.quorate.model.NodeName;
 
 /**
- * From rules as configured to rules in effect.
+ * The compilation of configured rules into effective rules.
  *
- * @param dropped why rules were left out, ordered by rule, then by check
- * @param rules those left and those inferred, ordered by id; disabled ones among them
- * @param compiled what they mean for each service
+ * @param dropped why rules were dropped, ordered by rule, then by check
+ * @param rules the remaining and the inferred rules, including disabled ones, ordered by id
+ * @param compiled the resulting constraints for each service
  */
 public record Compilation(List<Finding> dropped, List<Rule> rules, CompiledRules compiled) {
   public Compilation {

@@ -74,14 +74,17 @@ public final class CompiledRules {
     return new CompiledRules(Map.of(), partners, Map.of());
   }
 
-  /** Enough to place this one service; narrowing it does not copy the rules of all others. */
+  /**
+   * The subset needed to place this one service, so that narrowing it does not copy all other
+   * rules.
+   */
   public CompiledRules about(ServiceId sid) {
     SortedMap<NodeName, Integer> priorities = nodes.get(sid);
     return new CompiledRules(
         priorities == null ? Map.of() : Map.of(sid, priorities), positive, negative);
   }
 
-  /** The same, where these services run on no other nodes than these. */
+  /** Returns a copy in which these services are restricted to these nodes. */
   public CompiledRules within(Map<ServiceId, Set<NodeName>> places) {
     Map<ServiceId, SortedMap<NodeName, Integer>> fewer = new HashMap<>(nodes);
     places.forEach(
@@ -115,22 +118,22 @@ public final class CompiledRules {
     return new TreeMap<>(negative);
   }
 
-  /** Whether no rule is about the service. */
+  /** Whether no rule applies to the service. */
   public boolean areSilentOn(ServiceId sid) {
     return !nodes.containsKey(sid) && !positive.containsKey(sid) && !negative.containsKey(sid);
   }
 
-  /** Those that run where the service runs. */
+  /** The service's positive affinity partners. */
   public SortedSet<ServiceId> positive(ServiceId sid) {
     return positive.getOrDefault(sid, NOBODY);
   }
 
-  /** Those that run where the service does not run. */
+  /** The service's negative affinity partners. */
   public SortedSet<ServiceId> negative(ServiceId sid) {
     return negative.getOrDefault(sid, NOBODY);
   }
 
-  /** Whether any rule in effect is about the service. */
+  /** Whether any effective rule applies to the service. */
   public boolean mentions(ServiceId sid) {
     return nodes.containsKey(sid) || positive.containsKey(sid) || negative.containsKey(sid);
   }

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/** The rules that count, by kind, each kind in ascending order of the rules' names. */
+/** The enabled rules by kind, each kind sorted by name. */
 record EnabledRules(
     List<NodeAffinityRule> nodeAffinity,
     List<ResourceAffinityRule> positive,

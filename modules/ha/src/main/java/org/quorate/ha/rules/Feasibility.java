@@ -16,8 +16,8 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * Finds the enabled rules that cannot hold. Every check sees the rules as they were configured,
- * whatever another check found; used once.
+ * Finds the enabled rules that are infeasible. Every check sees the rules as configured,
+ * independently of the other checks. Single use.
  */
 final class Feasibility {
   private final EnabledRules rules;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
 
 /**
- * A group of nodes, as services named them before there were rules.
+ * A legacy node group, as services referenced it before rules existed.
  *
  * @param nodes node to priority, higher is better
  * @param restricted the services may run on no other node

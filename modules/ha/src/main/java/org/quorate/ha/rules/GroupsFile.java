@@ -14,7 +14,7 @@ import org.quorate.model.config.SectionConfig;
 
 /**
  * {@code ha/groups.cfg}: {@code group: NAME} with {@code nodes}, {@code restricted} and {@code
- * nofailback}. Read until it is migrated to rules, then it is gone.
+ * nofailback}. The file is deleted once it has been migrated to rules.
  *
  * @param groups by name
  * @param problems sections and lines without effect
@@ -35,7 +35,7 @@ public record GroupsFile(SortedMap<String, Group> groups, List<FileNotice> probl
     return new GroupsFile(new TreeMap<>(), List.of());
   }
 
-  /** Reads any text. */
+  /** Parses any text without failing. */
   public static GroupsFile parse(String text) {
     SectionConfig file = SectionConfig.parse(text);
     List<FileNotice> problems = new ArrayList<>();
@@ -69,10 +69,7 @@ public record GroupsFile(SortedMap<String, Group> groups, List<FileNotice> probl
         section.get("comment").orElse(null));
   }
 
-  /**
-   * The file with a group for each rule of one that is there before and not after: it says what the
-   * rule said.
-   */
+  /** Returns the file with an equivalent group for each group rule that an edit removes. */
   public static SectionConfig withEmptied(SectionConfig file, RulesFile before, RulesFile after) {
     SectionConfig kept = file;
     for (Rule rule : before.rules()) {

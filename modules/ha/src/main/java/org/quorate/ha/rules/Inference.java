@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.quorate.model.ServiceId;
 
-/** What follows from rules that can hold; used once. */
+/** Infers additional rules from the feasible rules. Single use. */
 final class Inference {
   private final Map<String, Rule> rules = new TreeMap<>();
 
@@ -41,7 +41,7 @@ final class Inference {
     }
   }
 
-  /** Who keeps away from one of those that stay together keeps away from all of them. */
+  /** Negative affinity to one member of a positive set extends to all its members. */
   private void addNegatives() {
     EnabledRules before = enabled();
     for (ResourceAffinityRule positive : before.positive()) {
@@ -70,7 +70,7 @@ final class Inference {
     }
   }
 
-  /** Where one of those that stay together belongs, all of them belong. */
+  /** The node affinity of one member of a positive set extends to all its members. */
   private void extendNodeAffinity() {
     for (ResourceAffinityRule positive : enabled().positive()) {
       for (NodeAffinityRule rule : new ArrayList<>(enabled().nodeAffinity())) {

@@ -20,7 +20,7 @@ import org.quorate.model.ServiceId;
  *     absent
  */
 public record LegacyGroups(Map<String, Group> groups, Map<ServiceId, String> groupOf) {
-  /** What comes before the group's name in the name of its rule. */
+  /** The prefix of the group's name in the name of its rule. */
   public static final String PREFIX = "ha-group-";
 
   public LegacyGroups {

@@ -16,7 +16,7 @@ import org.quorate.model.ServiceId;
 
 /** The lists in rules and groups: {@code vm:100,ct:101} and {@code node1:2,node2}. */
 public final class Lists {
-  /** More resources or nodes than any cluster has; refuses files made to fill memory. */
+  /** More resources or nodes than any cluster has; rejects files crafted to exhaust memory. */
   private static final int LENGTH_MAX = 20_000;
 
   private static final Pattern SEPARATOR = Pattern.compile("[,;\\s]+");
@@ -25,9 +25,9 @@ public final class Lists {
   private Lists() {}
 
   /**
-   * Reads resources; a guest's number alone is not one.
+   * Parses resources; a bare VMID is not accepted.
    *
-   * @throws InvalidInput naming the part that is wrong, or when there is none
+   * @throws InvalidInput naming the invalid item, or if the list is empty
    */
   public static SortedSet<ServiceId> resources(String text) {
     SortedSet<ServiceId> resources = new TreeSet<>();
@@ -44,9 +44,9 @@ public final class Lists {
   }
 
   /**
-   * Reads nodes with their priorities; 0 where none is given.
+   * Parses nodes with their priorities; the default is 0.
    *
-   * @throws InvalidInput naming the part that is wrong, or when there is none
+   * @throws InvalidInput naming the invalid item, or if the list is empty
    */
   public static SortedMap<NodeName, Integer> nodes(String text) {
     SortedMap<NodeName, Integer> nodes = new TreeMap<>();

@@ -15,7 +15,10 @@ public record ManagerVersion(int major, int minor, int patch, int revision)
   /** A release is newer than its pre-releases. */
   public static final int RELEASED = Integer.MAX_VALUE;
 
-  /** The first whose HA manager knows node affinity rules; groups wait for it on every node. */
+  /**
+   * The first version whose HA manager supports node affinity rules; groups are migrated once every
+   * node has it.
+   */
   public static final ManagerVersion KNOWS_RULES = new ManagerVersion(9, 0, 0, 16);
 
   private static final Pattern TEXT =
@@ -34,7 +37,7 @@ public record ManagerVersion(int major, int minor, int patch, int revision)
         : Optional.empty();
   }
 
-  /** Whether the node that reports this text can do with rules instead of groups. */
+  /** Whether the node that reports this version supports rules instead of groups. */
   public static boolean knowsRules(String text) {
     return parse(text).filter(version -> version.compareTo(KNOWS_RULES) >= 0).isPresent();
   }

@@ -51,7 +51,7 @@ public record NodeAffinityRule(
     return new HashSet<>(nodes.values()).size() > 1;
   }
 
-  /** The same rule about other resources. */
+  /** Returns a copy with other resources. */
   public NodeAffinityRule withResources(SortedSet<ServiceId> others) {
     return new NodeAffinityRule(id, others, nodes, strict, disabled, comment);
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.ServiceId;
 
 /**
- * Positive rules that hold together because they share services.
+ * Positive rules that are merged because they share services.
  *
  * @param rules in the order they were joined
  * @param resources of all of them
@@ -20,8 +20,8 @@ import org.quorate.model.ServiceId;
 record PositiveSet(List<ResourceAffinityRule> rules, SortedSet<ServiceId> resources) {
 
   /**
-   * Collects the rules into sets. A rule that bridges two sets joins only the first: so does
-   * Proxmox VE, and hosts that decide differently would pull services back and forth.
+   * Collects the rules into sets. A rule that bridges two sets joins only the first, as in Proxmox
+   * VE; hosts that decided differently would migrate services back and forth.
    */
   static List<PositiveSet> collect(Collection<ResourceAffinityRule> positive) {
     List<ResourceAffinityRule> ordered = new ArrayList<>(positive);
@@ -52,7 +52,7 @@ record PositiveSet(List<ResourceAffinityRule> rules, SortedSet<ServiceId> resour
     return null;
   }
 
-  /** The one rule that says what the set says. */
+  /** The single rule that is equivalent to the set. */
   ResourceAffinityRule merged() {
     if (rules.size() == 1) {
       return rules.getFirst();

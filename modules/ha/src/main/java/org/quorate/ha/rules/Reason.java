@@ -2,7 +2,7 @@ package org.quorate.ha.rules;
 
 import java.util.Locale;
 
-/** What makes a rule impossible or void, in the order of the checks. */
+/** The reasons why a rule is infeasible or ineffective, in the order of the checks. */
 public enum Reason {
   RESOURCE_IN_SEVERAL_NODE_AFFINITY_RULES(
       "a resource is in more than one node affinity rule; keep it in only one"),
@@ -39,7 +39,7 @@ public enum Reason {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** What is wrong and what helps. */
+  /** The problem and its remedy. */
   public String sentence() {
     return sentence;
   }

@@ -57,7 +57,7 @@ final class RuleSection {
     };
   }
 
-  /** The section saying what the rule says; what says so already keeps its spelling. */
+  /** Writes the rule into the section; values that are already equivalent keep their spelling. */
   static Section write(Rule rule, Section section) {
     checkId(rule.id());
     Optional<Rule> before = readable(section);

@@ -65,12 +65,12 @@ public final class RulesFile {
     return new RulesFile(SectionConfig.empty());
   }
 
-  /** Reads any text. */
+  /** Parses any text without failing. */
   public static RulesFile parse(String text) {
     return new RulesFile(SectionConfig.parse(text));
   }
 
-  /** Those that could be read, in the order of the file. */
+  /** The readable rules, in file order. */
   public List<Rule> rules() {
     return rules;
   }
@@ -100,10 +100,10 @@ public final class RulesFile {
   }
 
   /**
-   * The rule written in place of the one with its id, or at the end. Keys that a rule does not have
-   * stay.
+   * Returns a copy in which the rule replaces the one with its id, or is appended. Unknown keys are
+   * preserved.
    *
-   * @throws InvalidInput when the id is taken by a section of another type, or cannot be written
+   * @throws InvalidInput if the id is taken by a section of another type, or cannot be written
    */
   public RulesFile with(Rule rule) {
     Optional<Section> old = file.section(rule.id());
@@ -119,7 +119,7 @@ public final class RulesFile {
     return new RulesFile(file.with(RuleSection.write(rule, section)));
   }
 
-  /** The file without the rule, also where its name stands more than once. */
+  /** Returns a copy without the rule, including duplicate sections of that name. */
   public RulesFile without(String id) {
     SectionConfig left = file;
     while (left.section(id).isPresent()) {
@@ -128,7 +128,7 @@ public final class RulesFile {
     return new RulesFile(left);
   }
 
-  /** The rules without this resource; a rule that was about nothing else goes. */
+  /** Returns a copy without this resource; a rule left without resources is removed. */
   public RulesFile without(ServiceId resource) {
     RulesFile left = this;
     for (Rule rule : rules) {

@@ -1,9 +1,8 @@
 package org.quorate.ha.scheduling;
 
 /**
- * A state of the whole cluster as the four figures by which it is compared with others, all to be
- * small. Half of the weight lies on the fullest node's memory: memory cannot be overcommitted as
- * processors can.
+ * A state of the whole cluster, expressed as four criteria to minimize. Half of the weight is on
+ * the memory of the fullest node, because memory cannot be overcommitted as CPUs can.
  */
 final class Alternative {
   /** Weights of cpu mean, cpu maximum, memory mean, memory maximum. */
@@ -12,10 +11,10 @@ final class Alternative {
   private Alternative() {}
 
   /**
-   * The figures.
+   * Computes the criteria.
    *
-   * @param cpu each node's use of its cores
-   * @param memory each node's use of its memory
+   * @param cpu each node's CPU utilization
+   * @param memory each node's memory utilization
    */
   static double[] of(double[] cpu, double[] memory) {
     return new double[] {

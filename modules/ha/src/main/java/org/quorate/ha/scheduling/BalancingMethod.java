@@ -12,9 +12,9 @@ public enum BalancingMethod {
   TOPSIS;
 
   /**
-   * Reads the word in {@code datacenter.cfg}.
+   * Parses the value in {@code datacenter.cfg}.
    *
-   * @throws InvalidInput for any other word
+   * @throws InvalidInput for an unknown value
    */
   public static BalancingMethod parse(String text) {
     return switch (text) {
@@ -26,7 +26,7 @@ public enum BalancingMethod {
     };
   }
 
-  /** The word in {@code datacenter.cfg}. */
+  /** The value in {@code datacenter.cfg}. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

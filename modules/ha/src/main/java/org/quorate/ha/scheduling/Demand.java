@@ -1,10 +1,10 @@
 package org.quorate.ha.scheduling;
 
 /**
- * What a service takes of a node.
+ * A service's resource demand.
  *
- * @param cpus processor cores; 0 in a maximum means all of its node's
- * @param memoryBytes working memory
+ * @param cpus processor cores; 0 in a maximum means all cores of its node
+ * @param memoryBytes RAM
  */
 public record Demand(double cpus, long memoryBytes) {
   /** Nothing at all. */

@@ -6,7 +6,7 @@ import java.util.SequencedMap;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 
-/** The loads of all nodes as rows of numbers, to try one change after the other. */
+/** The loads of all nodes as numeric arrays, for evaluating one change after another. */
 final class Loads {
   private final NodeLoad[] nodes;
   private final Map<NodeName, Integer> positions = new HashMap<>();
@@ -29,12 +29,12 @@ final class Loads {
     return nodes.length;
   }
 
-  /** Takes the node at this position to have started a service. */
+  /** Simulates the start of a service on the node at this index. */
   void start(int at, Demand maximum) {
     set(at, nodes[at].starting(maximum));
   }
 
-  /** Takes the migration as done. */
+  /** Simulates the migration. */
   void move(Migration migration) {
     int source = position(migration.source());
     int target = position(migration.target());
@@ -42,7 +42,7 @@ final class Loads {
     set(target, nodes[target].plus(migration.load()));
   }
 
-  /** Takes the migration as not done again. */
+  /** Reverts the simulated migration. */
   void undo(Migration migration) {
     reset(position(migration.source()));
     reset(position(migration.target()));

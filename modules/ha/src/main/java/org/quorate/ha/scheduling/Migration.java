@@ -5,10 +5,10 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * A move that would change the nodes' loads.
+ * A candidate migration that would change the nodes' loads.
  *
- * @param leader the service that is moved; those bound to it follow
- * @param load of all that move
+ * @param leader the migrating service; its positive affinity partners follow
+ * @param load of all migrating services
  */
 public record Migration(ServiceId leader, NodeName source, NodeName target, Demand load) {
   /** By leader, source and target. */

@@ -1,21 +1,21 @@
 package org.quorate.ha.scheduling;
 
 /**
- * A node's use and size.
+ * A node's usage and capacity.
  *
  * @param cpus cores in use
- * @param maxCpus cores it has
+ * @param maxCpus total cores
  * @param memoryBytes memory in use
- * @param maxMemoryBytes memory it has
+ * @param maxMemoryBytes total memory
  */
 public record NodeLoad(double cpus, double maxCpus, long memoryBytes, long maxMemoryBytes) {
 
-  /** Use of the cores, 1 = all. */
+  /** CPU utilization, 1 = all cores. */
   public double cpuLoad() {
     return cpus / maxCpus;
   }
 
-  /** Use of the memory, 1 = all. */
+  /** Memory utilization, 1 = all memory. */
   public double memoryLoad() {
     return (double) memoryBytes / maxMemoryBytes;
   }
@@ -30,7 +30,7 @@ public record NodeLoad(double cpus, double maxCpus, long memoryBytes, long maxMe
         cpus + demand.cpus(), maxCpus, memoryBytes + demand.memoryBytes(), maxMemoryBytes);
   }
 
-  /** Never below nothing: a measured use may be less than what its services add up to. */
+  /** Clamped at zero: the measured usage may be less than the sum of the node's services. */
   public NodeLoad minus(Demand demand) {
     return new NodeLoad(
         Math.max(0, cpus - demand.cpus()),

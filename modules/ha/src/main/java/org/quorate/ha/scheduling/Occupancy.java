@@ -7,15 +7,15 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 
 /**
- * Which online nodes a service takes place on.
+ * The online nodes on which a service consumes resources.
  *
- * @param current where it is; null when it is nowhere or its node is not online
- * @param target where it is moving to; null when it is not moving or the target is not online
- * @param running whether its use is part of what is measured on its node
+ * @param current its node; null if it has none or the node is not online
+ * @param target its migration target; null if it is not migrating or the target is not online
+ * @param running whether its usage is included in its node's measured usage
  */
 public record Occupancy(@Nullable NodeName current, @Nullable NodeName target, boolean running) {
 
-  /** What the manager's record means while these nodes are online. */
+  /** Derives the occupancy from the manager's record and the online nodes. */
   public static Occupancy of(ServiceRecord service, Set<NodeName> online) {
     NodeName current =
         loadsItsNode(service.state()) && online.contains(service.node()) ? service.node() : null;
@@ -31,7 +31,7 @@ public record Occupancy(@Nullable NodeName current, @Nullable NodeName target, b
     return new Occupancy(running && online.contains(node) ? node : null, null, running);
   }
 
-  /** Where it will be: the target, else where it is; null = nowhere. */
+  /** Its future node: the target, or else the current node; null = none. */
   public @Nullable NodeName destination() {
     return target != null ? target : current;
   }

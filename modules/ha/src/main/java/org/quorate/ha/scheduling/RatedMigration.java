@@ -1,8 +1,8 @@
 package org.quorate.ha.scheduling;
 
 /**
- * A migration and what it leads to.
+ * A migration and its result.
  *
- * @param imbalance of the cluster afterwards, cut to 15 decimal digits
+ * @param imbalance of the cluster afterwards, truncated to 15 decimal digits
  */
 public record RatedMigration(Migration migration, double imbalance) {}

@@ -15,17 +15,17 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * The static and the dynamic model: a node's load is a base and what services add to it.
+ * The static and the dynamic model: a node's load is a base load plus its services' demand.
  *
- * <p>A node's sum is added up anew, in the services' order, after each change on it: adding and
- * subtracting would leave rounding errors that depend on the round's history.
+ * <p>A node's sum is recomputed in service order after each change to it. Incremental updates would
+ * leave rounding errors that depend on the round's history.
  */
 final class ResourceUsage implements Usage {
   /** What counts as a node's load. */
   enum Measure {
     /** All services at their maximum. */
     MAXIMA,
-    /** What was measured, and services that do not run yet at their maximum. */
+    /** The measured usage, plus the maximum of services that are not running yet. */
     MEASURED
   }
 
@@ -42,7 +42,7 @@ final class ResourceUsage implements Usage {
 
   private final SortedMap<NodeName, NodeLoad> sums;
 
-  /** Nodes whose sum is to be made anew. */
+  /** Nodes whose sum must be recomputed. */
   private final SortedSet<NodeName> changed = new TreeSet<>();
 
   private ResourceUsage(Measure measure, SortedMap<NodeName, NodeLoad> base, Demands demands) {

@@ -3,21 +3,21 @@ package org.quorate.ha.scheduling;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a node's load is. */
+/** How a node's load is measured. */
 public enum SchedulerMode {
   /** The number of services. */
   BASIC,
-  /** The most that its services may take. */
+  /** The configured maximum demand of its services. */
   STATIC,
-  /** What is measured. */
+  /** The measured usage. */
   DYNAMIC;
 
-  /** The word in {@code datacenter.cfg}. */
+  /** The value in {@code datacenter.cfg}. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Reads the word; empty for any other, for which the manager uses {@link #BASIC}. */
+  /** Parses the value; empty for an unknown one, for which the manager uses {@link #BASIC}. */
   public static Optional<SchedulerMode> parse(String text) {
     return switch (text) {
       case "basic" -> Optional.of(BASIC);

@@ -9,13 +9,14 @@ import org.quorate.model.config.Flag;
 /**
  * The line {@code crs} of {@code datacenter.cfg}.
  *
- * @param mode {@code ha}, as text because an unknown word is reported each round
+ * @param mode {@code ha}, as text because an unknown value is reported each round
  * @param rebalanceOnStart {@code ha-rebalance-on-start}: choose the best node before a start
- * @param autoRebalance {@code ha-auto-rebalance}: move running services to balance the nodes
- * @param threshold {@code ha-auto-rebalance-threshold}: imbalance up to which nothing moves
+ * @param autoRebalance {@code ha-auto-rebalance}: migrate running services to balance the nodes
+ * @param threshold {@code ha-auto-rebalance-threshold}: the imbalance up to which nothing migrates
  * @param method {@code ha-auto-rebalance-method}
- * @param holdRounds {@code ha-auto-rebalance-hold-duration}: rounds of imbalance before a move
- * @param margin {@code ha-auto-rebalance-margin}: the part of the imbalance a move must take away
+ * @param holdRounds {@code ha-auto-rebalance-hold-duration}: rounds of imbalance before a migration
+ * @param margin {@code ha-auto-rebalance-margin}: the fraction of the imbalance that a migration
+ *     must remove
  */
 public record SchedulerSettings(
     String mode,
@@ -25,14 +26,14 @@ public record SchedulerSettings(
     BalancingMethod method,
     int holdRounds,
     double margin) {
-  /** Proxmox VE's. */
+  /** Proxmox VE's defaults. */
   public static final SchedulerSettings DEFAULTS =
       new SchedulerSettings(
           SchedulerMode.BASIC.text(), false, false, 0.3, BalancingMethod.BRUTEFORCE, 3, 0.1);
 
   private static final String HOLD = "ha-auto-rebalance-hold-duration";
 
-  /** The mode in force: basic for an unknown word. */
+  /** The effective mode: basic for an unknown value. */
   public SchedulerMode effectiveMode() {
     return SchedulerMode.parse(mode).orElse(SchedulerMode.BASIC);
   }
@@ -42,9 +43,9 @@ public record SchedulerSettings(
   }
 
   /**
-   * Reads the parts of the line; those absent have their default.
+   * Parses the line's properties; absent ones get their default.
    *
-   * @throws InvalidInput naming the part that is wrong
+   * @throws InvalidInput naming the invalid property
    */
   public static SchedulerSettings of(Map<String, String> crs) {
     return new SchedulerSettings(

@@ -12,7 +12,7 @@ import org.quorate.model.NodeName;
  * so equal input gives equal bits.
  */
 public final class Scores {
-  /** Digits that are compared: what sums in another order would change lies below them. */
+  /** The precision of comparisons; differences caused by summation order are smaller. */
   private static final double COMPARED_DIGITS = 1e15;
 
   private Scores() {}

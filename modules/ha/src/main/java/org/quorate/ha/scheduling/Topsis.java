@@ -3,18 +3,18 @@ package org.quorate.ha.scheduling;
 import java.util.Arrays;
 
 /**
- * Rates alternatives by their distance to the best and to the worst figures among them ("Technique
- * for Order of Preference by Similarity to Ideal Solution", Hwang and Yoon 1981).
+ * Rates alternatives by their distance to the best and the worst criterion values among them
+ * ("Technique for Order of Preference by Similarity to Ideal Solution", Hwang and Yoon 1981).
  */
 final class Topsis {
   private Topsis() {}
 
   /**
-   * A value between 0 and 1 for each row, higher is better; 0 where all rows are equal. The rows
-   * are normalized in place.
+   * A value between 0 and 1 for each row, higher is better; 0 if all rows are equal. The rows are
+   * normalized in place.
    *
-   * @param rows alternatives of equal length, every figure to be small
-   * @param weights one for each figure
+   * @param rows alternatives of equal length, with every criterion to be minimized
+   * @param weights one for each criterion
    */
   static double[] rate(double[][] rows, double[] weights) {
     double[] best = new double[weights.length];

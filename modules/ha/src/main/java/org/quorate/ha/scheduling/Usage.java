@@ -11,21 +11,21 @@ import org.quorate.model.ServiceId;
 
 /**
  * The manager's model of the cluster's load during one round. Mutable: every change of a service's
- * record is put in at once, so that later decisions of the round see the earlier ones.
+ * record is applied immediately, so that later decisions of the round see the earlier ones.
  */
 public sealed interface Usage permits ServiceCounts, ResourceUsage {
 
-  /** By the number of services on each node. */
+  /** A model based on the number of services on each node. */
   static Usage basic(SortedSet<NodeName> online) {
     return new ServiceCounts(online);
   }
 
   /**
-   * By the most that services may take, whatever they do take.
+   * A model based on the services' maximum demand, regardless of their actual usage.
    *
-   * @param sizes of nodes; only those online count, {@code cpus} and {@code memoryBytes} are
+   * @param sizes of nodes; only online nodes count, and {@code cpus} and {@code memoryBytes} are
    *     ignored
-   * @return empty when the size of an online node is unknown
+   * @return empty if the capacity of an online node is unknown
    */
   static Optional<Usage> ofMaxima(
       SortedSet<NodeName> online, SortedMap<NodeName, NodeLoad> sizes, Demands demands) {
@@ -37,21 +37,21 @@ public sealed interface Usage permits ServiceCounts, ResourceUsage {
   }
 
   /**
-   * By what is measured on the nodes, and the most that services may take which are about to start.
+   * A model based on the nodes' measured usage, plus the maximum demand of services about to start.
    *
-   * @return empty when an online node was not measured
+   * @return empty if an online node has no metrics
    */
   static Optional<Usage> ofMeasured(
       SortedSet<NodeName> online, SortedMap<NodeName, NodeLoad> measured, Demands demands) {
     return ResourceUsage.of(ResourceUsage.Measure.MEASURED, online, measured, demands);
   }
 
-  /** What services take. */
+  /** The services' resource demands. */
   interface Demands {
-    /** The most it may take; null = unknown. */
+    /** The service's maximum demand; null = unknown. */
     @Nullable Demand maximum(ServiceId sid);
 
-    /** What it takes now; null = unknown. */
+    /** The service's current usage; null = unknown. */
     @Nullable Demand measured(ServiceId sid);
   }
 
@@ -59,29 +59,30 @@ public sealed interface Usage permits ServiceCounts, ResourceUsage {
   SortedSet<NodeName> nodes();
 
   /**
-   * Takes the service to be there, and no longer elsewhere.
+   * Sets the service's occupancy, replacing any previous one.
    *
-   * @return false when it takes place somewhere but what it takes is unknown; it then counts
-   *     nowhere
+   * @return false if it occupies a node but its demand is unknown; it is then not counted
    */
   boolean put(ServiceId sid, Occupancy where);
 
-  /** Forgets the service. */
   void remove(ServiceId sid);
 
-  /** Whether the service takes place on an online node. */
+  /** Whether the service occupies an online node. */
   boolean contains(ServiceId sid);
 
   /**
-   * What each online node would be like with this service started there, lower is better.
+   * The score of each online node with this service started there; lower is better.
    *
-   * @return empty when what the service takes is unknown
+   * @return empty if the service's demand is unknown
    */
   Optional<SequencedMap<NodeName, Double>> scoresToStart(ServiceId sid);
 
   /** Loads to be balanced; empty when only services are counted. */
   SortedMap<NodeName, NodeLoad> balancedLoads();
 
-  /** What moving this service moves of {@link #balancedLoads()}; empty when it is not placed. */
+  /**
+   * The part of {@link #balancedLoads()} that migrates with this service; empty if it is not
+   * placed.
+   */
   Optional<Demand> balancedDemand(ServiceId sid);
 }

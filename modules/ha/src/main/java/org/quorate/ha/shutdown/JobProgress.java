@@ -8,8 +8,8 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.model.ServiceId;
 
 /**
- * Tells a shutdown that takes long from one that is stuck. The first attempt to stop or migrate a
- * guest is progress, however long it takes. A repeated attempt is not.
+ * Distinguishes a slow shutdown from a stuck one. The first attempt to stop or migrate a guest is
+ * progress, however long it takes. A repeated attempt is not.
  */
 public final class JobProgress {
   private record Work(ServiceId service, ServiceState command) {}

@@ -1,6 +1,6 @@
 package org.quorate.ha.shutdown;
 
-/** How far a node has got with its shutdown, as it tells the other nodes. */
+/** A node's shutdown progress, as published to the other nodes. */
 public enum Phase {
   /** It is not shutting down, or has not said so. */
   RUNNING,
@@ -8,6 +8,6 @@ public enum Phase {
   STOPPING,
   /** It has no guests left, and keeps its vote for other nodes. */
   WAITING,
-  /** It is about to leave the cluster: nobody may count on its vote. */
+  /** It is about to leave the cluster: no node may count on its vote. */
   LEAVING
 }

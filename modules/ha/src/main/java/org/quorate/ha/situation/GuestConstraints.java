@@ -11,7 +11,7 @@ public final class GuestConstraints {
   private GuestConstraints() {}
 
   /**
-   * Reads them off a guest.
+   * Derives the ties of a guest.
    *
    * @param replicated it has a replication job, whose replicas decide about its local disks
    */

@@ -14,8 +14,8 @@ import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.PropertyString;
 
 /**
- * A guest's configuration, read for what decides where it can run: size, disks, devices. VMs and
- * containers; whatever cannot be read counts as absent.
+ * Parses the parts of a guest's configuration that determine where it can run: size, disks and
+ * devices. Handles VMs and containers; unreadable values count as absent.
  */
 public final class GuestText {
   private static final Pattern VM_DISK =
@@ -33,10 +33,10 @@ public final class GuestText {
   private GuestText() {}
 
   /**
-   * Reads any text.
+   * Parses any text without failing.
    *
    * @param type vm or ct
-   * @param running as is known from elsewhere
+   * @param running whether the guest runs, from another source
    */
   public static Situation.Guest parse(String type, String text, NodeName home, boolean running) {
     GuestConfig config = GuestConfig.parse(text);
@@ -51,7 +51,7 @@ public final class GuestText {
         devices(config.settings()));
   }
 
-  /** The most that the guest may take; 0 cores = as many as its node has. */
+  /** The guest's maximum demand; 0 cores = all cores of its node. */
   public static Demand size(String type, String text) {
     return size(type, GuestConfig.parse(text));
   }
@@ -65,17 +65,17 @@ public final class GuestText {
     return type.equals("vm");
   }
 
-  /** What operation has it locked, in the word of its configuration; empty = none. */
+  /** The value of its configuration's {@code lock} property; empty = not locked. */
   public static String lock(String text) {
     return GuestConfig.parse(text).get("lock", "");
   }
 
-  /** Whether its administrator wants it to run whenever its node does. */
+  /** Whether the guest is configured to start at boot. */
   public static boolean startsAtBoot(String text) {
     return GuestConfig.parse(text).flag("onboot");
   }
 
-  /** The disks of a VM; without its CDs, for it starts and goes on without them. */
+  /** The disks of a VM, excluding CD-ROMs, since it starts and runs without them. */
   public static List<Situation.Disk> disks(GuestConfig vm) {
     return disks(vm.settings(), VM_DISK);
   }

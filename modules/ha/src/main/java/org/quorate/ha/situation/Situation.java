@@ -25,17 +25,17 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * A cluster at one moment, as its files tell.
+ * A point-in-time view of a cluster, read from its files.
  *
  * @param members all nodes of the cluster
- * @param quorum who keeps it when nodes are lost
+ * @param quorum the rules that determine quorum when nodes are lost
  * @param lrms of the nodes whose status is readable
  * @param services under HA management
  * @param guests all, under HA management or not
  * @param storages by name
- * @param order which services start after which, as far as it has an effect
- * @param probes of guests, as far as they have an effect
- * @param maxWorkers jobs a node does at once
+ * @param order the effective start order rules
+ * @param probes the effective guest probes
+ * @param maxWorkers the maximum number of concurrent jobs per node
  */
 public record Situation(
     SortedMap<NodeName, Member> members,
@@ -53,12 +53,12 @@ public record Situation(
   /**
    * A node.
    *
-   * @param votes it has in the quorum
-   * @param online it is there now
-   * @param fenceable its power can be cut, which proves it off within seconds
-   * @param memoryBytes it has; null = not known
-   * @param fenceDelayMs from its loss until its power is cut
-   * @param fenceWarnings what is wrong with its fence devices
+   * @param votes its quorum votes
+   * @param online it is currently online
+   * @param fenceable it can be powered off, which proves it off within seconds
+   * @param memoryBytes its total memory; null = unknown
+   * @param fenceDelayMs from its loss until it is powered off
+   * @param fenceWarnings problems with its fence devices
    */
   public record Member(
       int votes,
@@ -71,7 +71,7 @@ public record Situation(
       fenceWarnings = List.copyOf(fenceWarnings);
     }
 
-    /** Fenced at once, if at all. */
+    /** A node without a fence delay. */
     public Member(int votes, boolean online, boolean fenceable, @Nullable Long memoryBytes) {
       this(votes, online, fenceable, memoryBytes, 0, List.of());
     }
@@ -81,11 +81,11 @@ public record Situation(
    * A guest.
    *
    * @param home the node that holds its configuration
-   * @param name its administrator gave it; empty = none
-   * @param size the most it may take
-   * @param template never runs
-   * @param disks where they are
-   * @param devices of the host, passed through: {@code hostpci0}
+   * @param name its configured name; empty = none
+   * @param size its maximum demand
+   * @param template it is a template and never runs
+   * @param disks its disks and their storages
+   * @param devices passed-through host devices: {@code hostpci0}
    */
   public record Guest(
       NodeName home,
@@ -105,9 +105,9 @@ public record Situation(
    * A disk of a guest.
    *
    * @param key in its configuration: {@code scsi0}
-   * @param storage its name; a path on the host is a storage of that node
-   * @param everywhere its administrator says that all nodes have it, whatever the storage is:
-   *     option {@code shared} of qm.conf(5) and pct.conf(5)
+   * @param storage its name; a host path counts as a local storage of that node
+   * @param everywhere it is declared available on all nodes, regardless of the storage: option
+   *     {@code shared} of qm.conf(5) and pct.conf(5)
    */
   public record Disk(String key, String storage, boolean everywhere) {}
 
@@ -115,7 +115,7 @@ public record Situation(
    * A storage.
    *
    * @param shared all nodes see the same volumes
-   * @param nodes where it is; empty = everywhere
+   * @param nodes the nodes that have it; empty = all
    */
   public record Storage(boolean shared, boolean disabled, Set<NodeName> nodes) {
     public Storage {
@@ -145,7 +145,7 @@ public record Situation(
         members, quorum, next, lrms, configs, places, guests, storages, order, probes, maxWorkers);
   }
 
-  /** As it would be with this service wanted running. */
+  /** Returns a copy in which this service is requested to run. */
   public Situation starting(ServiceId sid) {
     Guest guest = guests.get(sid);
     if (guest == null) {
@@ -158,7 +158,7 @@ public record Situation(
     return with(status, more, placement);
   }
 
-  /** The nodes that are there now. */
+  /** The nodes that are currently online. */
   public SortedSet<NodeName> online() {
     return members.entrySet().stream()
         .filter(member -> member.getValue().online())
@@ -166,14 +166,14 @@ public record Situation(
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Whether these nodes, of those that are there now, go on when the others are lost. */
+  /** Whether these nodes, of those currently online, keep quorum when the others are lost. */
   public QuorumRules.Count count(Set<NodeName> left) {
     Map<NodeName, Integer> votes = new TreeMap<>();
     members.forEach((node, member) -> votes.put(node, member.votes()));
     return quorum.count(votes, online(), left);
   }
 
-  /** Rules as the master has them in force, groups included. */
+  /** The master's effective rules, including groups. */
   public Compilation rules() {
     Set<NodeName> known = status.nodes().isEmpty() ? members.keySet() : status.nodes().keySet();
     return placement.compiled(services, known);

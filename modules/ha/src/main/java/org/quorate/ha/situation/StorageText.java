@@ -11,17 +11,15 @@ import org.quorate.model.StorageId;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 
-/** {@code storage.cfg}, read for what decides where guests can run. */
+/** Parses the parts of {@code storage.cfg} that determine where guests can run. */
 public final class StorageText {
-  /**
-   * By pvesm(1). Other types are on the network, or belong to plugins whose storages mostly are.
-   */
+  /** According to pvesm(1). Other types are network storage, or plugins that mostly are. */
   private static final Set<String> LOCAL_TYPES =
       Set.of("dir", "btrfs", "lvm", "lvmthin", "zfspool");
 
   private StorageText() {}
 
-  /** Storages by name; {@code local} is there when the text does not define it. */
+  /** Storages by name; {@code local} is included even if the text does not define it. */
   public static Map<String, Situation.Storage> parse(String text) {
     Map<String, Situation.Storage> storages = new HashMap<>();
     storages.put("local", new Situation.Storage(false, false, Set.of()));
@@ -36,8 +34,7 @@ public final class StorageText {
   }
 
   /**
-   * @throws InvalidInput for a storage that guests cannot use, as it is skipped by those who run
-   *     them
+   * @throws InvalidInput for a storage that guests cannot use, which the guest layer skips too
    */
   private static Situation.Storage storage(Section section) {
     StorageId id = new StorageId(section.id());

@@ -1,3 +1,5 @@
-/** A cluster at one moment, as its files tell: what explanations and forecasts start from. */
+/**
+ * A point-in-time view of a cluster, read from its files: the input of explanations and forecasts.
+ */
 @org.jspecify.annotations.NullMarked
 package org.quorate.ha.situation;

@@ -5,16 +5,16 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
 /**
- * The HA manager lets go of its watchdogs, for work on the cluster that would look like failures
+ * A request to release the HA watchdogs, for cluster maintenance that would look like failures
  * ({@code ha-manager crm-command disarm-ha}).
  */
 public record Disarm(Mode mode, Phase phase) {
 
-  /** What becomes of the services meanwhile. */
+  /** How services are handled while HA is disarmed. */
   public enum Mode {
-    /** They stay as they are; nobody starts, stops or moves them. */
+    /** Services keep their state; they are not started, stopped or migrated. */
     FREEZE,
-    /** They are not looked at; they may be moved by hand. */
+    /** HA ignores the services; they may be migrated manually. */
     IGNORE;
 
     public String text() {
@@ -22,9 +22,9 @@ public record Disarm(Mode mode, Phase phase) {
     }
 
     /**
-     * Reads the word in the HA files.
+     * Parses the value in the HA files.
      *
-     * @throws InvalidInput for any other word
+     * @throws InvalidInput for an unknown value
      */
     public static Mode parse(String text) {
       return switch (text) {
@@ -37,7 +37,7 @@ public record Disarm(Mode mode, Phase phase) {
     }
   }
 
-  /** How far it is. */
+  /** The progress of disarming. */
   public enum Phase {
     DISARMING,
     /** No node has an armed watchdog any more. */

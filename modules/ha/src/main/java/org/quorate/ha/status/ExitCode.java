@@ -1,13 +1,13 @@
 package org.quorate.ha.status;
 
-/** Exit codes of LRM jobs, as they stand in {@code lrm_status}. */
+/** Exit codes of LRM jobs, as stored in {@code lrm_status}. */
 public final class ExitCode {
   private ExitCode() {}
 
   public static final int SUCCESS = 0;
   public static final int ERROR = 1;
 
-  /** Never stored: the job is queued anew in the next round. */
+  /** Never stored: the job is requeued in the next round. */
   public static final int TRY_AGAIN = 2;
 
   public static final int WRONG_NODE = 3;

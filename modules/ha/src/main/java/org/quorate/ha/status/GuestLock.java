@@ -4,7 +4,9 @@ import java.util.Set;
 
 /** What the property {@code lock} of a guest's configuration means for recovery. */
 public final class GuestLock {
-  /** Of operations that die with their node; recovery removes them, any other lock stays. */
+  /**
+   * Locks of operations that die with their node; recovery removes these and keeps any other lock.
+   */
   private static final Set<String> STALE =
       Set.of(
           "backup",
@@ -17,14 +19,13 @@ public final class GuestLock {
           "suspending",
           "suspended");
 
-  /** Not of an operation that goes on: the next start wakes the guest up. */
+  /** Does not indicate a running operation: the next start resumes the guest. */
   private static final String SUSPENDED = "suspended";
 
   private GuestLock() {}
 
   /**
-   * Whether it says that somebody works on the guest, so that a start, stop or move would break
-   * that work.
+   * Whether the lock indicates a running operation that a start, stop or migration would break.
    *
    * @param lock the property's value; empty = the guest is not locked
    */

@@ -3,7 +3,7 @@ package org.quorate.ha.status;
 import org.quorate.model.ServiceId;
 
 /**
- * How a job of an LRM ended.
+ * The result of an LRM job.
  *
  * @param state the service state that was the job's command
  * @param exitCode one of {@link ExitCode}, or another code of the guest's agent

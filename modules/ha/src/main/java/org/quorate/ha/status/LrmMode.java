@@ -4,7 +4,7 @@ import java.util.Locale;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
-/** What the local resource manager is prepared for; tells the master how to treat its services. */
+/** The mode of a local resource manager, which determines how the master handles its services. */
 public enum LrmMode {
   ACTIVE,
   RESTART,
@@ -12,15 +12,15 @@ public enum LrmMode {
   MAINTENANCE,
   DISARM;
 
-  /** The word in the HA files. */
+  /** The value in the HA files. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }
 
   /**
-   * Reads the word in the HA files.
+   * Parses the value in the HA files.
    *
-   * @throws InvalidInput for any other word
+   * @throws InvalidInput for an unknown value
    */
   public static LrmMode parse(String text) {
     for (LrmMode value : values()) {

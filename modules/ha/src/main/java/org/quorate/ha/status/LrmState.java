@@ -11,15 +11,15 @@ public enum LrmState {
   MAINTENANCE,
   LOST_AGENT_LOCK;
 
-  /** The word in the HA files. */
+  /** The value in the HA files. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }
 
   /**
-   * Reads the word in the HA files.
+   * Parses the value in the HA files.
    *
-   * @throws InvalidInput for any other word
+   * @throws InvalidInput for an unknown value
    */
   public static LrmState parse(String text) {
     for (LrmState value : values()) {

@@ -31,13 +31,13 @@ public record LrmStatus(
   private static final String SWITCHED_OFF = "switched_off";
   private static final String NO_WATCHDOG = "no_watchdog";
 
-  /** The value of {@link #QUORATE} from which on an LRM {@link #reportsBack}. */
+  /** The lowest value of {@link #QUORATE} at which an LRM {@link #reportsBack}. */
   private static final int REPORTS_BACK = 2;
 
-  /** A promise beyond is none: the lock of 120 s says as much. */
+  /** A longer lease promise is ignored: the lock of 120 s guarantees as much. */
   private static final long LEASE_MAX_MS = 120_000;
 
-  /** What an LRM adds that looks after started services by itself. */
+  /** The extra fields of an LRM that rechecks started services by itself. */
   public static final Map<String, Object> RECHECKING = Map.of(RECHECKS, 1);
 
   public LrmStatus {
@@ -45,7 +45,7 @@ public record LrmStatus(
     extra = Map.copyOf(extra);
   }
 
-  /** The same with that field; null = without it. */
+  /** Returns a copy with that field set; null removes it. */
   private LrmStatus with(String field, @Nullable Object value) {
     Map<String, Object> more = new HashMap<>(extra);
     more.remove(field);
@@ -56,41 +56,41 @@ public record LrmStatus(
   }
 
   /**
-   * The same with the node's promise to act no longer than this after the beginning of the last
-   * refresh of its lock; empty = without one.
+   * Returns a copy with the node's promise to act no longer than this after the start of its last
+   * lock refresh; empty = no promise.
    */
   public LrmStatus promising(OptionalLong leaseMs) {
     return with(LEASE_MS, leaseMs.isPresent() ? leaseMs.getAsLong() : null);
   }
 
   /**
-   * The same, saying that this node may run services without lock and watchdog, since the cluster
-   * is or was disarmed: if it is lost, nobody resets it, and neither time nor a free lock prove
-   * anything.
+   * Returns a copy that says whether this node may run services without lock and watchdog because
+   * HA is or was disarmed. If such a node is lost, nothing resets it, and neither a timeout nor a
+   * free lock proves anything.
    */
   public LrmStatus unguardedIf(boolean unguarded) {
     return with(UNGUARDED, unguarded ? 1 : null);
   }
 
-  /** Whether only proof that the node is off frees its services. */
+  /** Whether the node's services may be recovered only once it is proven off. */
   public boolean unguarded() {
     return extra.containsKey(UNGUARDED);
   }
 
   /**
-   * The same, saying that this node is switched off in order: it stopped its services and let go of
-   * its lock, and nobody has to wait for it to return.
+   * Returns a copy that says whether this node is powering off cleanly: it has stopped its services
+   * and released its lock, and no node has to wait for its return.
    */
   public LrmStatus switchedOffIf(boolean off) {
     return with(SWITCHED_OFF, off ? 1 : null);
   }
 
-  /** Whether the node's services may run elsewhere as soon as it is gone. */
+  /** Whether the node's services may be recovered as soon as it has left. */
   public boolean switchedOff() {
     return extra.containsKey(SWITCHED_OFF) && !unguarded();
   }
 
-  /** What the node promised; empty = nothing that counts. */
+  /** The node's lease promise; empty = none that is valid. */
   public OptionalLong promise() {
     return !unguarded()
             && extra.get(LEASE_MS) instanceof Number ms
@@ -101,16 +101,16 @@ public record LrmStatus(
   }
 
   /**
-   * The same with what the start order of other nodes needs to know.
+   * Returns a copy with the data that other nodes need for the start order.
    *
-   * @param ready services here that others may come after
+   * @param ready local services that are ready for their dependents
    */
   public LrmStatus telling(Set<ServiceId> ready) {
     return with(
         READY, ready.isEmpty() ? null : ready.stream().map(ServiceId::toString).sorted().toList());
   }
 
-  /** Services of this node that others may come after. */
+  /** Services on this node that are ready for their dependents. */
   public Set<ServiceId> ready() {
     Set<ServiceId> ready = new TreeSet<>();
     if (extra.get(READY) instanceof List<?> names) {
@@ -127,12 +127,12 @@ public record LrmStatus(
     return name.matches("[a-z]{2}:[1-9][0-9]{2,8}");
   }
 
-  /** Whether a started service needs no new uid to be looked after in the next round. */
+  /** Whether the LRM rechecks a started service in the next round without a new uid. */
   public boolean rechecks() {
     return extra.containsKey(RECHECKS);
   }
 
-  /** The same, saying that it is written by Quorate's LRM, whatever the others are. */
+  /** Returns a copy marked as written by Quorate's LRM, regardless of the other nodes' managers. */
   public LrmStatus byQuorate() {
     return with(QUORATE, REPORTS_BACK);
   }
@@ -152,12 +152,15 @@ public record LrmStatus(
         && level.intValue() >= REPORTS_BACK;
   }
 
-  /** The same, saying that the node is configured to run without a watchdog. */
+  /** Returns a copy that says whether the node is configured to run without a watchdog. */
   public LrmStatus withoutWatchdogIf(boolean without) {
     return with(NO_WATCHDOG, without ? 1 : null);
   }
 
-  /** Whether the node's guests end when it cannot refresh its lock; if not, time proves nothing. */
+  /**
+   * Whether the node's guests stop when it cannot refresh its lock; if not, a timeout proves
+   * nothing.
+   */
   public boolean stopsByItself() {
     return !unguarded() && !extra.containsKey(NO_WATCHDOG);
   }

@@ -74,9 +74,9 @@ public record ManagerStatus(
   }
 
   /**
-   * Whether the other status asks the same of every node. A daemon that is woken by changes begins
-   * an LRM round only when this is false: uids alone change with every confirmed start, and would
-   * chase master and LRM round in a circle.
+   * Whether the other status gives every node the same orders. An event-driven daemon starts an LRM
+   * round only if this is false: the uids change with every confirmed start, which would make
+   * master and LRM wake each other endlessly.
    */
   public boolean ordersSameAs(ManagerStatus other) {
     if (!nodes.equals(other.nodes)

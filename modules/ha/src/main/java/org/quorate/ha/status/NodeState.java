@@ -4,7 +4,7 @@ import java.util.Locale;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
-/** The master's idea of a node. A node without an entry counts as unknown. */
+/** The master's view of a node's state. A node without an entry counts as unknown. */
 public enum NodeState {
   ONLINE,
   MAINTENANCE,
@@ -20,15 +20,15 @@ public enum NodeState {
     };
   }
 
-  /** The word in the HA files. */
+  /** The value in the HA files. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }
 
   /**
-   * Reads the word in the HA files.
+   * Parses the value in the HA files.
    *
-   * @throws InvalidInput for any other word
+   * @throws InvalidInput for an unknown value
    */
   public static NodeState parse(String text) {
     for (NodeState value : values()) {

@@ -4,22 +4,22 @@ import java.util.Locale;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
-/** What the administrator wants of a service (resources.cfg). */
+/** The state that the administrator requests for a service (resources.cfg). */
 public enum RequestedState {
   STARTED,
   STOPPED,
   DISABLED,
   IGNORED;
 
-  /** The word in the HA files. */
+  /** The value in the HA files. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }
 
   /**
-   * Reads the word in the HA files.
+   * Parses the value in the HA files.
    *
-   * @throws InvalidInput for any other word
+   * @throws InvalidInput for an unknown value
    */
   public static RequestedState parse(String text) {
     if (text.equals("enabled")) {

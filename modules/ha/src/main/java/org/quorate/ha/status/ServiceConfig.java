@@ -6,11 +6,12 @@ import org.quorate.model.NodeName;
 /**
  * A service of {@code resources.cfg} whose guest exists.
  *
- * @param home the node whose directory holds the guest's configuration; only it may run the guest
- * @param failback whether the service returns to a better node by itself
- * @param autoRebalance whether it may be moved to balance the nodes' loads
- * @param maxRestart further tries to start it on one node after a failed one
- * @param maxRelocate other nodes tried after that
+ * @param home the node whose directory holds the guest's configuration; only that node may run the
+ *     guest
+ * @param failback whether the service returns to a preferred node automatically
+ * @param autoRebalance whether it may be migrated to balance the nodes' loads
+ * @param maxRestart the number of start retries on one node
+ * @param maxRelocate the number of other nodes tried after that
  * @param group the legacy group it belongs to; null = none
  */
 public record ServiceConfig(

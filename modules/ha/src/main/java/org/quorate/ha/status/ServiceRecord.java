@@ -10,7 +10,7 @@ import org.quorate.model.NodeName;
  * One service in {@code manager_status}.
  *
  * @param node where the master believes the service to be
- * @param uid changes with every state change, so that results of older jobs are told apart
+ * @param uid changes with every state change, so that results of older jobs can be recognized
  * @param target where a migrate, relocate or request_start_balance goes
  * @param timeout seconds a stop may take, as the text given in the command; null = the usual
  * @param command queued user command: {@code [migrate|relocate, NODE]} or {@code [stop, SECONDS]};
@@ -33,14 +33,14 @@ public record ServiceRecord(
     Map<String, Object> extra) {
 
   /**
-   * Field of a service whose node was proven off when it was recovered, until it has started once:
-   * nothing that node left behind, such as locks on images, speaks against its start.
+   * Marks a service whose node was proven off at recovery, until it has started once: stale state
+   * from that node, such as image locks, does not prevent its start.
    */
   public static final String RECOVERED = "quorate_recovered";
 
   /**
-   * Field of a service that is not confirmed as running and whose guest can only be running under
-   * the lock of its node's LRM. A guest that was put under HA while that LRM did not work lacks it.
+   * Marks a service that is not confirmed as running and whose guest can only be running under its
+   * node's agent lock. A guest added to HA while that LRM was inactive lacks the mark.
    */
   public static final String GUARDED = "quorate_guarded";
 
@@ -62,13 +62,13 @@ public record ServiceRecord(
         next, node, newUid, null, null, List.of(), false, failedNodes, maintenanceNode, Map.of());
   }
 
-  /** Only place, uid and the way back after maintenance: what disarming by ignoring leaves. */
+  /** The record after disarming in mode ignore: only node, uid and maintenance node remain. */
   public ServiceRecord atRest() {
     return new ServiceRecord(
         state, node, uid, null, null, List.of(), false, List.of(), maintenanceNode, Map.of());
   }
 
-  /** What disarming by freezing leaves. */
+  /** The record after disarming in mode freeze. */
   public ServiceRecord frozen(String newUid) {
     return new ServiceRecord(
         ServiceState.FREEZE,
@@ -177,7 +177,7 @@ public record ServiceRecord(
         state, node, uid, target, timeout, command, running, failedNodes, newNode, extra);
   }
 
-  /** The same with this field beside those that every manager knows, until its state changes. */
+  /** Returns a copy with this extra field, which lasts until the next state change. */
   public ServiceRecord marked(String field) {
     Map<String, Object> more = new HashMap<>(extra);
     more.put(field, 1);
@@ -199,7 +199,9 @@ public record ServiceRecord(
         state, node, uid, target, timeout, command, running, failedNodes, maintenanceNode, fields);
   }
 
-  /** Whether the service is of its node's concern: the states that keep an LRM from idling. */
+  /**
+   * Whether the service is active on its node, that is, in a state that keeps an LRM from idling.
+   */
   public boolean isActive() {
     return switch (state) {
       case STOPPED, FREEZE, ERROR, REQUEST_START -> false;

@@ -8,7 +8,10 @@ import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
-/** The master's idea of a service; {@link org.quorate.ha.crm.ServiceTable} has the transitions. */
+/**
+ * The master's view of a service's state; {@link org.quorate.ha.crm.ServiceTable} has the
+ * transitions.
+ */
 public enum ServiceState {
   REQUEST_START,
   REQUEST_START_BALANCE,
@@ -27,13 +30,14 @@ public enum ServiceState {
 
   private final String text = name().toLowerCase(Locale.ROOT);
 
-  /** The word in the HA files. */
+  /** The value in the HA files. */
   public String text() {
     return text;
   }
 
   /**
-   * Whether the state ends by itself and forgets an order meanwhile: disarming waits for it too.
+   * Whether the state is transient and drops commands received during it; disarming waits for it
+   * too.
    */
   public boolean isUnderWay() {
     return switch (this) {
@@ -44,9 +48,9 @@ public enum ServiceState {
   }
 
   /**
-   * Reads the word in the HA files.
+   * Parses the value in the HA files.
    *
-   * @throws InvalidInput for any other word
+   * @throws InvalidInput for an unknown value
    */
   public static ServiceState parse(String text) {
     ServiceState state = BY_TEXT.get(text);

@@ -5,12 +5,12 @@ import java.util.Set;
 import org.quorate.model.ServiceId;
 
 /**
- * What a node tells the others about guests that it cannot start.
+ * A node's published report about guests that it cannot start.
  *
  * @param obstacles what keeps each guest from starting on this node, wherever the guest is now
  * @param waiting those of them that are to be started here
  * @param ready guests that wait on another node, and that this one could start
- * @param withoutLock this node's LRM has work and does not hold its lock, so it starts nothing
+ * @param withoutLock this node's LRM has work but does not hold its lock, so it starts nothing
  */
 public record StartReport(
     Map<ServiceId, String> obstacles,

@@ -5,11 +5,14 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Unmodifiable copies that iterate in ascending order, as the HA manager walks everything. */
+/**
+ * Unmodifiable copies that iterate in ascending order, the order in which the HA manager processes
+ * everything.
+ */
 public final class Values {
   private Values() {}
 
-  /** Looked up by hash: a manager of many services asks far more often than it copies. */
+  /** Uses hash lookup: with many services, lookups are far more frequent than copies. */
   @SuppressWarnings("unchecked")
   public static <K extends Comparable<K>, V> Map<K, V> sorted(Map<K, V> map) {
     Map.Entry<K, V>[] entries = map.entrySet().toArray(new Map.Entry[0]);

@@ -22,16 +22,16 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Which guests of a node run there in peace without one of their storages. */
+/** Finds the guests that run in steady state on a node that cannot reach one of their storages. */
 public final class ImpairedServices {
   private ImpairedServices() {}
 
   /**
-   * Looks.
+   * Returns the impaired guests.
    *
-   * @param reading what the LRM's last round read
-   * @param after what it left
-   * @param told nodes that said lately which storages they have: only they can take a guest
+   * @param reading the input of the LRM's last round
+   * @param after the memory after that round
+   * @param told nodes that recently reported their storages; only they can take over a guest
    */
   public static Map<ServiceId, StorageWatch.Impaired> of(
       PlacementReading placement, LrmReading reading, LrmMemory after, Set<NodeName> told) {
@@ -57,7 +57,10 @@ public final class ImpairedServices {
     return limits.maxRelocate() > 0;
   }
 
-  /** What the master will choose when it is told that the service cannot be started here. */
+  /**
+   * Whether the master will find another node when the LRM reports that the service cannot start
+   * here.
+   */
   private static boolean hasOtherNode(
       PlacementReading placement,
       LrmReading reading,

@@ -9,13 +9,13 @@ import org.quorate.ha.placement.StoragePolicy;
 import org.quorate.model.ServiceId;
 
 /**
- * Decides about the guests of one node from which a storage of theirs is away: by each guest's
- * {@link StoragePolicy}, and only after two minutes without a break, by this node's own clock. A
+ * Handles the guests of one node that cannot reach one of their storages. It applies each guest's
+ * {@link StoragePolicy} after a continuous outage of two minutes, by this node's own clock. A
  * relocation is an order to the LRM, which stops the guest first: one that cannot be stopped stays.
  *
  * <p>Every legal change of a guest ({@code StorageWatchTest} reads this table). A guest that is
- * <em>served</em> is not kept in mind. <em>Impaired</em>: it runs here in peace, and a storage of
- * its disks is away.
+ * <em>served</em> is not tracked. <em>Impaired</em>: it runs here in steady state, and a storage of
+ * its disks is unreachable.
  *
  * <pre>
  * | from    | to      | trigger                                                                 |
@@ -30,29 +30,29 @@ import org.quorate.model.ServiceId;
  * </pre>
  */
 public final class StorageWatch {
-  /** Switches and filers that restart are back sooner. */
+  /** Network switches and filers reboot within this time. */
   public static final long PATIENCE_MS = 120_000;
 
-  /** An LRM that works has a round sooner. */
+  /** A healthy LRM runs a round within this time. */
   static final long ORDER_MAX_MS = 60_000;
 
-  /** A guest that could not be stopped is not tried again at once. */
+  /** The retry delay for a guest that could not be stopped. */
   static final long AGAIN_MS = 600_000;
 
-  /** How an impaired guest stands. */
+  /** The state of an impaired guest. */
   public enum State {
     WAITING,
     TOLD,
     ORDERED
   }
 
-  /** A guest that is kept in mind, and since when it is in its state. */
+  /** A tracked guest, and when it entered its state. */
   public record Watched(State state, long sinceMs) {}
 
   /**
-   * What is left of a step for the next one.
+   * The state between steps.
    *
-   * @param orderedMs when each guest was last to be relocated
+   * @param orderedMs when each guest's relocation was last ordered
    */
   public record Memory(Map<ServiceId, Watched> guests, Map<ServiceId, Long> orderedMs) {
     public static final Memory NOTHING = new Memory(Map.of(), Map.of());
@@ -66,24 +66,25 @@ public final class StorageWatch {
   /**
    * An impaired guest.
    *
-   * @param lack what its node lacks, as {@code cannot reach storage 'filer' (for 75 s)}
-   * @param elsewhere a node that has its storages may take it
+   * @param lack describes the unreachable storage, as {@code cannot reach storage 'filer' (for 75
+   *     s)}
+   * @param elsewhere a node that reaches its storages may take it over
    */
   public record Impaired(StoragePolicy policy, String lack, boolean elsewhere) {}
 
-  /** What is to be done. */
+  /** A command of this state machine. */
   public sealed interface Command {
-    /** The LRM is to stop the guest here and to report it as one that cannot be started here. */
+    /** Orders the LRM to stop the guest and report that it cannot start on this node. */
     record Relocate(ServiceId sid, String reason) implements Command {}
 
-    /** The order, if nobody has taken it yet, is void. */
+    /** Cancels the order, unless the LRM has already consumed it. */
     record Withdraw(ServiceId sid) implements Command {}
 
-    /** For people. */
+    /** A message for users. */
     record Tell(ServiceId sid, String sentence) implements Command {}
   }
 
-  /** What came out of a step. */
+  /** The result of a step. */
   public record Stepped(Memory memory, List<Command> commands) {
     public Stepped {
       commands = List.copyOf(commands);
@@ -92,13 +93,13 @@ public final class StorageWatch {
 
   private final long nowMs;
 
-  /** The guests under change; a copy for this step. */
+  /** A working copy of the tracked guests for this step. */
   private final Map<ServiceId, Watched> guests;
 
-  /** With the orders of this step, without those that do not matter any more. */
+  /** Includes the orders of this step, and omits expired ones. */
   private final Map<ServiceId, Long> orderedMs;
 
-  /** What this step wants done. */
+  /** The commands of this step. */
   private final List<Command> commands = new ArrayList<>();
 
   private StorageWatch(Memory memory, long nowMs) {
@@ -109,10 +110,10 @@ public final class StorageWatch {
   }
 
   /**
-   * One step; make one every few seconds.
+   * Runs one step; call every few seconds.
    *
    * @param impaired guests of this node
-   * @param taken orders that the LRM carries out since the last step
+   * @param taken orders that the LRM has consumed since the last step
    * @param nowMs monotonic clock of this node
    */
   public static Stepped step(

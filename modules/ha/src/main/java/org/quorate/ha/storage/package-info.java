@@ -1,3 +1,3 @@
-/** Guests that run on a node from which a storage of theirs is away; pure decisions. */
+/** Handles guests whose node cannot reach one of their storages; pure decisions. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.ha.storage;

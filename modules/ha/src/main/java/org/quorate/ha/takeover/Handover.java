@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * Hands a node's HA over; its guests run on. Who manages the node is told by one thing alone: both
- * of Proxmox VE's managers are masked, or not. {@code quorate-ha} starts only when they are, and
- * never runs beside one of them, because all managers of a node hold the same locks. So whatever
- * step a power cut ends, the next boot has one manager of each kind:
+ * Hands a node's HA over while its guests keep running. One fact determines its manager: whether
+ * both of Proxmox VE's managers are masked. {@code quorate-ha} starts only when they are, and never
+ * runs beside one of them, because all managers of a node hold the same locks. So whatever step a
+ * power failure interrupts, the next boot has one manager of each kind:
  *
  * <pre>
  * after the step        at the next boot
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * start quorate-ha      Quorate's
  * </pre>
  *
- * Giving back goes the same way in the other direction.
+ * Handing HA back runs the same steps in reverse.
  */
 public final class Handover {
   public static final String CRM = "pve-ha-crm.service";
@@ -28,27 +28,30 @@ public final class Handover {
   private final Consumer<String> say;
 
   /**
-   * @param say hears of each step before it is done
+   * @param say receives a line before each step
    */
   public Handover(Units units, Consumer<String> say) {
     this.units = units;
     this.say = say;
   }
 
-  /** Whether Quorate's manager looks after this node, now or once it runs. */
+  /** Whether Quorate's manager is responsible for this node, now or once it runs. */
   public boolean isOurs() throws IOException, InterruptedException {
     return units.isMasked(CRM) && units.isMasked(LRM);
   }
 
-  /** Whether Proxmox VE's managers look after this node; neither is so after some power cuts. */
+  /**
+   * Whether Proxmox VE's managers are responsible for this node; after some power failures neither
+   * side is.
+   */
   public boolean isTheirs() throws IOException, InterruptedException {
     return !units.isMasked(CRM) && !units.isMasked(LRM);
   }
 
   /**
-   * Proxmox VE's managers end and Quorate's begins.
+   * Stops Proxmox VE's managers and starts Quorate's.
    *
-   * @throws IOException when a step failed: Proxmox VE's managers were started again
+   * @throws IOException if a step failed; Proxmox VE's managers were restarted
    */
   public void takeOver() throws IOException, InterruptedException {
     try {
@@ -66,7 +69,10 @@ public final class Handover {
     }
   }
 
-  /** Quorate's manager ends and Proxmox VE's begin; done again after a failure, it goes on. */
+  /**
+   * Stops Quorate's manager and starts Proxmox VE's; repeating it after a failure resumes the
+   * handover.
+   */
   public void giveBack() throws IOException, InterruptedException {
     stop(
         QUORATE,

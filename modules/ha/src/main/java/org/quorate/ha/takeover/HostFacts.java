@@ -9,15 +9,15 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * What was seen of a node before its HA changes hands.
+ * The observed state of a node before an HA handover.
  *
- * @param version of Proxmox VE, {@code 8.4.1}; empty when the host does not tell
- * @param quorate this node is in a cluster that has quorum, and in step with it
- * @param watchdog the host's multiplexer is there
- * @param locks guests here whose configuration is locked, with the lock's name
- * @param switchable nodes that a fence device can switch off
+ * @param version of Proxmox VE, {@code 8.4.1}; empty if the host does not report it
+ * @param quorate this node is in a quorate cluster, and in sync with it
+ * @param watchdog the host's watchdog multiplexer is available
+ * @param locks local guests whose configuration is locked, with the lock's name
+ * @param switchable nodes that a fence device can power off
  * @param foreign members whose HA is still Proxmox VE's, this node included
- * @param loneReturn a node that comes back may get quorum by a quorum device's vote alone
+ * @param loneReturn a returning node may gain quorum from a quorum device's vote alone
  * @param tokenMs Corosync's token timeout
  */
 public record HostFacts(

@@ -11,15 +11,15 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** What has to be so before a node's HA changes hands; each obstacle is a sentence with its end. */
+/** The preconditions for handing over a node's HA; each obstacle is a complete sentence. */
 public final class Preconditions {
-  /** Those whose files and commands are known here. */
+  /** The versions whose files and commands are supported. */
   private static final List<String> VERSIONS = List.of("8", "9");
 
   /** With 'token: 1000' up to ten hosts stay below it. */
   private static final long TOKEN_QUICK_MS = 2_000;
 
-  /** After how many of its token timeouts Corosync has a new membership. */
+  /** The number of token timeouts until Corosync has formed a new membership. */
   private static final double TOKENS_TO_NOTICE = 2.2;
 
   private Preconditions() {}
@@ -43,7 +43,7 @@ public final class Preconditions {
     return against;
   }
 
-  /** Why the node's HA cannot change hands now, whoever gets it. */
+  /** Why the node's HA cannot be handed over now, in either direction. */
   public static List<String> againstAnyChange(HostFacts seen) {
     if (!seen.quorate()) {
       return List.of("this node has no quorum: 'pvecm status' shows which nodes are missing");
@@ -84,7 +84,7 @@ public final class Preconditions {
     };
   }
 
-  /** What an administrator should know, though nothing is against the takeover. */
+  /** Notes for the administrator that do not prevent the takeover. */
   public static List<String> notes(HostFacts seen) {
     List<String> notes = new ArrayList<>();
     if (!seen.switchable().contains(seen.self())) {

@@ -2,7 +2,7 @@ package org.quorate.ha.takeover;
 
 import java.io.IOException;
 
-/** The host's services; every method ends when it is done, and throws when it could not be. */
+/** The host's service units; every method blocks until it is done, and throws on failure. */
 public interface Units {
   boolean isActive(String unit) throws IOException, InterruptedException;
 

@@ -1,6 +1,6 @@
 /**
- * A node's HA changes hands between Proxmox VE's managers and Quorate's: what has to be so, and the
- * steps in their order. Pure but for the port to the host's units.
+ * The handover of a node's HA between Proxmox VE's managers and Quorate's: the preconditions and
+ * the sequence of steps. Pure except for the port to the host's units.
  */
 @NullMarked
 package org.quorate.ha.takeover;

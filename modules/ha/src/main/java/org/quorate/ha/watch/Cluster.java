@@ -10,42 +10,42 @@ import org.quorate.model.NodeName;
 
 /** The cluster as this node sees it now, kept up to date by the watch stream. */
 public interface Cluster {
-  /** Empty until the file system's daemon answered, and while it is away. */
+  /** Empty until the cluster file system daemon has responded, and while it is unavailable. */
   Optional<ClusterInfo> info();
 
   /**
-   * Gives a sign of life to all nodes. False when that is not possible: no cluster file system of
-   * ours, or a member beside it that does not know signs of life.
+   * Sends a heartbeat to all nodes. Returns false if that is not possible: the cluster file system
+   * is not Quorate's, or a member does not support heartbeats.
    */
   default boolean show(Heartbeat sign, long wallSeconds) {
     return false;
   }
 
   /**
-   * Keeps what explains where services are, so that all nodes can tell it. What is routine is
-   * forgotten at once.
+   * Records events that explain service placement, so that all nodes can report them. Routine
+   * events are dropped.
    */
   default void remember(HaEvent event, long wallSeconds) {}
 
-  /** Tells all nodes something about this one, as text under a key; false like {@link #show}. */
+  /** Publishes a status value of this node under a key; returns false like {@link #show}. */
   default boolean publish(String key, String text) {
     return false;
   }
 
-  /** Writes a line into the cluster's log, for people. */
+  /** Writes a line to the cluster log. */
   default void log(String line) {}
 
-  /** What the node last published under the key; empty also when that cannot be asked. */
+  /** The node's last published value for the key; also empty if the query fails. */
   default Optional<byte[]> published(NodeName node, String key) {
     return Optional.empty();
   }
 
-  /** The version of the node's software in Proxmox VE's counting; empty when it is not known. */
+  /** The node's software version in Proxmox VE's numbering; empty if unknown. */
   default Optional<String> version(NodeName node) {
     return Optional.empty();
   }
 
-  /** The nodes as the machines want them. */
+  /** The nodes as input for the state machines. */
   static List<NodeReading> nodes(ClusterInfo info) {
     return info.nodes().stream()
         .map(node -> new NodeReading(node.name(), node.nodeid(), node.online(), node.member()))
@@ -60,7 +60,7 @@ public interface Cluster {
         .findFirst();
   }
 
-  /** What is told to whom listens; called on one thread, must return within milliseconds. */
+  /** Receives cluster events; called on one thread, and must return within milliseconds. */
   interface Listener {
     /** Quorum, membership or reachability changed. */
     void membership();
@@ -69,7 +69,7 @@ public interface Cluster {
     void changed(String path);
   }
 
-  /** The real one: a stream of {@code quorate-clusterfs}. */
+  /** The production implementation: a watch stream of {@code quorate-clusterfs}. */
   static ClusterStream of(ClusterDaemon client, Listener listener) {
     return new ClusterStream(client, listener);
   }

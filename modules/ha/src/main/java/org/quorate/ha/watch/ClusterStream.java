@@ -15,11 +15,14 @@ import org.quorate.model.NodeName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The watch stream of {@code quorate-clusterfs}; while it is away, nothing is known. */
+/**
+ * The watch stream of {@code quorate-clusterfs}; the cluster state is unknown while that daemon is
+ * unavailable.
+ */
 public final class ClusterStream implements Cluster, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterStream.class);
 
-  /** Where Proxmox VE's nodes show their version, as a JSON object. */
+  /** The key under which Proxmox VE nodes publish their version, as a JSON object. */
   private static final String VERSION = "version-info";
 
   private static final Pattern VERSION_FIELD =
@@ -32,7 +35,10 @@ public final class ClusterStream implements Cluster, AutoCloseable {
   private final ClusterDaemon.Events watch;
   private final DecisionPublisher past;
 
-  /** The cluster as last told by the stream; null while the file system's daemon is away. */
+  /**
+   * The cluster state as last reported by the stream; null while the cluster file system daemon is
+   * unavailable.
+   */
   private volatile @Nullable ClusterInfo info;
 
   ClusterStream(ClusterDaemon client, Listener listener) {
@@ -95,7 +101,7 @@ public final class ClusterStream implements Cluster, AutoCloseable {
     }
   }
 
-  /** Quorate's own nodes know all there is to know; a foreign one tells its version. */
+  /** Quorate nodes support all features; a foreign node publishes its version. */
   @Override
   public Optional<String> version(NodeName node) {
     if (info().filter(now -> !now.foreign()).isPresent()) {

@@ -14,13 +14,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows what this node decided about services as a status value that all nodes see and no disk
- * keeps. It outlives this daemon, not the cluster file system's.
+ * Publishes this node's decisions about services as a cluster-wide, in-memory status value. The
+ * value survives a restart of this daemon, but not of the cluster file system daemon.
  */
 final class DecisionPublisher implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DecisionPublisher.class);
 
-  /** Events come in bursts; one value tells of all of them. */
+  /** Events come in bursts; one update covers the whole burst. */
   private static final long SETTLE_MS = 500;
 
   private final ClusterDaemon client;
@@ -29,7 +29,8 @@ final class DecisionPublisher implements AutoCloseable {
   private final Thread thread;
 
   /**
-   * Whether an earlier process's events were taken over: once a process; guarded by the chronicle.
+   * Whether an earlier process's events were taken over; happens once per process. Guarded by the
+   * chronicle.
    */
   private boolean started;
 
@@ -49,7 +50,7 @@ final class DecisionPublisher implements AutoCloseable {
     news.release();
   }
 
-  /** What an earlier daemon of this node showed comes before what this one remembers. */
+  /** Puts the events published by an earlier daemon on this node before this daemon's own. */
   void startFrom(NodeName self) {
     synchronized (chronicle) {
       if (started) {

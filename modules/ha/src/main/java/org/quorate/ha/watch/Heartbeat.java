@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Shows that a part of a node's HA lives, by a status value that all nodes see and no disk keeps:
- * so an unchanged status file need not be written again and again.
+ * The heartbeat of one of a node's HA components, as a cluster-wide, in-memory status value. It
+ * avoids rewriting an unchanged status file.
  */
 public enum Heartbeat {
   MANAGER("ha-crm"),
@@ -29,9 +29,9 @@ public enum Heartbeat {
   }
 
   /**
-   * The later of a status file's time and the sign's, seconds since 1970.
+   * The later of a status file's timestamp and the heartbeat's, in seconds since 1970.
    *
-   * @param published by the node under this key; ignored when it is no time
+   * @param published by the node under this key; ignored if it is not a timestamp
    */
   public static long latest(long fileSeconds, Optional<byte[]> published) {
     return published

@@ -7,14 +7,14 @@ import org.quorate.fencing.ledger.LinkReachability;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whom Corosync hears. For one thread. */
+/** Queries the state of Corosync's links. Not thread-safe. */
 public final class Links implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Links.class);
 
-  /** Null before the first question, and after one that failed. */
+  /** Null before the first query, and after a failed one. */
   private @Nullable Cfg corosync;
 
-  /** Whether a link reaches the node now. */
+  /** Whether a link to the node is currently up. */
   public LinkReachability to(int nodeid) {
     try {
       if (corosync == null) {

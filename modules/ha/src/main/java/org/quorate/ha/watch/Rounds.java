@@ -5,13 +5,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one piece of work again and again on a thread of its own: at once when woken, else after the
- * period. Wake-ups during a round lead to one more round.
+ * Runs a task repeatedly on its own thread: immediately when woken, otherwise after the period.
+ * Wake-ups during a round cause one more round.
  */
 public final class Rounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Rounds.class);
 
-  /** What a round tells about the next one. */
+  /** One round of the task, which returns the delay until the next. */
   public interface Round {
     /**
      * @return when the next round is due at the latest; at most the period
@@ -19,10 +19,13 @@ public final class Rounds implements AutoCloseable {
     Duration run() throws Exception;
   }
 
-  /** Bursts of events become one round. */
+  /** Coalesces a burst of events into one round. */
   private static final Duration GAP = Duration.ofMillis(20);
 
-  /** After a calm so many rounds need no gap: a recovery is a few, each waiting for the last. */
+  /**
+   * After an idle period this many rounds run without a gap: a recovery takes a few, each depending
+   * on the previous one.
+   */
   private static final int WITHOUT_GAP = 8;
 
   private final Duration period;
@@ -32,7 +35,7 @@ public final class Rounds implements AutoCloseable {
   /** Whether a round was asked for; cleared when one is about to begin. */
   private boolean woken;
 
-  /** Set once: no round begins any more. */
+  /** Set once; no further round starts. */
   private volatile boolean closed;
 
   public Rounds(String name, Duration period, Round round) {

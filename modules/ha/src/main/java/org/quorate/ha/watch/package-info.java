@@ -1,4 +1,4 @@
-/** What happens in the cluster, and the rounds it wakes. */
+/** Cluster events, and the rounds that they wake. */
 @NullMarked
 package org.quorate.ha.watch;
 

@@ -14,9 +14,9 @@ import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * How root asks this node's quorate-ha for a watchdog drill: two files in {@code /run/quorate}, so
- * that it also works without quorate-api. Whoever removes the request owns it, the daemon to carry
- * it out or the caller to withdraw it.
+ * Lets root request a watchdog drill from this node's quorate-ha. It uses two files in {@code
+ * /run/quorate}, so it also works without quorate-api. The process that removes the request owns
+ * it: the daemon to execute it, or the caller to withdraw it.
  */
 public final class DrillRequests {
   /** An older request was left by a caller that died: it must not reset the host later. */

@@ -9,10 +9,10 @@ import org.quorate.ha.guestcalls.GuestGuard;
 import org.quorate.model.ServiceId;
 
 /**
- * Whether this node's quorate-ha answers for a guest, seen from another process by the files that
- * it keeps: the guest is among those that it would stop, and its LRM holds lock and watchdog on a
- * lease young enough for a guest to come up. A guest that arrives where nobody does would run on
- * while it is recovered elsewhere, should this node be cut off.
+ * Determines from quorate-ha's state files, for another process, whether that daemon protects a
+ * guest. It does if the guest is among those that it would stop, and its LRM holds lock and
+ * watchdog on a lease fresh enough to start a guest. If this node were partitioned, an unprotected
+ * incoming guest would keep running while it is recovered elsewhere.
  */
 public final class Protection {
   public static final String WATCHDOG = "ha-watchdog";

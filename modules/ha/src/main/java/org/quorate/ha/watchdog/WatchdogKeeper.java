@@ -18,16 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Feeds the node's watchdog from a thread of its own for as long as everyone who relies on it has a
- * young enough lease: CRM and LRM tell when each successful refresh of their lock <em>began</em>.
- * The loop looks at the leases after waking and right before feeding. From the lease's stopping age
- * on it has the node's HA guests stopped, if so configured; when they are proven gone nothing is
- * left to protect and the watchdog is closed in order. When a lease is too old, feeding ends for
- * good: the loop lets go of the device, and the node is reset unless its guests are proven gone
- * before. A process that stands still then is killed by the kernel, which closes the device for it.
+ * Feeds the node's watchdog from a dedicated thread while every holder has a fresh lease. CRM and
+ * LRM report when each successful refresh of their lock <em>began</em>. The loop checks the leases
+ * after waking and immediately before feeding.
  *
- * <p>Leases are kept in a file, so that a daemon that was killed and started again feeds on at
- * once, but never longer than the old one would have: taking over grants nobody new time.
+ * <p>Once a lease reaches its stopping age, the loop stops the node's HA guests, if so configured.
+ * When they are proven gone, nothing is left to protect and the watchdog is closed cleanly. When a
+ * lease expires, feeding ends permanently: the loop releases the device, and the node is reset
+ * unless its guests are proven gone first. If the process is stalled at that time, the kernel kills
+ * it, which closes the device.
+ *
+ * <p>Leases are stored in a file, so a daemon that was killed and restarted resumes feeding
+ * immediately, but never for longer than the old one would have: a takeover extends no lease.
  */
 public final class WatchdogKeeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WatchdogKeeper.class);
@@ -35,10 +37,10 @@ public final class WatchdogKeeper implements AutoCloseable {
   /** Well below the shortest time-out that a device may be set to, 3 s. */
   static final Duration FEED_PERIOD = Duration.ofSeconds(1);
 
-  /** Between two looks at guests that are being stopped. */
+  /** The poll interval for guests that are being stopped. */
   private static final Duration STOP_PERIOD = Duration.ofMillis(100);
 
-  /** Makes the watchdog of that name; nothing is armed by it. */
+  /** Creates the watchdog driver of that name, without arming it. */
   @FunctionalInterface
   public interface Drivers {
     Watchdog of(String name, int timeoutSeconds);
@@ -50,7 +52,7 @@ public final class WatchdogKeeper implements AutoCloseable {
     boolean stopAll();
   }
 
-  /** Has the kernel kill this process at a moment of the keeper's clock; empty = never. */
+  /** Makes the kernel kill this process at a time on the keeper's clock; empty = never. */
   @FunctionalInterface
   public interface KillAt {
     void at(OptionalLong bootMs);
@@ -64,42 +66,43 @@ public final class WatchdogKeeper implements AutoCloseable {
   /** The driver in use; changes with {@link #terms}, and only while nothing is armed. */
   private @Nullable Watchdog watchdog;
 
-  /** What is in force; null until the others were told of a lease or one was taken over. */
+  /** The terms in effect; null until a lease has been published or taken over. */
   private @Nullable WatchdogSettings terms;
 
   /** Set once when the daemon is wired; null = guests are not stopped before the host. */
   private @Nullable GuestStop guests;
 
-  /** Set once when the daemon is wired; null = nothing ends this process in time. */
+  /** Set once when the daemon is wired; null = nothing kills this process in time. */
   private @Nullable KillAt killer;
 
-  /** What the killer was told last. */
+  /** The deadline last passed to the killer. */
   private OptionalLong killAtMs = OptionalLong.empty();
 
-  /** Who relies on the watchdog, and whether feeding has ended for good. */
+  /** The watchdog's holders, and whether feeding has ended permanently. */
   private WatchdogUse use = WatchdogUse.idle();
 
   /**
-   * Whether the device resets the host unless it is fed; from opening it to closing it in order.
+   * Whether the device resets the host unless it is fed; true from opening it until closing it
+   * cleanly.
    */
   private boolean armed;
 
   /**
-   * Whether this process may have the device open, so that its end would feed it; from before it is
-   * opened until it is closed or let go.
+   * Whether this process may have the device open, in which case its exit would feed it; true from
+   * before it is opened until it is closed or released.
    */
   private boolean held;
 
-  /** Whether a device that nobody needs is fed because its driver cannot be stopped. */
+  /** Whether an unneeded device is still fed because its driver cannot be stopped. */
   private boolean fedOn;
 
-  /** What a lease asks for that is to come into force; the greatest number = none is. */
+  /** The refresh interval of a pending lease; the maximum value = no lease is pending. */
   private long soonRenewMs = Long.MAX_VALUE;
 
   /** Whether a thread is stopping guests now; that thread clears it. */
   private boolean stopping;
 
-  /** Whether the device is armed and left unfed on purpose; from a drill's beginning to its end. */
+  /** Whether the device is armed and deliberately not fed; true for the duration of a drill. */
   private boolean drilling;
 
   /** Set once, by {@link #close}: the loop ends. */
@@ -117,8 +120,9 @@ public final class WatchdogKeeper implements AutoCloseable {
   }
 
   /**
-   * Takes over what a killed process left armed, and starts feeding. A CRM's share ends with its
-   * process: a new CRM is not master. An LRM's does not, its guests run on.
+   * Takes over a watchdog that a killed process left armed, and starts feeding. A CRM's hold ends
+   * with its process, since a new CRM is not master. An LRM's hold persists, since its guests keep
+   * running.
    */
   public synchronized void start() {
     WatchdogRecord left = WatchdogRecord.read(record);
@@ -133,12 +137,12 @@ public final class WatchdogKeeper implements AutoCloseable {
     thread.start();
   }
 
-  /** How guests are stopped; without it they are not. */
+  /** Sets the callback that stops guests; without it they are not stopped. */
   public synchronized void stopGuestsBy(GuestStop stop) {
     guests = stop;
   }
 
-  /** Who ends this process before it could feed later than others count on. */
+  /** Sets the timer that kills this process before it could feed later than other nodes assume. */
   public synchronized void killedBy(KillAt kill) {
     killer = kill;
   }
@@ -148,14 +152,14 @@ public final class WatchdogKeeper implements AutoCloseable {
     return killer != null;
   }
 
-  /** What is in force; empty until {@link #adopt} was called or a watchdog was taken over. */
+  /** The terms in effect; empty until {@link #adopt} was called or a watchdog was taken over. */
   public synchronized Optional<WatchdogSettings> terms() {
     return Optional.ofNullable(terms);
   }
 
   /**
-   * Works by these terms from now on. Whoever calls it has told the other nodes before, if the new
-   * lease lasts longer than the old one. Another driver is used when nobody relies on the old one.
+   * Switches to these terms. If the new lease is longer than the old one, the caller must have
+   * published it first. The driver changes only when no holder relies on the old one.
    */
   public synchronized void adopt(WatchdogSettings wanted) {
     WatchdogSettings now = terms;
@@ -175,8 +179,8 @@ public final class WatchdogKeeper implements AutoCloseable {
   }
 
   /**
-   * Whether this lease could come into force now: a switch to a short one must not find the last
-   * refresh too old. Until it can, locks are refreshed as often as it asks for.
+   * Whether this lease could take effect now: a switch to a short lease must not find the last
+   * refresh already expired. Until it can, locks are refreshed at the new lease's interval.
    */
   public synchronized boolean isReadyFor(Lease lease) {
     long now = bootMs.getAsLong();
@@ -185,7 +189,7 @@ public final class WatchdogKeeper implements AutoCloseable {
     return ready;
   }
 
-  /** Locks are to be refreshed so often. */
+  /** The required interval between lock refreshes. */
   public synchronized long renewMs() {
     WatchdogSettings now = terms;
     return now == null ? Long.MAX_VALUE : Math.min(now.lease().renewMs(), soonRenewMs);
@@ -197,10 +201,10 @@ public final class WatchdogKeeper implements AutoCloseable {
   }
 
   /**
-   * The holder refreshed its lock: arms the watchdog for it, or shows that it lives.
+   * Records that the holder refreshed its lock: arms the watchdog for it, or renews its lease.
    *
    * @param beganMs when that refresh began, by this object's clock
-   * @throws IOException when there is no watchdog to rely on
+   * @throws IOException if no working watchdog is available
    */
   public synchronized void renewed(Holder holder, long beganMs) throws IOException {
     if (look() == Duty.OVER) {
@@ -231,10 +235,10 @@ public final class WatchdogKeeper implements AutoCloseable {
   }
 
   /**
-   * The holder's lock was refreshed between its rounds. Who released the watchdog meanwhile does
-   * not arm it by that.
+   * Records a refresh of the holder's lock between its rounds. This does not re-arm the watchdog
+   * for a holder that has released it meanwhile.
    *
-   * @param beganMs empty = the lock was given back meanwhile
+   * @param beganMs empty = the lock was released meanwhile
    */
   public synchronized void refreshed(Holder holder, OptionalLong beganMs) throws IOException {
     if (use.armedBy(holder) && beganMs.isPresent()) {
@@ -242,7 +246,7 @@ public final class WatchdogKeeper implements AutoCloseable {
     }
   }
 
-  /** The killer is set before the first feed: this process may stand still at any moment. */
+  /** Sets the killer before the first feed, since this process may stall at any moment. */
   private void arm(Watchdog device, WatchdogUse by) throws IOException {
     held = true;
     setKiller(by);
@@ -257,14 +261,20 @@ public final class WatchdogKeeper implements AutoCloseable {
     }
   }
 
-  /** Closes the device in order. A driver that cannot be stopped is fed on, for nobody. */
+  /**
+   * Closes the device cleanly. A driver that cannot be stopped continues to be fed, without a
+   * holder.
+   */
   private void disarm(Watchdog device) throws IOException {
     fedOn = !device.close();
     held = false;
     setKiller(use);
   }
 
-  /** When feeding has ended the moment stands, whoever is released, until the device is let go. */
+  /**
+   * Once feeding has ended, the deadline is fixed until the device is released, even if holders are
+   * released.
+   */
   private void setKiller(WatchdogUse by) {
     KillAt kill = killer;
     WatchdogSettings now = terms;
@@ -278,7 +288,7 @@ public final class WatchdogKeeper implements AutoCloseable {
     }
   }
 
-  /** This holder needs the watchdog no more. */
+  /** Ends this holder's use of the watchdog. */
   public synchronized void release(Holder holder) throws IOException {
     if (use.armedBy(holder)) {
       use = use.released(holder);
@@ -295,7 +305,7 @@ public final class WatchdogKeeper implements AutoCloseable {
       return;
     }
     if (!held) {
-      device.open(); // it was let go, or an earlier process left it armed
+      device.open(); // it was released, or an earlier process left it armed
     }
     armed = false;
     disarm(device);
@@ -305,7 +315,7 @@ public final class WatchdogKeeper implements AutoCloseable {
   }
 
   /**
-   * Arms the watchdog and feeds it no more.
+   * Arms the watchdog and stops feeding it.
    *
    * @throws IOException if a manager relies on it, or it cannot be armed
    */
@@ -337,7 +347,7 @@ public final class WatchdogKeeper implements AutoCloseable {
     return terms != null && armed && age.isPresent() && terms.lease().mayStart(age.getAsLong());
   }
 
-  /** For people. */
+  /** The state for display. */
   public synchronized WatchdogState state() {
     WatchdogSettings now = terms;
     Watchdog device = watchdog;
@@ -415,7 +425,7 @@ public final class WatchdogKeeper implements AutoCloseable {
     }
   }
 
-  /** Once a lease was too old, there is no way back: others may count on the reset. */
+  /** Lease expiry is irreversible, because other nodes may count on the reset. */
   private Duty look() {
     boolean was = use.over();
     WatchdogUse.Look look = look(use);
@@ -438,7 +448,7 @@ public final class WatchdogKeeper implements AutoCloseable {
         : at.look(now.lease(), now.guestsFirst() && guests != null, bootMs.getAsLong());
   }
 
-  /** Whether the proof that no guest is left would keep the host from its reset. */
+  /** Whether a proof that no guest is left would spare the host its reset. */
   private boolean mayBeSaved(WatchdogSettings now) {
     return now.guestsFirst() && guests != null && use.armedBy(Holder.LRM);
   }
@@ -485,9 +495,9 @@ public final class WatchdogKeeper implements AutoCloseable {
   }
 
   /**
-   * A lease that was refreshed meanwhile goes on, and the LRM with it.
+   * A lease that was refreshed meanwhile stays valid, and the LRM continues.
    *
-   * @return false while another holder's lease is over: it may still be released
+   * @return false while another holder's lease has expired; that holder may still be released
    */
   private synchronized boolean releaseIfStillNeeded() throws IOException {
     if (!mustStop()) {
@@ -508,7 +518,7 @@ public final class WatchdogKeeper implements AutoCloseable {
     new WatchdogRecord(Optional.ofNullable(terms), use.beganMs()).write(record);
   }
 
-  /** Stops feeding; what is armed stays armed. */
+  /** Stops feeding; an armed watchdog stays armed. */
   @Override
   public void close() {
     closed = true;

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who relies on the watchdog, since when and on what terms, in a file that outlives the daemon but
- * not the boot. A daemon that takes over feeds no longer than the old one would have.
+ * The watchdog's holders, their lease times and the terms, in a file that survives the daemon but
+ * not a reboot. A daemon that takes over feeds no longer than the old one would have.
  *
  * @param beganMs of the holders' leases, milliseconds since boot
  */
@@ -27,7 +27,7 @@ public record WatchdogRecord(Optional<WatchdogSettings> terms, Map<Holder, Long>
     beganMs = Map.copyOf(beganMs);
   }
 
-  /** A file that is missing or cannot be read holds nothing. */
+  /** A missing or unreadable file yields an empty record. */
   public static WatchdogRecord read(Path file) {
     try {
       return Files.exists(file)
@@ -39,7 +39,7 @@ public record WatchdogRecord(Optional<WatchdogSettings> terms, Map<Holder, Long>
     }
   }
 
-  /** Reads what it knows: lines {@code TERMS …} and {@code LRM 12345}. */
+  /** Parses the known lines: {@code TERMS …} and {@code LRM 12345}. */
   static WatchdogRecord parse(String text) {
     Optional<WatchdogSettings> terms = Optional.empty();
     Map<Holder, Long> began = new EnumMap<>(Holder.class);

@@ -4,10 +4,10 @@ import java.util.Optional;
 import org.quorate.fencing.lease.Lease;
 
 /**
- * What a node's watchdog is used by.
+ * The settings of a node's watchdog.
  *
  * @param driver as in quorate.cfg: auto, multiplexer, none or a device
- * @param timeoutSeconds what a device is set to
+ * @param timeoutSeconds the device's timeout
  * @param guestsFirst guests are stopped before feeding ends
  */
 public record WatchdogSettings(
@@ -29,7 +29,7 @@ public record WatchdogSettings(
             guestsFirst ? 1 : 0);
   }
 
-  /** Empty when the line is no terms. */
+  /** Empty if the line is invalid. */
   static Optional<WatchdogSettings> parse(String line) {
     String[] words = line.split(" ", -1);
     if (words.length != WORDS || !words[0].equals("TERMS") || words[1].isEmpty()) {

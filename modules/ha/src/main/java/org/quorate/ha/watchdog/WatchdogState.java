@@ -6,15 +6,14 @@ import java.util.Set;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
 
 /**
- * A node's watchdog, for people.
+ * The state of a node's watchdog, for display.
  *
- * @param driver empty while none was chosen
- * @param leftMs until feeding ends, unless a lock is refreshed before; empty while nobody relies on
- *     it
+ * @param driver empty while none is chosen
+ * @param leftMs until feeding ends, unless a lock is refreshed first; empty while it has no holder
  */
 public record WatchdogState(
     String driver, boolean armed, boolean over, Set<Holder> holders, OptionalLong leftMs) {
-  /** Under this key each node publishes it as text. */
+  /** The key under which each node publishes the state as text. */
   public static final String KEY = "ha-watchdog";
 
   public WatchdogState {

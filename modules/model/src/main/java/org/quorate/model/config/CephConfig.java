@@ -11,9 +11,9 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
 /**
- * The text of a {@code ceph.conf} and back; lines that are not changed stay as they are. Source:
- * Ceph's manual, "Configuring Ceph": words of a key may be separated by blanks, '_' or '-', the
- * last of two equal keys counts, and '#' and ';' begin remarks.
+ * Parses and edits a {@code ceph.conf}, preserving unchanged lines. Source: Ceph's manual,
+ * "Configuring Ceph": the words of a key may be separated by spaces, '_' or '-', the last of two
+ * equal keys applies, and '#' and ';' begin comments.
  */
 public record CephConfig(List<String> lines) {
   private static final Pattern HEADER = Pattern.compile("\\s*\\[([^\\]]+)]\\s*(?:[#;].*)?");
@@ -40,7 +40,7 @@ public record CephConfig(List<String> lines) {
     return names;
   }
 
-  /** What a section says under a key. */
+  /** The value of a key in a section. */
   public Optional<String> get(String section, String key) {
     return places(section, key).stream()
         .reduce((first, last) -> last)
@@ -49,12 +49,12 @@ public record CephConfig(List<String> lines) {
         .filter(value -> !value.isEmpty());
   }
 
-  /** What counts for everybody. */
+  /** The value of a key in the global section. */
   public Optional<String> global(String key) {
     return get(GLOBAL, key);
   }
 
-  /** The same with that value; a section that there is not is added at the end. */
+  /** A copy with this value set. A missing section is appended. */
   public CephConfig with(String section, String key, String value) {
     if (value.chars().anyMatch(Character::isISOControl)) {
       throw new InvalidInput("'" + Quoted.of(value) + "' is not a valid value in ceph.conf");
@@ -75,7 +75,7 @@ public record CephConfig(List<String> lines) {
     return new CephConfig(changed);
   }
 
-  /** The same for everybody. */
+  /** A copy with this value set in the global section. */
   public CephConfig withGlobal(String key, String value) {
     return with(GLOBAL, key, value);
   }
@@ -87,7 +87,7 @@ public record CephConfig(List<String> lines) {
     return new CephConfig(changed);
   }
 
-  /** Without a section and what it says. */
+  /** A copy without the section. */
   public CephConfig without(String section) {
     List<String> changed = new ArrayList<>();
     boolean inside = false;
@@ -101,12 +101,12 @@ public record CephConfig(List<String> lines) {
     return new CephConfig(changed);
   }
 
-  /** As a file has it. */
+  /** The file's text. */
   public String text() {
     return lines.isEmpty() ? "" : String.join("\n", lines) + "\n";
   }
 
-  /** The lines that say something under a key. */
+  /** The indexes of the lines that set a key. */
   private List<Integer> places(String section, String key) {
     List<Integer> places = new ArrayList<>();
     String inside = "";
@@ -120,7 +120,7 @@ public record CephConfig(List<String> lines) {
     return places;
   }
 
-  /** Where a line can be added to a section: behind its last one that is not blank. */
+  /** The insertion point of a section: after its last non-blank line. */
   private int end(String section) {
     String inside = "";
     int end = lines.size();

@@ -5,8 +5,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * Proxmox VE's {@code digest} of a configuration file: SHA-1 in hexadecimal. It tells a writer that
- * the file changed since it was read; it protects nothing.
+ * Proxmox VE's {@code digest} of a configuration file: SHA-1 in hexadecimal. It detects concurrent
+ * changes and is not a security measure.
  */
 public final class FileDigest {
   private FileDigest() {}

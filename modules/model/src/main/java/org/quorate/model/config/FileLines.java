@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Cuts a file into lines and finds out how each is encoded. Lines of several encodings meet in one
- * file when somebody appends to it or pastes into it. A line of a configuration file begins with
- * ASCII, so that UTF-16 shows by the NUL byte beside its first character.
+ * Splits a file into lines and detects each line's encoding. A file can mix encodings after text
+ * was appended or pasted. A configuration line begins with ASCII, so UTF-16 is recognized by the
+ * NUL byte next to its first character.
  */
 final class FileLines {
   private static final String MARK = "\ufeff";
@@ -133,7 +133,7 @@ final class FileLines {
         .findFirst();
   }
 
-  /** After a line in 8 bits two characters with a NUL are wanted, since one may be a slip. */
+  /** After an 8-bit line, two characters with a NUL are required, since one may be a stray byte. */
   private LineEncoding unmarked(int at, LineEncoding before) {
     for (LineEncoding wide : List.of(LineEncoding.UTF_16LE, LineEncoding.UTF_16BE)) {
       if (ascii(wide, at) && (before == wide || ascii(wide, at + 2))) {
@@ -148,7 +148,7 @@ final class FileLines {
     return unit > 0 && unit < 0x80;
   }
 
-  /** Whether an 8-bit line stands here: words up to a line feed, and no half of a character. */
+  /** Whether this is an 8-bit line: text up to a line feed, without half a UTF-16 character. */
   private boolean plain(int from) {
     int at = from;
     while (at < bytes.length && (bytes[at] < 0 || bytes[at] >= ' ' || bytes[at] == '\t')) {
@@ -159,7 +159,7 @@ final class FileLines {
     return at > from && (end == bytes.length || bytes[end] == '\n' && !half);
   }
 
-  /** A line of UTF-16 that begins with another script's letter still holds ASCII: its end. */
+  /** A UTF-16 line that begins with a non-Latin letter still contains ASCII: its line end. */
   private boolean asciiFollows(int from, LineEncoding wide) {
     int at = from;
     while (at < bytes.length && !ascii(wide, at)) {

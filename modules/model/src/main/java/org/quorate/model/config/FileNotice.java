@@ -1,7 +1,7 @@
 package org.quorate.model.config;
 
 /**
- * What a reader has to say about a configuration file: something was skipped, or read with a guess.
+ * A warning about a configuration file: something was skipped or had to be guessed.
  *
  * @param file below {@code /etc/pve}, as {@code storage.cfg}
  * @param line counted from 1; 0 = the whole file

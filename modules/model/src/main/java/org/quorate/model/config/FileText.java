@@ -12,10 +12,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A configuration file as people save it, as text and back without loss: UTF-8 or UTF-16, with or
- * without a byte-order mark, any line ends. A line that is neither is read as Windows-1252 and
- * named in {@link #notices()}. Lines that were not changed are written back byte for byte.
- * Immutable.
+ * Losslessly decodes and encodes a configuration file: UTF-8 or UTF-16, with or without a
+ * byte-order mark, with any line ends. Other lines are read as Windows-1252 and reported in {@link
+ * #notices()}. Unchanged lines are written back byte for byte. Immutable.
  */
 public final class FileText {
   private final byte[] origin;
@@ -55,7 +54,7 @@ public final class FileText {
       return origin.clone();
     }
     byte[] merged = new Merge(changed.split("\n", -1)).bytes();
-    // Only what reads as the text that was asked for may reach a disk.
+    // The bytes are used only if they decode to the requested text.
     return new FileText(merged).text.equals(changed)
         ? merged
         : LineEncoding.UTF_8.encode(changed).orElseThrow();
@@ -66,7 +65,7 @@ public final class FileText {
     private final String[] wanted;
     private final List<byte[]> out = new ArrayList<>();
 
-    /** Whether text beyond ASCII stands in this file as Windows-1252 only. */
+    /** Whether all non-ASCII text in this file is Windows-1252. */
     private final boolean windows1252 =
         lines.stream().anyMatch(line -> line.encoding() == LineEncoding.WINDOWS_1252)
             && lines.stream()

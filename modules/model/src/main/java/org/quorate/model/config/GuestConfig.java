@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A guest's configuration as those read it who do not run the guest: the main section, snapshots
- * left out; what cannot be understood counts as absent. {@code datacenter.cfg} has the same form.
- * Source: qm.conf(5), pct.conf(5), datacenter.cfg(5).
+ * A read-only view of a guest's configuration: the main section without snapshots. Invalid values
+ * are treated as absent. {@code datacenter.cfg} has the same format. Source: qm.conf(5),
+ * pct.conf(5), datacenter.cfg(5).
  *
  * @param settings in the order of the file
  */
@@ -52,7 +52,7 @@ public record GuestConfig(Map<String, String> settings) {
     return number("cores", 1) * number("sockets", 1);
   }
 
-  /** A container's; 0 = all that the host has. */
+  /** A container's cores; 0 = all of the host's. */
   public long containerCores() {
     return number("cores", 0);
   }

@@ -5,7 +5,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** How the characters of one line stand in a file. */
+/** The encoding of one line of a file. */
 enum LineEncoding {
   UTF_8(1),
   /** What editors on Windows save as "ANSI" in Western Europe and America. */
@@ -64,7 +64,7 @@ enum LineEncoding {
     return Optional.of(text.toString());
   }
 
-  /** Empty when a character has no place in this encoding. */
+  /** Empty if a character cannot be represented in this encoding. */
   Optional<byte[]> encode(String text) {
     if (this == UTF_8) {
       return Optional.of(text.getBytes(StandardCharsets.UTF_8));

@@ -1,7 +1,7 @@
 package org.quorate.model.config;
 
 /**
- * What a reader has to say about a line of a configuration file.
+ * A warning about a line of a configuration file.
  *
  * @param line counted from 1
  * @param reason what is wrong, without a final full stop

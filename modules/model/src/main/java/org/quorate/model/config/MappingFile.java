@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.quorate.model.NodeName;
 
 /**
- * One of the files below {@code mapping/}, in which nodes list what they have under a common name:
+ * One of the files below {@code mapping/}, which map a name to each node's device or path:
  *
  * <pre>
  * stick
@@ -17,14 +17,14 @@ import org.quorate.model.NodeName;
  *     map id=046d:c542,node=node2,path=1-2
  * </pre>
  *
- * A name may also stand behind its type, {@code usb: stick}. Unlike in other files a section has
- * the same key several times.
+ * A name may also follow its type, {@code usb: stick}. Unlike in other files a section has the same
+ * key several times.
  */
 public record MappingFile(Map<String, Entry> entries) {
   /**
-   * What stands under one name.
+   * One named mapping.
    *
-   * @param maps one for each device or directory, as they are written
+   * @param maps one for each device or directory, as written
    * @param properties the other lines
    */
   public record Entry(List<String> maps, Map<String, String> properties) {
@@ -33,7 +33,7 @@ public record MappingFile(Map<String, Entry> entries) {
       properties = new LinkedHashMap<>(properties);
     }
 
-    /** What the node has under the name. */
+    /** The mapping's entries for a node. */
     public List<PropertyString> on(NodeName node) {
       return maps.stream()
           .map(text -> PropertyString.parse(text, "path"))
@@ -46,7 +46,7 @@ public record MappingFile(Map<String, Entry> entries) {
     entries = new LinkedHashMap<>(entries);
   }
 
-  /** Reads any text; lines that are none of this are passed over. */
+  /** Parses any text; unrecognized lines are ignored. */
   public static MappingFile parse(String text) {
     Map<String, Entry> entries = new LinkedHashMap<>();
     String name = "";
@@ -87,7 +87,7 @@ public record MappingFile(Map<String, Entry> entries) {
     return Optional.ofNullable(entries.get(name));
   }
 
-  /** This file with what a name means, in its place when it was there. */
+  /** A copy with this mapping added, or replaced in place. */
   public MappingFile with(String name, Entry entry) {
     Map<String, Entry> changed = new LinkedHashMap<>(entries);
     changed.put(name, entry);

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A line {@code key: value} of a guest's configuration or of {@code datacenter.cfg}, read the same
- * way for everybody: blanks around key and value do not count, nor does the key's letter case.
+ * A {@code key: value} line of a guest's configuration or of {@code datacenter.cfg}. All readers
+ * use this class. Whitespace around key and value is ignored, and keys are case-insensitive.
  */
 public record OptionLine(String key, String value) {
   private static final Pattern KEY = Pattern.compile("[A-Za-z][A-Za-z0-9_.-]*");
@@ -28,7 +28,7 @@ public record OptionLine(String key, String value) {
     return Whitespace.strip(line).startsWith("[");
   }
 
-  /** Whether the line says nothing to a program. */
+  /** Whether the line is a comment or blank. */
   public static boolean isComment(String line) {
     String text = Whitespace.strip(line);
     return text.isEmpty() || text.startsWith("#");

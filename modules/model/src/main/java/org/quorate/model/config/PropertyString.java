@@ -99,10 +99,10 @@ public final class PropertyString {
   }
 
   /**
-   * This value with {@code key} set: in its place when it was there, else at the end; a new default
-   * key is written bare and first.
+   * A copy with {@code key} set, in place if it exists and otherwise at the end. A new default key
+   * is written first, without its name.
    *
-   * @throws InvalidInput when key or value cannot stand in a property string
+   * @throws InvalidInput if the key or value is not valid in a property string
    */
   public PropertyString with(String key, String value) {
     if (!KEY.matcher(key).matches()) {

@@ -20,9 +20,12 @@ public final class Section {
   static final Pattern ID = Pattern.compile("[^\\s\\p{Cntrl}]+");
   static final Pattern KEY = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]*");
 
-  /** A line as it stands in the file; without a key it is a comment or unreadable. */
+  /** A line of the file, verbatim. Without a key it is a comment or unparsable. */
   record Line(String raw, @Nullable String key, String value) {
-    /** {@code key value} or {@code key}; blanks around do not count, nor the key's letter case. */
+    /**
+     * Parses {@code key value} or {@code key}. Surrounding whitespace is ignored, and keys are
+     * case-insensitive.
+     */
     static Line read(String raw) {
       String text = Whitespace.strip(raw);
       int end = Whitespace.first(text);
@@ -59,7 +62,7 @@ public final class Section {
   /**
    * A section without properties.
    *
-   * @throws InvalidInput when type or id cannot stand in a header line
+   * @throws InvalidInput if the type or id is not valid in a header line
    */
   public static Section of(String type, String id) {
     if (!TYPE.matcher(type).matches() || !ID.matcher(id).matches()) {
@@ -69,7 +72,7 @@ public final class Section {
     return new Section(0, type, id, type + ": " + id, List.of());
   }
 
-  /** Where its header stood, counted from 1; 0 for a new section. */
+  /** The line number of its header, from 1; 0 for a new section. */
   public int line() {
     return line;
   }
@@ -79,7 +82,7 @@ public final class Section {
     return new FileNotice(file, line, reason);
   }
 
-  /** In small letters. */
+  /** In lower case. */
   public String type() {
     return type;
   }
@@ -88,7 +91,7 @@ public final class Section {
     return id;
   }
 
-  /** The property's text; "1" for a key that stands alone. */
+  /** The property's value; "1" for a key without a value. */
   public Optional<String> get(String key) {
     return lines.stream().filter(line -> key.equals(line.key())).map(Line::value).findFirst();
   }
@@ -130,9 +133,9 @@ public final class Section {
   }
 
   /**
-   * This section with the property set, in its place when it was there, else at the end.
+   * A copy with the property set, in place if it exists and otherwise at the end.
    *
-   * @throws InvalidInput when key or value cannot stand on one line
+   * @throws InvalidInput if the key or value does not fit on one line
    */
   public Section with(String key, String value) {
     String text = Whitespace.strip(value);

@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * </pre>
  *
- * A header stands at column 0, its properties are indented (a TAB is written, any whitespace is
+ * A header begins at column 0, its properties are indented (a TAB is written, any whitespace is
  * read), a blank line ends a section. Text that was not changed is written back byte for byte:
  * comments, unknown types, unknown keys and unreadable lines included. Unreadable lines are named
  * in {@link #problems()} and skipped; the rest is served. Immutable.

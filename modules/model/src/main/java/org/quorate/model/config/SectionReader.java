@@ -48,7 +48,7 @@ final class SectionReader {
     return new SectionConfig(items, problems);
   }
 
-  /** A file that was pasted with an indent has indented headers, too: behind a blank line. */
+  /** A file that was pasted with indentation has indented headers too, each after a blank line. */
   private boolean between() {
     return open == null && !skipping;
   }

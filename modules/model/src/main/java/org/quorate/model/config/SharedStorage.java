@@ -2,7 +2,7 @@ package org.quorate.model.config;
 
 import java.util.Set;
 
-/** Which storages every node sees without {@code shared 1} in storage.cfg. */
+/** The storage types that are shared even without {@code shared 1} in storage.cfg. */
 public final class SharedStorage {
   /** Source: pvesm(1), table "Available storage types", column "Shared". */
   private static final Set<String> TYPES =

@@ -16,8 +16,8 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 
 /**
- * {@code ha/quorate-sites.cfg}: which nodes stand together, so that one fire, power cut or cable
- * takes them all. A file of Quorate's own, where foreign daemons do not look.
+ * {@code ha/quorate-sites.cfg}: the failure domains: nodes that one fire, power failure or cable
+ * can take down together. Proxmox VE's daemons do not read this file.
  *
  * <pre>
  * site: east
@@ -31,13 +31,13 @@ public final class Sites {
   /** Below {@code /etc/pve}. */
   public static final String PATH = "ha/quorate-sites.cfg";
 
-  /** What is known where there is no such file. */
+  /** The sites if the file does not exist. */
   public static final Sites NONE = new Sites(SectionConfig.empty());
 
   private static final String TYPE = "site";
   private static final String NODES = "nodes";
 
-  /** Ceph takes these for the names of its buckets, too. */
+  /** Ceph also uses these names for its CRUSH buckets. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,62}");
 
   private final SectionConfig file;
@@ -102,12 +102,12 @@ public final class Sites {
     return name;
   }
 
-  /** Where a node stands; empty = nobody said. */
+  /** A node's site; empty = not configured. */
   public Optional<String> of(NodeName node) {
     return Optional.ofNullable(siteOf.get(node));
   }
 
-  /** Whether both are known to stand at one site. */
+  /** Whether both nodes are configured at the same site. */
   public boolean together(NodeName one, NodeName other) {
     String site = siteOf.get(one);
     return site != null && site.equals(siteOf.get(other));
@@ -131,9 +131,9 @@ public final class Sites {
   }
 
   /**
-   * With these nodes, and no others, at the site.
+   * A copy in which the site has exactly these nodes.
    *
-   * @throws InvalidInput when one of them is at another site, or for what cannot be a name
+   * @throws InvalidInput if one of them is at another site, or the name is invalid
    */
   public Sites with(String site, Collection<NodeName> nodes) {
     if (nodes.isEmpty()) {

@@ -1,8 +1,8 @@
 package org.quorate.model.config;
 
 /**
- * Blanks in configuration files: those of every keyboard, and the non-breaking ones that come with
- * text copied from web pages and documents.
+ * Whitespace in configuration files, including the non-breaking spaces in text that was copied from
+ * web pages and documents.
  */
 final class Whitespace {
   private Whitespace() {}
@@ -11,7 +11,7 @@ final class Whitespace {
     return Character.isWhitespace(c) || Character.isSpaceChar(c);
   }
 
-  /** Without blanks at both ends. */
+  /** Removes leading and trailing whitespace. */
   static String strip(String text) {
     int from = 0;
     int to = text.length();
@@ -24,7 +24,7 @@ final class Whitespace {
     return text.substring(from, to);
   }
 
-  /** Where the first blank stands; the text's length without one. */
+  /** The index of the first whitespace character, or the text's length. */
   static int first(String text) {
     int at = 0;
     while (at < text.length() && !is(text.charAt(at))) {

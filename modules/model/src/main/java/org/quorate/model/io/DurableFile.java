@@ -210,7 +210,7 @@ public final class DurableFile {
     return new Staged(file, temporary, false).fill(content);
   }
 
-  /** Has what was written to a file, or done in a directory, on the disk. */
+  /** Flushes a file or directory to disk. */
   public static void sync(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, READ)) {
       channel.force(true);

@@ -1,6 +1,6 @@
 package org.quorate.model.kernel;
 
-/** What a driver needs of the kernel. A failure is the negative errno of errno(3). */
+/** The system calls that a device driver needs. A failure returns the negative errno. */
 public interface DeviceCalls {
   int ENOENT = 2;
   int EBUSY = 16;
@@ -15,7 +15,7 @@ public interface DeviceCalls {
   /** write(2) of one byte. */
   int write(int fd, char letter);
 
-  /** lseek(2) to the beginning; for what is a plain file. */
+  /** lseek(2) to the beginning, for regular files. */
   int rewind(int fd);
 
   /** close(2). */

@@ -15,8 +15,8 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 
 /**
- * System calls, each exactly one; a failure is the negative errno. May be used by any thread: state
- * and buffers are each call's own.
+ * Wrappers for single system calls. A failure returns the negative errno. Thread-safe: each call
+ * has its own state and buffers.
  */
 public final class SystemCalls implements DeviceCalls {
   private static final Linker LINKER = Linker.nativeLinker();
@@ -70,8 +70,8 @@ public final class SystemCalls implements DeviceCalls {
   }
 
   /**
-   * Milliseconds since boot, time in which the host slept included: a lease must not stand still
-   * while those of others go on. The same for all processes.
+   * Milliseconds since boot, including suspend: a lease must keep expiring while the host is
+   * suspended. The same for all processes.
    */
   public static long bootMs() {
     try (Arena arena = Arena.ofConfined()) {
@@ -112,7 +112,7 @@ public final class SystemCalls implements DeviceCalls {
     }
   }
 
-  /** read(2): how many bytes came. */
+  /** read(2): the number of bytes read. */
   public int read(int fd, byte[] into) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
@@ -128,7 +128,7 @@ public final class SystemCalls implements DeviceCalls {
     }
   }
 
-  /** write(2) of what follows a place: how many bytes were taken. */
+  /** write(2) from an offset in the buffer: the number of bytes written. */
   public int write(int fd, byte[] bytes, int from) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
@@ -178,7 +178,7 @@ public final class SystemCalls implements DeviceCalls {
     }
   }
 
-  /** pidfd_open(2): a descriptor that means this process for ever, whoever gets its pid later. */
+  /** pidfd_open(2): a descriptor that refers to this process even if its pid is reused. */
   public int openProcess(long pid) {
     return (int) syscall(SYS_PIDFD_OPEN, pid, 0);
   }
@@ -189,19 +189,19 @@ public final class SystemCalls implements DeviceCalls {
   }
 
   /**
-   * Whether the process and all its threads have ended: only then is a pidfd readable. A thread
-   * that hangs in the kernel has not ended, whatever was sent to it.
+   * Whether the process and all its threads have exited; only then is a pidfd readable. A thread
+   * that is blocked in the kernel has not exited, regardless of signals.
    */
   public boolean ended(int pidfd, int waitMs) {
     return (poll(pidfd, waitMs) & POLLIN) != 0;
   }
 
-  /** Waits until there is something to read, or nothing will come any more. */
+  /** Waits for data or end of file. */
   public boolean readable(int fd, int waitMs) {
     return poll(fd, waitMs) != 0;
   }
 
-  /** What poll(2) tells of a descriptor that is asked for POLLIN. */
+  /** The result of poll(2) for POLLIN on one descriptor. */
   private static int poll(int fd, int waitMs) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());

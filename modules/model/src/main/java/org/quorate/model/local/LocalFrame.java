@@ -24,10 +24,10 @@ public record LocalFrame(Kind kind, byte[] payload) {
     /** JSON {@code {"argv":[],"cwd","columns","rows","tty","env":{}}}; argv[0] is the command. */
     COMMAND('C'),
     /**
-     * From the client: bytes of its standard input. From the daemon: a wish for input, so that a
-     * command which reads none leaves it to the caller's shell; empty payload = the whole stream,
-     * {@code secret} = one line, typed without echo on a terminal; {@code keys} = the whole stream,
-     * on a terminal each key when it is pressed.
+     * From the client: bytes of its standard input. From the daemon: a request for input, so that a
+     * command that reads none leaves it to the caller's shell. An empty payload requests the whole
+     * stream; {@code secret} one line without echo; {@code keys} the whole stream, unbuffered on a
+     * terminal.
      */
     STDIN('I'),
     STDIN_END('E'),

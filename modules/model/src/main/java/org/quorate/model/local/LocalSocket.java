@@ -17,12 +17,11 @@ public final class LocalSocket {
   private LocalSocket() {}
 
   /**
-   * Connects, and waits for its turn where others are in the listener's queue. A listener that
-   * hangs never accepts, and connect(2) has no time limit of its own: it waits for ever once the
-   * queue is full.
+   * Connects, waiting while the listener's backlog is full. connect(2) has no timeout of its own
+   * and would block forever on a hung listener.
    *
-   * @throws IOException when nobody listens, or the listener's queue stays full for so long:
-   *     nothing was said to it then
+   * @throws IOException if nothing listens, or the backlog stays full until the timeout; nothing
+   *     was sent then
    */
   public static SocketChannel connect(Path socket, Duration limit) throws IOException {
     SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
@@ -33,7 +32,7 @@ public final class LocalSocket {
         return channel;
       }
     } catch (IOException notAtOnce) {
-      // Its queue may be full; any other reason is told by the second try.
+      // The backlog may be full; the second attempt reports any other error.
     }
     channel.close();
     return connectInTurn(socket, limit);
@@ -42,7 +41,7 @@ public final class LocalSocket {
   private static SocketChannel connectInTurn(Path socket, Duration limit) throws IOException {
     SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
     CompletableFuture<Boolean> connected = new CompletableFuture<>();
-    // Not on a virtual thread: there a full queue is refused at once instead of waited for.
+    // Not on a virtual thread, where a full backlog fails immediately instead of blocking.
     Thread.ofPlatform()
         .daemon()
         .name("connect")

@@ -1,3 +1,3 @@
-/** What travels over Quorate's Unix sockets on one node. */
+/** The protocol of Quorate's local Unix sockets. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.model.local;

@@ -14,22 +14,22 @@ import java.util.stream.Stream;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * A process of this node, all of its threads included. The kernel calls a process a zombie and
- * shows no command line for it as soon as its first thread has ended, whatever the others do; one
- * that hangs in the kernel may still write to the process's files.
+ * A process of this node, including all its threads. The kernel shows a process as a zombie without
+ * a command line as soon as its first thread has exited, although another thread that is blocked in
+ * the kernel may still write to its files.
  *
  * <p>Source: proc(5), pthread_exit(3).
  *
  * @param directory normally {@code /proc/PID}
  */
 public record HostProcess(Path directory) {
-  /** PF_KTHREAD of the kernel's sched.h: a thread of the kernel itself, which has no program. */
+  /** PF_KTHREAD in the kernel's sched.h: a kernel thread. */
   private static final long KERNEL_THREAD = 0x0020_0000;
 
-  /** Of the words after the name in /proc/PID/stat: state, …, flags. */
+  /** The index of the flags among the fields after the name in /proc/PID/stat. */
   private static final int FLAGS = 6;
 
-  /** More than one number: the second is the process's own within its container. */
+  /** More than one pid: the second is the pid inside its container. */
   private static final Pattern NUMBERS_WITHIN = Pattern.compile("NSpid:\\s+\\d+\\s+\\d.*");
 
   private static final Path PROC = Path.of("/proc");
@@ -41,8 +41,8 @@ public record HostProcess(Path directory) {
   }
 
   /**
-   * The numbers of all processes. {@link ProcessHandle#allProcesses} reads several files of each,
-   * which takes ten times as long.
+   * All pids. {@link ProcessHandle#allProcesses} reads several files per process and takes ten
+   * times as long.
    */
   public static List<Long> all() throws IOException {
     List<Long> numbers = new ArrayList<>();
@@ -58,12 +58,12 @@ public record HostProcess(Path directory) {
   }
 
   /**
-   * Whether no thread of it can do anything any more: the same that a readable pidfd says. What
-   * cannot be read counts as alive.
+   * Whether all its threads have exited, as a readable pidfd would indicate. A process that cannot
+   * be read counts as alive.
    */
   public boolean ended() {
     Optional<Boolean> all = allEnded();
-    // A thread that ended during the look may have begun another one that was not seen.
+    // A thread that exited during the scan may have started another that was missed.
     while (all.isEmpty()) {
       all = allEnded();
     }
@@ -132,9 +132,9 @@ public record HostProcess(Path directory) {
   }
 
   /**
-   * Whether it runs in a container of this host. A container may run a node of its own, with the
-   * same files and guests of the same numbers; what runs in it is never this node's. The kernel
-   * shows all numbers that a process has, from this {@code /proc}'s PID namespace inwards.
+   * Whether it runs in a container on this host. A container may run its own node, with the same
+   * paths and VMIDs, so its processes never belong to this node. The kernel lists a process's pids
+   * from this {@code /proc}'s PID namespace inwards.
    */
   public boolean inContainer() {
     try (Stream<String> lines =
@@ -146,8 +146,8 @@ public record HostProcess(Path directory) {
   }
 
   /**
-   * Whether it is ending and hangs: it has given up its program, so that nothing but its number
-   * tells whose it is, and a thread of it has not ended.
+   * Whether it hangs while exiting: its command line is gone, so only its pid identifies it, but
+   * one of its threads has not exited.
    */
   public boolean hangsAtItsEnd() {
     return commandLine().isEmpty()

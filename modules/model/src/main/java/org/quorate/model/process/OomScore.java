@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * Keeps the daemon's protection from the OOM killer from passing on to what it starts. A child
- * inherits oom_score_adj (proc(5)), and with the daemon's -500 every guest with less than half of
- * the host's memory would outlive Corosync and Ceph.
+ * Keeps child processes from inheriting the daemon's protection from the OOM killer. A child
+ * inherits oom_score_adj (proc(5)); with the daemon's -500, the kernel would kill Corosync and Ceph
+ * before any guest that uses less than half of the host's memory.
  */
 public final class OomScore {
 
@@ -25,8 +25,8 @@ public final class OomScore {
   private OomScore() {}
 
   /**
-   * The command that runs a program with the score 0 from its first instruction on, as one that
-   * forks at once needs it. It is {@code argv} itself where the score is 0, or cannot be changed.
+   * The command that runs a program with the score 0 from the start, as programs that fork
+   * immediately need. It is {@code argv} itself if the score is already 0 or cannot be changed.
    *
    * @param warning receives a message if the attempt to change the score fails
    */

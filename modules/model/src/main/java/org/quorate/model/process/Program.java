@@ -29,12 +29,12 @@ public final class Program {
   /** Standard error is only shown to people, so more than this is cut, with a note. */
   private static final int MAX_ERROR_BYTES = 1 << 20;
 
-  /** A pipe holds 64 KiB: these are the pauses between two looks at it. */
+  /** The range of the poll interval; a pipe holds 64 KiB. */
   private static final long PAUSE_MIN_MS = 2;
 
   private static final long PAUSE_MAX_MS = 32;
 
-  /** What a finished program left: exit code and both outputs, the text of errors stripped. */
+  /** The exit code and both outputs of a finished program; the error text is stripped. */
   public record Result(int exitCode, String output, String errors) {}
 
   /** The program exceeded its time limit and was killed. */
@@ -127,7 +127,7 @@ public final class Program {
       boolean ended;
       do {
         ended = process.waitFor(pause, TimeUnit.MILLISECONDS);
-        // Not until the pipe's end: a child in the background may hold it open.
+        // Does not wait for end of file, because a background child may hold the pipe open.
         boolean said = output.take() | errors.take();
         pause = said ? PAUSE_MIN_MS : Math.min(2 * pause, PAUSE_MAX_MS);
         if (!ended && System.nanoTime() - start > limit.toNanos()) {
@@ -149,11 +149,11 @@ public final class Program {
     try (stdin) {
       stdin.write(input.getBytes(StandardCharsets.UTF_8));
     } catch (IOException closed) {
-      // A program that ends without reading its input says why by its exit code.
+      // If a program exits without reading its input, its exit code gives the reason.
     }
   }
 
-  /** What came out of a pipe so far. After the program's end that is all it wrote. */
+  /** The output read from a pipe so far; complete once the program has exited. */
   private static final class Output {
     private final InputStream pipe;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -167,7 +167,7 @@ public final class Program {
       this.pipe = pipe;
     }
 
-    /** Takes what waits in the pipe; whether there was anything. */
+    /** Reads the available bytes and returns whether there were any. */
     boolean take() throws IOException {
       boolean some = false;
       for (int waiting = pipe.available(); waiting > 0; waiting = pipe.available()) {

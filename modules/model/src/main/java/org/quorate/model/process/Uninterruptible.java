@@ -7,17 +7,17 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
 /**
- * Short work that is not left half done when its task is stopped: an interrupt would close the
- * connections it uses and end its programs. It shows when the work is over.
+ * Runs short work that must complete even if its task is stopped. An interrupt would close its
+ * connections and kill its programs, so it is delivered afterwards.
  */
 public final class Uninterruptible {
-  /** What is done. */
+  /** Work with a result. */
   @FunctionalInterface
   public interface Work<T> {
     T run() throws IOException, InterruptedException;
   }
 
-  /** What is done, without a result. */
+  /** Work without a result. */
   @FunctionalInterface
   public interface Action {
     void run() throws IOException, InterruptedException;
@@ -35,7 +35,7 @@ public final class Uninterruptible {
             });
   }
 
-  /** Does the work on a thread of its own, which nobody interrupts, and waits for its end. */
+  /** Runs the work on a separate thread that is never interrupted, and waits for it. */
   public static <T> T get(Work<T> work) throws IOException {
     return get(Thread.ofVirtual(), work);
   }

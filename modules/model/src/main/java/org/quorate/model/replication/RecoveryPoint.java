@@ -29,7 +29,7 @@ public record RecoveryPoint(
   /** The highest number that a job can have, which none has in practice. */
   private static final int NO_JOB = 999_999_999;
 
-  /** Which disk the copy of a volume is of, and its size then. */
+  /** The identity and size of the disk that a volume's copy was made from. */
   public record Disk(String identity, long bytes) {}
 
   public RecoveryPoint {

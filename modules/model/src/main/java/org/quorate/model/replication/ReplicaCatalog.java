@@ -64,8 +64,8 @@ public record ReplicaCatalog(
   }
 
   /**
-   * Forgets the identities of disks that left the configuration or are being rewritten. A volume
-   * that gets such a name later is another disk.
+   * Drops the identities of disks that left the configuration or are being rewritten. A later
+   * volume with the same name is another disk.
    */
   public ReplicaCatalog following(LocalDisks config) {
     SortedMap<String, String> same = new TreeMap<>(disks);
@@ -111,7 +111,7 @@ public record ReplicaCatalog(
   }
 
   /**
-   * Records what a node says it has. Its earlier points are gone; a later one may still arrive.
+   * Records what a node reports. Its earlier points are gone; a later one may still arrive.
    *
    * @param id its replica's point; one that this catalog does not list counts as no replica
    * @param present the volumes of that point that it still has

@@ -7,8 +7,8 @@ import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
 /**
- * Which moments the replicas of a node's guests show, as that node tells in {@code
- * nodes/NODE/replicas}, which the others can read when it is lost:
+ * The sync times of a node's replicated guests, which it publishes in {@code nodes/NODE/replicas},
+ * for the other nodes to read when it fails:
  *
  * <pre>
  * 100-0 node2 1766520000
@@ -37,7 +37,7 @@ public final class ReplicaTimes {
     return "nodes/" + source + "/replicas";
   }
 
-  /** Reads any text; lines that say something else are left out. */
+  /** Parses any text; invalid lines are ignored. */
   public static List<Replica> parse(String text) {
     List<Replica> replicas = new ArrayList<>();
     for (String line : text.split("\n", -1)) {

@@ -11,13 +11,13 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
 
 /**
- * A section of {@code replication.cfg}: one guest's disks are copied to one other node again and
- * again.
+ * A section of {@code replication.cfg}: a job that periodically replicates one guest's disks to one
+ * other node.
  *
- * @param number tells the jobs of a guest apart
- * @param source the node that the guest was on when somebody last looked; empty when nobody did
- * @param bytesPerSecond at most; 0 for no limit
- * @param removal how the job is to end; {@link Removal#NONE} while it is to go on
+ * @param number distinguishes the jobs of a guest
+ * @param source the guest's last known node; empty if unknown
+ * @param bytesPerSecond the rate limit; 0 for none
+ * @param removal how the job is being removed; {@link Removal#NONE} if it is not
  */
 public record ReplicationJob(
     VmId guest,
@@ -28,7 +28,7 @@ public record ReplicationJob(
     long bytesPerSecond,
     boolean enabled,
     Removal removal) {
-  /** The only type that there is: to a node of the same cluster. */
+  /** The only job type: replication within the cluster. */
   public static final String TYPE = "local";
 
   /** The file below {@code /etc/pve}. */
@@ -40,12 +40,12 @@ public record ReplicationJob(
   private static final Pattern RATE = Pattern.compile("[0-9]{1,9}(\\.[0-9]{1,9})?");
   private static final double MIB = 1 << 20;
 
-  /** What becomes of a job. */
+  /** How a job is removed. */
   public enum Removal {
     NONE,
-    /** The job goes and what it copied stays. */
+    /** The job is removed, and its replica is kept. */
     LOCAL,
-    /** What it copied goes too. */
+    /** The replica is removed too. */
     FULL
   }
 

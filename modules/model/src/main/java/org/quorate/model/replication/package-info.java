@@ -1,3 +1,3 @@
-/** Copies of guests' disks on other nodes: the jobs that make them. */
+/** Replication jobs, catalogs and the state of replicas. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.model.replication;

@@ -16,9 +16,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells systemd how this daemon stands (sd_notify(3), {@code Type=notify}). Java has no datagrams
- * on Unix sockets, so the C library is asked. Without a service manager nothing happens, and a
- * message that cannot be sent is no reason to fail.
+ * Reports the daemon's state to systemd (sd_notify(3), {@code Type=notify}). It uses the C library,
+ * because Java has no Unix datagram sockets. Without a service manager it does nothing, and send
+ * failures are ignored.
  */
 public final class ServiceManager {
   private static final String VARIABLE = "NOTIFY_SOCKET";
@@ -35,17 +35,17 @@ public final class ServiceManager {
 
   private ServiceManager() {}
 
-  /** The daemon does its work from now on: what is ordered after it may start. */
+  /** Reports that the daemon is ready, so that dependent units can start. */
   public static void ready() {
     tell(System.getenv(VARIABLE), "READY=1");
   }
 
-  /** The daemon was asked to end and does so in order. */
+  /** Reports that the daemon is shutting down. */
   public static void stopping() {
     tell(System.getenv(VARIABLE), "STOPPING=1");
   }
 
-  /** The daemon is still at work: its start or stop may take this much longer, from now. */
+  /** Extends the start or stop timeout to this long from now. */
   public static void extendTimeout(Duration more) {
     tell(System.getenv(VARIABLE), "EXTEND_TIMEOUT_USEC=" + more.toMillis() * 1_000);
   }
@@ -53,8 +53,8 @@ public final class ServiceManager {
   /**
    * Sends one datagram.
    *
-   * @param socket a path, or a name that begins with {@code @} for one without a file; null without
-   *     a service manager
+   * @param socket a path, or an abstract name that begins with {@code @}; null without a service
+   *     manager
    * @return whether it was sent
    */
   static boolean tell(@Nullable String socket, String message) {

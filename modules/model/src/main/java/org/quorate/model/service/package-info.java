@@ -1,3 +1,3 @@
-/** What a daemon tells the service manager that started it. */
+/** Notifications from a daemon to systemd. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.model.service;

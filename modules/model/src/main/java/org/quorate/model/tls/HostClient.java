@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP client that trusts whom the host trusts. It is made when it is first asked for: reading
- * all authorities takes a while, and most nodes never need it.
+ * An HTTP client that trusts the host's CAs. It is created on first use, because loading all CAs
+ * takes a while and most nodes never need it.
  */
 public final class HostClient implements Supplier<HttpClient> {
   private final Duration connectTimeout;
@@ -31,7 +31,7 @@ public final class HostClient implements Supplier<HttpClient> {
     try {
       return builder.sslContext(HostTrust.context(HostTrust.USUAL)).build();
     } catch (IOException none) {
-      return builder.build(); // whom the Java runtime trusts
+      return builder.build(); // falls back to the Java runtime's CAs
     }
   }
 }

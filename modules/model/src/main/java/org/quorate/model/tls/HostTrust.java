@@ -18,23 +18,23 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * TLS with servers whom the host trusts: whoever added a company's own authority with {@code
- * update-ca-certificates} need not tell the Java runtime as well.
+ * TLS that trusts the host's CAs, so that a CA added with {@code update-ca-certificates} need not
+ * also be added to the Java runtime.
  */
 public final class HostTrust {
-  /** Where Debian keeps them. */
+  /** Debian's certificate directory. */
   public static final Path USUAL = Path.of("/etc/ssl/certs");
 
-  /** All of them in one file. */
+  /** The bundle of all CAs. */
   private static final String BUNDLE = "ca-certificates.crt";
 
   private HostTrust() {}
 
   /**
-   * Trusts the authorities of a file, or of a directory.
+   * Trusts the CAs in a file or directory.
    *
-   * @param own what servers are shown that ask who calls
-   * @throws IOException when there are none
+   * @param own the client certificate, for servers that request one
+   * @throws IOException if there are no CAs
    */
   public static SSLContext context(Path authorities, KeyManager... own) throws IOException {
     try {

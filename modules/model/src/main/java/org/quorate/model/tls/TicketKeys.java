@@ -7,11 +7,11 @@ import javax.crypto.SecretKey;
 import org.quorate.model.Secret;
 
 /**
- * What tickets are made and checked with; the same on every node, so a ticket of one is good on
+ * The keys that sign and verify tickets. They are the same on every node, so a ticket is valid on
  * all.
  *
  * @param signing /etc/pve/priv/authkey.key
- * @param checking /etc/pve/authkey.pub, then the one before it
+ * @param checking /etc/pve/authkey.pub, then its predecessor
  * @param csrfSecret from /etc/pve/pve-www.key
  */
 public record TicketKeys(PrivateKey signing, List<PublicKey> checking, SecretKey csrfSecret) {

@@ -9,15 +9,12 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/**
- * TLS with whoever answers, for servers of which an administrator asks no proof. Say at each use
- * why that is right there.
- */
+/** TLS without certificate verification. Document at each use why that is acceptable. */
 public final class UnverifiedTls {
   private UnverifiedTls() {}
 
   /**
-   * @param own what servers are shown that ask who calls
+   * @param own the client certificate, for servers that request one
    */
   public static SSLContext context(KeyManager... own) {
     try {
@@ -29,7 +26,7 @@ public final class UnverifiedTls {
     }
   }
 
-  /** An extended one, since the JDK checks the server's name itself beside any other. */
+  /** An extended trust manager, because the JDK verifies the host name itself for any other. */
   private static final class Anyone extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) {}

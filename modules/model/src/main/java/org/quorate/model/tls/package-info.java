@@ -1,3 +1,3 @@
-/** Encrypted connections to servers that no authority of the cluster vouches for. */
+/** TLS connections to servers outside the cluster CA. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.model.tls;

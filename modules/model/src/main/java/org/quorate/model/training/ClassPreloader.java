@@ -8,9 +8,9 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 
 /**
- * Loads all classes of the daemons' own libraries, so that an archive of what is loaded has them.
- * Most of what a lost node calls for runs for the first time then, when each class that has to be
- * read from a library delays the restart of its guests.
+ * Loads all classes of the daemons' libraries, so that the class archive contains them. Most
+ * failover code first runs during a failover, when each class that is loaded from a JAR delays the
+ * guests' restart.
  */
 public final class ClassPreloader {
   /** Our own; all that the daemons share. */
@@ -32,9 +32,9 @@ public final class ClassPreloader {
   private ClassPreloader() {}
 
   /**
-   * Initializes none of them.
+   * Loads the classes without initializing them.
    *
-   * @param libraries beside SQLite's
+   * @param libraries in addition to SQLite
    */
   public static void load(Set<String> libraries) throws IOException {
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
@@ -61,7 +61,7 @@ public final class ClassPreloader {
     try {
       var unused = Class.forName(name, false, ClassPreloader.class.getClassLoader());
     } catch (ClassNotFoundException | LinkageError optional) {
-      // It needs a library that is not installed: nobody can use it here.
+      // It needs a library that is not installed, so it cannot be used anyway.
     }
   }
 }

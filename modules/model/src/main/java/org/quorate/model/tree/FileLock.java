@@ -8,14 +8,14 @@ import org.quorate.model.Refused;
 /** Lets one node at a time edit a file. */
 @FunctionalInterface
 public interface FileLock {
-  /** An edit that answers nothing. */
+  /** An edit without a result. */
   @FunctionalInterface
   interface Edit {
     void run() throws IOException;
   }
 
   /**
-   * Runs an edit while nobody else edits the file.
+   * Runs an edit under the file's lock.
    *
    * @param file its path below {@code /etc/pve}
    */

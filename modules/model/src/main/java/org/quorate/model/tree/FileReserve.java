@@ -52,7 +52,7 @@ public final class FileReserve {
   }
 
   /**
-   * Refuses a limited caller if the file has no room for another entry. For a change of several
+   * Refuses a limited caller if the file has no space for another entry. For a change of several
    * files, which should not be refused halfway.
    */
   public static void requireRoom(String path, String text) {

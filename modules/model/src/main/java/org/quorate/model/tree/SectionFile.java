@@ -20,7 +20,7 @@ public final class SectionFile {
     this.path = path;
   }
 
-  /** The files among which it lies. */
+  /** The tree that contains the file. */
   public Tree tree() {
     return tree;
   }
@@ -29,20 +29,20 @@ public final class SectionFile {
     return tree.read(path).orElse("");
   }
 
-  /** What the file says now. */
+  /** The file's current content. */
   public SectionConfig read() throws IOException {
     return SectionConfig.parse(text());
   }
 
-  /** What clients give back, so that they change only what they have seen. */
+  /** The digest that clients send back to detect concurrent changes. */
   public String digest() throws IOException {
     return TextDigest.of(text());
   }
 
   /**
-   * Changes the file under the cluster's lock; sections and keys that nobody here knows stay.
+   * Changes the file under the cluster lock, preserving unknown sections and keys.
    *
-   * @param seen the digest that the file must have; empty when any will do
+   * @param seen the digest that the file must have; empty = any
    */
   public void edit(Optional<String> seen, UnaryOperator<SectionConfig> edit) {
     lock.edit(

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileDigest;
 
-/** What clients get with a file's text and give back, so that they change only what they saw. */
+/** The digest that clients get with a file's text and send back to detect concurrent changes. */
 public final class TextDigest {
   private TextDigest() {}
 
@@ -14,9 +14,9 @@ public final class TextDigest {
   }
 
   /**
-   * Refuses an edit of another text than the client saw.
+   * Refuses an edit if the text has changed since the client read it.
    *
-   * @param seen the digest that it gave back; empty when any text will do
+   * @param seen the client's digest; empty = any
    */
   public static void require(Optional<String> seen, String text) {
     if (seen.isPresent() && !seen.get().equals(of(text))) {

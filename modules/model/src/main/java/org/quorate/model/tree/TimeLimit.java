@@ -14,12 +14,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Bounds file accesses in time. One that does not end keeps its thread until the file system lets
- * it go; the caller goes on with "unknown". Platform threads: a blocked file access would pin a
- * virtual thread's carrier.
+ * Puts a timeout on file accesses. A hung access keeps its thread until the file system returns;
+ * the caller continues with an unknown outcome. It uses platform threads, because a blocked file
+ * access would pin a virtual thread's carrier.
  */
 final class TimeLimit implements AutoCloseable {
-  /** More accesses that hang at once are refused: the file system stands still then. */
+  /**
+   * The maximum number of hung accesses. Further ones are refused, because the file system is hung.
+   */
   private static final int HANGING_MAX = 16;
 
   private final Duration limit;

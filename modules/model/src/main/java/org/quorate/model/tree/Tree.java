@@ -36,13 +36,13 @@ public final class Tree implements AutoCloseable {
   /** The cluster file system's own limit for one file. */
   private static final int FILE_MAX = 1 << 20;
 
-  /** The kernel asks a FUSE file system for so much at once at most; less means the end. */
+  /** The maximum size of one FUSE read request; a shorter result means end of file. */
   private static final int REQUEST_MAX = 128 << 10;
 
   /** Most files are smaller; the buffer for the largest costs more than reading them. */
   private static final int USUAL_MAX = 8 << 10;
 
-  /** What people edit, too. */
+  /** The files that administrators also edit manually. */
   private static final Pattern EDITED = Pattern.compile(".*\\.(cfg|conf|fw)");
 
   private final Path root;
@@ -57,7 +57,7 @@ public final class Tree implements AutoCloseable {
     return root;
   }
 
-  /** The file's text, however people saved it; empty when there is no such file. */
+  /** The file's text, in any supported encoding; empty if the file does not exist. */
   public Optional<String> read(String path) throws IOException {
     return file(path).map(FileText::text);
   }
@@ -76,9 +76,9 @@ public final class Tree implements AutoCloseable {
   }
 
   /**
-   * The file system answers each read request from the file as it is then, so a text in two
-   * requests could be half an old and half a new one. What fits into one request is read by one,
-   * and the look for more is left out.
+   * Each read request sees the file's current content, so two requests could return parts of
+   * different versions. A file that fits into one request is read with exactly one, without a
+   * further read for end of file.
    */
   private static byte[] bytes(String path, SeekableByteChannel file) throws IOException {
     ByteBuffer usual = ByteBuffer.allocate(USUAL_MAX);
@@ -116,8 +116,8 @@ public final class Tree implements AutoCloseable {
   }
 
   /**
-   * Replaces the file in one step: readers see the old text or the new one. In a file that people
-   * edit, too, the lines that were there keep their bytes.
+   * Replaces the file atomically. In a file that is also edited manually, unchanged lines keep
+   * their bytes.
    */
   public void write(String path, String text) throws IOException {
     limit.call(

@@ -19,8 +19,8 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * Finds out by looking which files changed. {@code .version} counts the changes of most of them, so
- * that one small file is read instead; of the others the contents are compared. For one thread.
+ * Detects changed files by polling. {@code .version} counts the changes of most files, so only that
+ * small file is read for them; the contents of the others are compared. Not thread-safe.
  */
 final class FilePoller {
   /** Changed paths; the empty one means that any file may have. */
@@ -28,7 +28,7 @@ final class FilePoller {
 
   private static final String COROSYNC = "corosync.conf";
 
-  /** A file's line in {@code .version}; a key with a point or a slash is a path. */
+  /** A file's line in {@code .version}; a key with a dot or a slash is a path. */
   private static final Pattern COUNT = Pattern.compile("\"([^\"]+)\"\\s*:\\s*(\\d+)");
 
   private static final String STARTED = "starttime";
@@ -37,10 +37,10 @@ final class FilePoller {
   private final Path etcPve;
   private final List<String> watched;
 
-  /** What stood for each file's state at the last look. */
+  /** Each file's fingerprint at the last poll. */
   private Map<String, Long> before = Map.of();
 
-  /** As last read, so that they are taken apart only when they changed. */
+  /** As last read, so that the text is parsed only when it has changed. */
   private String membersText = "";
 
   private @Nullable Members members;
@@ -54,9 +54,9 @@ final class FilePoller {
   }
 
   /**
-   * Looks once.
+   * Polls once.
    *
-   * @throws IOException when the file system does not answer
+   * @throws IOException if the file system does not respond
    */
   Seen look() throws IOException {
     Members here = members();
@@ -128,8 +128,9 @@ final class FilePoller {
   }
 
   /**
-   * Of a directory only whether it is there: a lock is refreshed all the time. What is not there is
-   * asked for first, since most of these files never are, and an exception costs more.
+   * A file's fingerprint. For a directory only its existence counts, since a lock is refreshed
+   * constantly. Existence is checked first, because most of these files never exist and an
+   * exception costs more.
    */
   private static long state(Path file) throws IOException {
     if (!Files.exists(file)) {

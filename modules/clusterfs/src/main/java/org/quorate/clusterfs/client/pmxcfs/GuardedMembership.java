@@ -26,18 +26,21 @@ final class GuardedMembership {
   private final Consumer<String> say;
   private final StaleQuorumGuard loneReturn = new StaleQuorumGuard();
 
-  /** As last read; set by the thread that judges. */
+  /** As last read; set by the deciding thread. */
   private volatile LastActiveNodes last = LastActiveNodes.NO_DEVICE;
 
-  /** Who acts with this node now; empty = this node does not. Set by the thread that judges. */
+  /**
+   * The nodes that are active together with this node; empty = this node is not active. Set by the
+   * deciding thread.
+   */
   private volatile Set<NodeName> acting = Set.of();
 
-  /** Whom this node waits for, as was said last. */
+  /** The nodes that this node waits for, as last reported. */
   private Set<NodeName> said = Set.of();
 
   /**
-   * @param writes whether this process acts for its node; others only want to know
-   * @param say hears of whom this node waits for
+   * @param writes whether this process acts for its node; other processes only read
+   * @param say receives a message about the nodes that this node waits for
    */
   GuardedMembership(Path etcPve, boolean writes, Consumer<String> say) {
     this.file = etcPve.resolve(LastActiveNodes.PATH);
@@ -77,7 +80,7 @@ final class GuardedMembership {
         + " rejoins, or 'quorate ha without NODE' confirms that it is powered off";
   }
 
-  /** Writes down who acts, when that changed; tried again at the next look. */
+  /** Records the active nodes if they changed; a failed write is retried at the next poll. */
   void write() {
     Set<NodeName> now = acting;
     if (!writes || !last.device() || now.isEmpty() || now.equals(last.nodes())) {

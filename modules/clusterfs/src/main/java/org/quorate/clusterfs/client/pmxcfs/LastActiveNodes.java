@@ -11,20 +11,21 @@ import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.model.NodeName;
 
 /**
- * Who acted last, by the files that nodes share, and whose votes suffice without a quorum device.
+ * The nodes that were last active according to the shared files, and the votes needed without a
+ * quorum device.
  *
- * @param device a quorum device votes: a part of the nodes that comes back may get quorum with the
- *     files of before
+ * @param device a quorum device votes, so a subset of returning nodes may gain quorum with stale
+ *     files
  * @param votes of each node
- * @param quorum votes that are needed
- * @param nodes who acted together last; empty = nobody wrote it down yet
+ * @param quorum the votes required
+ * @param nodes the nodes that were last active together; empty = not recorded yet
  */
 record LastActiveNodes(
     boolean device, Map<NodeName, Integer> votes, int quorum, Set<NodeName> nodes) {
-  /** Of Quorate's own, so that Proxmox VE's programs do not read it. */
+  /** A Quorate-specific file, so that Proxmox VE's programs do not read it. */
   static final String PATH = "ha/quorate-acted.cfg";
 
-  /** Nobody but nodes votes. */
+  /** Only nodes vote. */
   static final LastActiveNodes NO_DEVICE = new LastActiveNodes(false, Map.of(), 0, Set.of());
 
   LastActiveNodes {
@@ -56,19 +57,19 @@ record LastActiveNodes(
     Set<NodeName> nodes =
         Stream.of(text.split("\\s+", -1))
             .flatMap(name -> NodeName.of(name).stream())
-            .filter(votes::containsKey) // who left the cluster is waited for no longer
+            .filter(votes::containsKey) // do not wait for nodes that were removed from the cluster
             .collect(Collectors.toSet());
     return new LastActiveNodes(true, votes, withDevice / 2 + 1, nodes);
   }
 
-  /** What the file says when these act. */
+  /** The file's content when these nodes are active. */
   static String text(Collection<NodeName> acting) {
     return String.join(" ", new TreeSet<>(acting).stream().map(NodeName::value).toList()) + "\n";
   }
 
   /**
-   * Who may have gone on without these nodes, so that their files may be those of before; empty
-   * when they may act.
+   * The nodes that may have continued without these nodes, whose files may therefore be stale;
+   * empty if they may act.
    */
   Set<NodeName> missing(Set<NodeName> present) {
     int here = present.stream().mapToInt(node -> votes.getOrDefault(node, 0)).sum();

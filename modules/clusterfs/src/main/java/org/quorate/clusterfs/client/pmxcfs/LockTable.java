@@ -24,19 +24,20 @@ import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConfig;
 
 /**
- * Who holds a lock, which a directory does not tell: the file system's database names the node that
- * took or last refreshed it. It is opened for one look only, and only to read.
+ * Finds the holder of a lock, which its directory does not show: the file system's database names
+ * the node that acquired or last refreshed it. The database is opened read-only, for one query at a
+ * time.
  *
- * <p>A lock of a node that is proven off is taken away by removing its directory, as any node may.
- * That must not hit whoever took it meanwhile: it is done under a lock of its own, after a look at
- * the holder that follows all changes made under that lock before.
+ * <p>The lock of a node that is proven off is broken by removing its directory, which any node may
+ * do. To avoid hitting a new holder, this happens under a separate lock, after a check of the
+ * holder that is ordered after all earlier changes under that lock.
  */
 final class LockTable {
   private static final Logger LOG = LoggerFactory.getLogger(LockTable.class);
   private static final String LOCKS = "priv/lock/";
   private static final String BREAKING = "quorate-break";
 
-  /** A lock lives for 120 s: whoever was paused for so long may no longer rely on his own. */
+  /** A lock lives for 120 s, so a holder that was paused for this long can no longer rely on it. */
   private static final Duration BREAKING_MAX = Duration.ofSeconds(20);
 
   private static final int BUSY_MS = 2_000;
@@ -65,8 +66,8 @@ final class LockTable {
   }
 
   /**
-   * Asks once for a lock that nobody has: the first question loads what reads databases, which
-   * takes most of a second, and when a node is lost its guests would wait for that.
+   * Warms up by querying a nonexistent lock. The first query loads the database driver, which takes
+   * most of a second and would otherwise delay the recovery of a lost node's guests.
    */
   void prepare() throws IOException {
     var unused = recorded("");
@@ -133,7 +134,10 @@ final class LockTable {
     return System.nanoTime() - beganNs > BREAKING_MAX.toNanos();
   }
 
-  /** One whose node died goes after its lifetime; the answer is a refusal either way. */
+  /**
+   * Requests the removal of a dead node's lock once it has expired; the request returns an error
+   * either way.
+   */
   private static void askToDrop(Path lock) {
     try {
       Files.setLastModifiedTime(lock, FileTime.from(Instant.EPOCH));

@@ -14,13 +14,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The file {@code .members}: whom the file system knows, and with whom it is connected.
+ * The file {@code .members}: the nodes that the file system knows, and those it is connected to.
  *
  * @param self this node
- * @param clustered false on a node without a cluster
+ * @param clustered false on a standalone node
  * @param cluster its name
  * @param configVersion of {@code corosync.conf}
- * @param nodes with {@code online}; whether they are members is Corosync's to say
+ * @param nodes with {@code online}; only Corosync knows whether they are members
  */
 record Members(
     NodeName self, boolean clustered, String cluster, long configVersion, List<ClusterNode> nodes) {
@@ -31,9 +31,9 @@ record Members(
   }
 
   /**
-   * Reads the file.
+   * Parses the file.
    *
-   * @throws InvalidInput when it is something else
+   * @throws InvalidInput if it has another format
    */
   static Members parse(String text) {
     JsonNode file;
@@ -63,7 +63,7 @@ record Members(
   }
 
   /**
-   * The cluster, with what Corosync says of it.
+   * Combines this with Corosync's view of the cluster.
    *
    * @param present ids of the nodes in Corosync's membership
    */

@@ -17,7 +17,7 @@ import org.quorate.model.NodeName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks a node's {@code pmxcfs} as any program of the host may, and Corosync itself. */
+/** Queries a node's {@code pmxcfs} through its public interfaces, and Corosync directly. */
 public final class PmxcfsClient implements ClusterDaemon {
   /** Where the file system keeps its tree. */
   public static final Path DATABASE = Path.of("/var/lib/pve-cluster/config.db");
@@ -32,14 +32,14 @@ public final class PmxcfsClient implements ClusterDaemon {
   private final LockTable locks;
 
   /**
-   * Files whose changes {@code .version} counts are watched anyway.
+   * Files whose changes {@code .version} counts are always watched.
    *
    * @param etcPve where the tree is mounted
    * @param database {@link #DATABASE}
-   * @param watched further files whose changes are told, below the tree; {@code *} stands for the
-   *     name of each node
-   * @param acts this process acts for its node, which is written down for when it comes back alone
-   * @param say hears why this node may not act although it has quorum
+   * @param watched further files to watch, below the tree; {@code *} stands for the name of each
+   *     node
+   * @param acts this process acts for its node, which is recorded in case the node returns alone
+   * @param say receives the reason why this node may not act although it has quorum
    */
   public PmxcfsClient(
       Path etcPve, Path database, List<String> watched, boolean acts, Consumer<String> say) {
@@ -50,7 +50,9 @@ public final class PmxcfsClient implements ClusterDaemon {
     this.locks = new LockTable(etcPve, database);
   }
 
-  /** Makes the first question about a lock as quick as the others; takes about a second. */
+  /**
+   * Warms up the lock query, so that the first one is as fast as later ones; takes about a second.
+   */
   public void prepare() {
     try {
       locks.prepare();
@@ -60,9 +62,9 @@ public final class PmxcfsClient implements ClusterDaemon {
   }
 
   /**
-   * Says that a node is off, so that nobody waits for it who comes back.
+   * Declares a node off, so that returning nodes do not wait for it.
    *
-   * @throws InvalidInput when it is here, or nobody waits for it
+   * @throws InvalidInput if it is present, or no node waits for it
    */
   public void withoutNode(NodeName off, ClusterInfo info) throws IOException {
     if (info.node(off).filter(ClusterNode::member).isPresent()) {

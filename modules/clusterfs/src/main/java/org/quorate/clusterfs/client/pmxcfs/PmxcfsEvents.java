@@ -22,15 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The stream of events where nobody sends one: Corosync tells of its membership at once, and looks
- * at the files find what changed: every half second, and much oftener for a while after the
- * membership changed, when guests may wait for it. A file system that stands still holds up the
- * looks, not the membership.
+ * Emulates the event stream for pmxcfs, which has none. Corosync reports membership changes
+ * immediately, and file changes are polled every half second, and much more often for a while after
+ * a membership change, when guests may be waiting. A hung file system blocks the polls, but not
+ * membership events.
  */
 final class PmxcfsEvents implements ClusterDaemon.Events {
   private static final Logger LOG = LoggerFactory.getLogger(PmxcfsEvents.class);
 
-  /** A look takes about a tenth of a millisecond for each node. */
+  /** A poll takes about a tenth of a millisecond per node. */
   private static final long BETWEEN_LOOKS_MS = 500;
 
   private static final long BETWEEN_URGENT_LOOKS_MS = 50;
@@ -46,24 +46,27 @@ final class PmxcfsEvents implements ClusterDaemon.Events {
           Thread.ofPlatform().daemon().name("cluster-events").factory());
   private final Thread looking;
 
-  /** Ends the pause before the next look, so that the urgent ones begin at once. */
+  /** Interrupts the pause before the next poll, so that fast polling begins immediately. */
   private final Semaphore news = new Semaphore(0);
 
-  /** Since when looks are urgent, by {@link System#nanoTime}; set by each new membership. */
+  /** When fast polling began, by {@link System#nanoTime}; set by each new membership. */
   private volatile long urgentSinceNs = System.nanoTime();
 
   private final AtomicReference<@Nullable Reconnect<QuorumWatch>> quorum = new AtomicReference<>();
 
-  /** What Corosync told last; null before. Used by the thread of the events alone, as all below. */
+  /**
+   * Corosync's last report; null until the first. Used only by the event thread, like all fields
+   * below.
+   */
   private @Nullable Corosync corosync;
 
-  /** As seen at the last look; null while the file system does not answer. */
+  /** From the last poll; null while the file system does not respond. */
   private @Nullable Members members;
 
-  /** What the listener knows; null = that nothing is known. */
+  /** The state last reported to the listener; null = unknown. */
   private @Nullable ClusterInfo told;
 
-  /** Whether the listener heard of a loss that goes on. */
+  /** Whether the current outage was reported to the listener. */
   private boolean toldLost;
 
   private record Corosync(boolean quorate, Set<Integer> present) {}
@@ -85,7 +88,7 @@ final class PmxcfsEvents implements ClusterDaemon.Events {
     try {
       return QuorumWatch.connect(listener(lost));
     } catch (CorosyncUnavailable away) {
-      soon(() -> corosync(new Corosync(false, Set.of()))); // without it nobody has quorum
+      soon(() -> corosync(new Corosync(false, Set.of()))); // no quorum without Corosync
       throw away;
     }
   }

@@ -23,7 +23,7 @@ public final class PmxcfsView implements ClusterView {
 
   private final ClusterDaemon daemon;
 
-  /** Null until it is asked for: help needs no cluster. */
+  /** Null until first use: showing help needs no cluster. */
   private @Nullable ClusterInfo known;
 
   /** Whether {@link #live} has started its watch; never reset. */
@@ -95,7 +95,7 @@ public final class PmxcfsView implements ClusterView {
     }
   }
 
-  /** Nothing that is asked here reads it. */
+  /** Always empty: no command that uses this view reads the log. */
   @Override
   public List<LogEntry> log(int max) {
     return List.of();

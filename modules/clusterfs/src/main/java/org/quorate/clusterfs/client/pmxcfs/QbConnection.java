@@ -29,9 +29,9 @@ final class QbConnection implements AutoCloseable {
   private static final int ANSWER_HEADER = 24;
 
   /**
-   * What the daemon answered.
+   * The daemon's response.
    *
-   * @param errno 0 when it was done
+   * @param errno 0 on success
    */
   record Answer(int errno, byte[] data) {}
 
@@ -54,9 +54,9 @@ final class QbConnection implements AutoCloseable {
   }
 
   /**
-   * Asks and waits for the answer.
+   * Sends a request and waits for the response.
    *
-   * @throws IOException when there is none: the connection is of no use any more
+   * @throws IOException if there is none; the connection is then unusable
    */
   Answer ask(int id, byte[] body) throws IOException {
     try (Arena arena = Arena.ofConfined()) {

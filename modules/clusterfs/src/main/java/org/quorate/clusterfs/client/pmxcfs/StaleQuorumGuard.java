@@ -5,37 +5,39 @@ import java.util.Set;
 import org.quorate.model.NodeName;
 
 /**
- * Keeps nodes from acting that have quorum by a quorum device's vote alone and may have missed what
- * others did meanwhile: the device keeps no files, and sides with whoever comes back. Those may act
+ * Keeps nodes from acting that have quorum only by a quorum device's vote and may have missed other
+ * nodes' changes: the device stores no files, and votes for any node that returns. Nodes may act
+ * if:
  *
  * <ul>
- *   <li>whose own votes are a majority: one of them saw whatever was done;
- *   <li>who have everybody with them who acted last, by the files;
- *   <li>who acted until a moment ago, and are in the files as such. Where nobody is, as before a
- *       quorum device was added, everybody who comes back waits for all others.
+ *   <li>their own votes are a majority, so one of them has seen every change;
+ *   <li>they include all nodes that the files record as last active;
+ *   <li>they were active until just now, and the files record that. If none is recorded, as before
+ *       a quorum device was added, every returning node waits for all others.
  * </ul>
  *
- * Time is an argument; for one thread.
+ * Time is an argument. Not thread-safe.
  */
 final class StaleQuorumGuard {
   /**
-   * A node without quorum for so long is reset by its watchdog, and its guests start elsewhere only
-   * later than that, or when it is proven off.
+   * A node without quorum for this long is reset by its watchdog. Its guests fail over only after
+   * that, or when it is proven off.
    */
   static final long GAP_MAX_MS = 60_000;
 
   /**
-   * When this node last acted without the files saying that others did; set by each such decision.
+   * When this node was last active while the files listed it, or no node, as active; set by each
+   * such decision.
    */
   private OptionalLong actedMs = OptionalLong.empty();
 
   /**
-   * Decides anew; call it on every change of membership, and at short intervals while there is
-   * quorum.
+   * Re-evaluates the decision; call on every membership change, and at short intervals while there
+   * is quorum.
    *
    * @param self this node
-   * @param present the members of a membership with quorum
-   * @return whom this node waits for; empty when it may act
+   * @param present the members of a quorate membership
+   * @return the nodes that this node waits for; empty if it may act
    */
   Set<NodeName> missing(LastActiveNodes last, NodeName self, Set<NodeName> present, long nowMs) {
     boolean counted = last.nodes().isEmpty() || last.nodes().contains(self);

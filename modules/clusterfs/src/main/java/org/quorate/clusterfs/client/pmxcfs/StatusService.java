@@ -10,15 +10,15 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 
 /**
- * Status values and the cluster log by the service {@code pve2}. One connection, used by one thread
- * at a time and made anew when the daemon was restarted.
+ * Accesses status values and the cluster log through the service {@code pve2}. It uses one
+ * connection, one thread at a time, and reconnects after a daemon restart.
  */
 final class StatusService {
   private static final int SET = 4;
   private static final int GET = 5;
   private static final int LOG = 7;
 
-  /** Of a key and of a node's name, with NUL. */
+  /** The field size of a key and of a node name, including the NUL. */
   private static final int NAME_FIELD = 256;
 
   private static final int VALUE_MAX = 32 << 10;
@@ -82,7 +82,7 @@ final class StatusService {
     return answer.data();
   }
 
-  /** On a connection from before a restart of the daemon it is asked once more. */
+  /** Retries once if the connection predates a daemon restart. */
   private synchronized QbConnection.Answer ask(int id, byte[] body) throws IOException {
     QbConnection known = connection;
     if (known != null) {

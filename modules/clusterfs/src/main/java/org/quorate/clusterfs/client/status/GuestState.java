@@ -26,7 +26,7 @@ public record GuestState(String status, String qmpStatus, Optional<String> reaso
         Optional.ofNullable(published.get(REASON)).map(Object::toString));
   }
 
-  /** Whether its processors run. */
+  /** Whether its vCPUs are running. */
   public boolean executes() {
     return qmpStatus.equals("running");
   }

@@ -14,7 +14,7 @@ import org.quorate.model.VmId;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What every node tells the others about itself, as JSON under one key each. */
+/** The status that every node publishes about itself, as one JSON value per key. */
 public final class PublishedStatus {
   /** {@code {"100":{"status":"running","cpu":0.1,"mem":…,"uptime":…}}}. */
   public static final String GUESTS = "quorate-guests";
@@ -38,7 +38,7 @@ public final class PublishedStatus {
 
   private final ClusterView cluster;
 
-  /** What each node told of its guests last; a silent one's text need not be read again. */
+  /** Each node's last published guest states, cached so that unchanged text is not parsed again. */
   private final Map<NodeName, Published> told = new ConcurrentHashMap<>();
 
   private record Published(byte[] text, Map<String, Map<String, Object>> guests) {}
@@ -47,7 +47,7 @@ public final class PublishedStatus {
     this.cluster = cluster;
   }
 
-  /** The node's guests that run or were seen there, by their number. */
+  /** The node's guests that run or were seen there, by VMID. */
   public Map<String, Map<String, Object>> guests(NodeName node) {
     byte[] text = cluster.published(node, GUESTS).orElse(null);
     if (text == null) {
@@ -101,7 +101,7 @@ public final class PublishedStatus {
     return Collections.unmodifiableMap(out);
   }
 
-  /** The node's own figures; empty when it told none. */
+  /** The node's own metrics; empty if it published none. */
   public Map<String, Object> node(NodeName node) {
     return object(node, NODE);
   }
@@ -137,7 +137,7 @@ public final class PublishedStatus {
     return cluster.published(node, key).map(PublishedStatus::parsed);
   }
 
-  /** A node's text may be damaged or of another version: then nothing is known of it. */
+  /** A node's value may be damaged or from another version; it then counts as unknown. */
   private static Object parsed(byte[] json) {
     try {
       Object out = JSON.readValue(json, Object.class);

@@ -13,12 +13,12 @@ import org.quorate.clusterfs.history.Caller;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * Names the processes that change files, while they wait for the change. An answer is kept for a
- * second, so that a program that writes a thousand files is looked up once (a process that becomes
- * another program within that second keeps its old name).
+ * Identifies the processes that change files, while they wait for the change. A result is cached
+ * for a second, so that a program that writes a thousand files is looked up once. A process that
+ * executes another program within that second keeps its old name.
  */
 public final class Processes {
-  /** The launcher names its daemons so: their command line only says java. */
+  /** The launcher names its daemons with this property, since their command line only says java. */
   private static final String PROGRAM_PROPERTY = "-Dquorate.program=";
 
   /** The line of proc_pid_status(5) that names a thread's process. */
@@ -79,7 +79,7 @@ public final class Processes {
     }
   }
 
-  /** A thread has a name of its own, which says little: its process's counts. */
+  /** Resolves a thread to its process, because a thread's own name is not informative. */
   private static String processOf(Path thread) throws IOException {
     try (Stream<String> lines =
         Files.lines(thread.resolve("status"), StandardCharsets.ISO_8859_1)) {

@@ -1,4 +1,4 @@
-/** Who a process is, from /proc and /etc/passwd. */
+/** Identifies a process from /proc and /etc/passwd. */
 @NullMarked
 package org.quorate.clusterfs.history.proc;
 

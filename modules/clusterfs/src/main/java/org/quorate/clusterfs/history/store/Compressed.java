@@ -7,8 +7,9 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * Contents as they stand in the history: zlib's format (RFC 1950), fastest level. For one thread;
- * its 256 KiB of tables serve all contents, for making them takes longer than a small file.
+ * Compresses contents for the history, in zlib's format (RFC 1950) at the fastest level. Not
+ * thread-safe. Its 256 KiB of tables are reused, because creating them takes longer than
+ * compressing a small file.
  */
 final class Compressed implements AutoCloseable {
   private static final int CHUNK = 16 << 10;
@@ -26,12 +27,13 @@ final class Compressed implements AutoCloseable {
     while (!deflater.finished()) {
       out.write(chunk, 0, deflater.deflate(chunk));
     }
-    deflater.setInput(NOTHING); // or it would keep a file that the tree has replaced
+    deflater.setInput(
+        NOTHING); // otherwise the deflater would retain a file that the tree has replaced
     return out.toByteArray();
   }
 
   /**
-   * @param size of the content, so that a damaged one cannot grow without end
+   * @param size of the content, so that damaged data cannot expand without limit
    */
   static byte[] content(byte[] compressed, int size) throws IOException {
     byte[] content = new byte[size];

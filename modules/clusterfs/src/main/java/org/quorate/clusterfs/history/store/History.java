@@ -27,25 +27,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records changes in a thread of its own and answers from what is recorded. Nothing that happens
- * here, a full disk or a damaged file, reaches who changes files: it is logged as an error, and the
- * history is off until its file can be opened again.
+ * Records changes on its own thread and answers queries about them. A failure here, such as a full
+ * disk or a damaged file, never affects writers: it is logged as an error, and the history is
+ * disabled until its file can be opened again.
  */
 public final class History implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(History.class);
 
-  /** Some seconds of the fastest writing measured; beyond, changes are not recorded. */
+  /** A few seconds at the highest measured write rate; further changes are not recorded. */
   static final int QUEUE_MAX = 16_384;
 
-  /** Contents that wait; they are the tree's own arrays as long as the files stay as they are. */
+  /**
+   * The limit on queued contents, which share the tree's arrays as long as the files are unchanged.
+   */
   static final long QUEUED_BYTES_MAX = 32L << 20;
 
-  /** Changes joined before they are stored. */
+  /** The number of changes merged before they are stored. */
   private static final int BATCH_MAX = 1024;
 
   private static final long POLL_MILLIS = 500;
 
-  /** One transaction for what comes meanwhile: while many write, one each costs more than they. */
+  /**
+   * Changes within this time share one transaction; under load, separate transactions would cost
+   * more than the changes themselves.
+   */
   private static final long GATHER_MILLIS = 250;
 
   private static final long ANSWER_LIMIT_MILLIS = 5000;
@@ -79,7 +84,7 @@ public final class History implements AutoCloseable {
     this.thread = Thread.ofPlatform().daemon().name("history").unstarted(this::run);
   }
 
-  /** Starts recording; a file that is no database is put aside and begun anew. */
+  /** Starts recording; a file that is not a database is moved aside and recreated. */
   public static History open(Path file, HistoryLimits limits) {
     History history = new History(file, limits);
     history.thread.start();
@@ -251,7 +256,7 @@ public final class History implements AutoCloseable {
     return new Now(System.currentTimeMillis() / 1000, System.nanoTime() / 1_000_000);
   }
 
-  /** Records what is waiting, then ends. */
+  /** Records the queued changes, then stops. */
   @Override
   public void close() {
     try {

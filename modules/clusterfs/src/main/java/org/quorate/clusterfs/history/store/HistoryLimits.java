@@ -8,6 +8,6 @@ package org.quorate.clusterfs.history.store;
  * @param bytes of all contents, compressed
  */
 public record HistoryLimits(long changes, int changesOfAPath, long bytes) {
-  /** The file stays within 64 MiB: the contents' part, and 400 bytes a change for the rest. */
+  /** Keeps the file within 64 MiB: the contents' share, plus 400 bytes of overhead per change. */
   public static final HistoryLimits USUAL = new HistoryLimits(20_000, 500, 56L << 20);
 }

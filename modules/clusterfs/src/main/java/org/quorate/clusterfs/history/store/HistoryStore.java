@@ -29,8 +29,8 @@ import org.quorate.clusterfs.wire.RawText;
 import org.sqlite.SQLiteConfig.SynchronousMode;
 
 /**
- * The history's file, mode 0600: secrets of priv/ are in it. One thread at a time. A power cut may
- * take the last changes from it, never from the tree.
+ * The history's database file, with mode 0600 because it contains secrets from priv/. One thread at
+ * a time. A power failure may lose its last changes, but never the tree's.
  */
 final class HistoryStore implements AutoCloseable {
   private static final int BUSY_TIMEOUT_MILLIS = 10_000;
@@ -74,8 +74,8 @@ final class HistoryStore implements AutoCloseable {
   private final Compressed compression = new Compressed();
 
   /**
-   * What each path was last stored with. The tree's next change of it begins with the same array,
-   * and then neither is read nor hashed.
+   * The content last stored for each path. The path's next change starts from the same array, which
+   * then need not be read or hashed.
    */
   private final Map<String, WeakReference<byte[]>> known = new BoundedMap<>(KNOWN_MAX);
 
@@ -219,7 +219,7 @@ final class HistoryStore implements AutoCloseable {
     bytes += compressed == null ? 0 : compressed.length;
   }
 
-  /** Of one path: a file that changes every second must not push all others out. */
+  /** Applies the per-path limit: a file that changes every second must not evict all others. */
   private void dropOldest(String path) throws SQLException {
     dropOfPath.setBytes(1, RawText.encode(path));
     dropOfPath.setInt(2, limits.changesOfAPath());

@@ -6,14 +6,14 @@ import org.quorate.clusterfs.history.Caller;
 /**
  * A change in the history, without its content.
  *
- * @param number unique on this node, growing
- * @param other path it was renamed from or to; empty when it was not
+ * @param number unique on this node, increasing
+ * @param other path it was renamed from or to; empty if it was not renamed
  * @param time seconds since 1970 by the writer's clock
- * @param writer node id; 0 on a standalone node and where a sync does not tell
- * @param first the tree's version with its first piece: the same on every node
- * @param last the tree's version with its last piece
- * @param synced made elsewhere while this node was away
- * @param size bytes after the change; 0 when removed
+ * @param writer node id; 0 on a standalone node and if a sync does not identify it
+ * @param first the tree's version after its first chunk; the same on every node
+ * @param last the tree's version after its last chunk
+ * @param synced made on another node while this node was offline
+ * @param size bytes after the change; 0 if removed
  */
 public record StoredRevision(
     long number,
@@ -28,9 +28,9 @@ public record StoredRevision(
     long last,
     boolean synced,
     long size) {
-  /** What became of the path. */
+  /** The kind of change. */
   public enum Kind {
-    /** It was there before the history knew of it, or changed while nothing was recorded. */
+    /** The file predates the history, or changed while recording was off. */
     FOUND,
     CREATED,
     CHANGED,

@@ -1,6 +1,7 @@
 /**
- * The history on this node's disk: {@link org.quorate.clusterfs.history.store.History} is the door
- * and has a thread of its own, so that nobody who changes a file waits for it.
+ * The history on this node's disk. The entry point, {@link
+ * org.quorate.clusterfs.history.store.History}, has its own thread, so that writers never wait for
+ * it.
  */
 @NullMarked
 package org.quorate.clusterfs.history.store;

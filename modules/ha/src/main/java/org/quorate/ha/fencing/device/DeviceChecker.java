@@ -15,15 +15,19 @@ import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.ProfileFiles;
 import org.quorate.model.NodeName;
 
-/** Asks a switch for its node's power, and records what that shows about the switch. */
+/**
+ * Queries a switch for its node's power state, and records what the answer shows about the switch.
+ */
 public final class DeviceChecker {
   /** Corosync drops a dead node after 2.2 token time-outs: token and consensus. */
   private static final int DETECTION_TOKENS = 3;
 
-  /** corosync-qdevice(8), {@code sync_timeout}: a new membership may wait so long for its vote. */
+  /**
+   * corosync-qdevice(8), {@code sync_timeout}: a new membership may wait this long for its vote.
+   */
   private static final int QDEVICE_SYNC_MS = 30_000;
 
-  /** Until a new membership has reached this process. */
+  /** The time until a new membership reaches this process. */
   private static final Duration NOTIFICATION = Duration.ofSeconds(1);
 
   /**
@@ -65,8 +69,8 @@ public final class DeviceChecker {
   }
 
   /**
-   * A node that has just lost its power is still a member for a while, and its device is right.
-   * Many servers cannot reach their own BMC, so that failure says nothing.
+   * A node that has just lost power remains a member for a while, and its device is right to report
+   * "off". Many servers cannot reach their own BMC, so that failure is inconclusive.
    */
   private Optional<DeviceCheck.Result> judge(NodeName node, AgentResult answer)
       throws IOException, InterruptedException {
@@ -105,13 +109,13 @@ public final class DeviceChecker {
         DETECTION_TOKENS * new ProfileFiles(files).ring().tokenMs() + syncMs);
   }
 
-  /** Writes the record, and a line in the cluster log when the verdict has changed. */
+  /** Writes the record, and a line in the cluster log if the verdict has changed. */
   FenceStates.Checked record(
       NodeName node, FenceSwitch one, DeviceCheck.Result result, String detail) throws IOException {
     DeviceCheck before = records.read(node, one);
     DeviceCheck after = before.after(result, System.currentTimeMillis(), membership.self(), detail);
     if (node.value().equals(membership.self()) && result == DeviceCheck.Result.ON) {
-      // Other nodes have to reach the device: their findings and their next check stay.
+      // Only other nodes need to reach the device: keep their findings and their next check time.
       after =
           new DeviceCheck(
               after.state(), before.checkedMs(), before.failures(), before.by(), before.detail());

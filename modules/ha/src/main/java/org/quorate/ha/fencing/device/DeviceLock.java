@@ -18,16 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The lock of one BMC or PDU: a local file against this node's other processes, and a cluster lock
- * against other nodes. For one thread at a time.
+ * The lock of one BMC or PDU: a local file that excludes this node's other processes, and a cluster
+ * lock that excludes other nodes. For one thread at a time.
  *
- * <p>It only avoids refused logins; no proof rests on it. So it is taken from a holder that is lost
- * or silent, and a device is used without it where it cannot be had in time, or without quorum.
+ * <p>It only avoids refused logins; no proof depends on it. It is therefore taken from a lost or
+ * unresponsive holder, and a device is used without it on timeout or without quorum.
  */
 final class DeviceLock {
   private static final Logger LOG = LoggerFactory.getLogger(DeviceLock.class);
 
-  /** How often a holder shows that it is alive. */
+  /** The holder's refresh interval. */
   static final Duration REFRESH = Duration.ofSeconds(2);
 
   /** Several missed refreshes: the holder's process has died. */
@@ -146,7 +146,7 @@ final class DeviceLock {
     }
   }
 
-  /** Does nothing where nothing is held. */
+  /** Does nothing if the lock is not held. */
   void release() {
     try (FileChannel ignored = local) {
       int self = membership.info().map(ClusterInfo::nodeid).orElse(-1);

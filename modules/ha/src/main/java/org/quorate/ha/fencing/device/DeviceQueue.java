@@ -25,23 +25,23 @@ import org.quorate.ha.locks.LockStore;
  * when its turn has come.
  */
 public final class DeviceQueue {
-  /** Longer than a run of an agent: after this a device is used although another holds it. */
+  /** Longer than an agent run; after this a device is used even if its lock is held. */
   private static final Duration LOCK_WAIT_MAX = Duration.ofSeconds(90);
 
-  /** A killed agent ends within moments; a runner that is later has failed. */
+  /** A killed agent exits almost immediately; a runner that takes longer has failed. */
   private static final Duration END_MAX = Duration.ofSeconds(5);
 
   private static final AgentResult CANCELLED =
       new AgentResult(AgentOutcome.UNKNOWN, "cancelled", Duration.ZERO);
 
-  /** Starts an agent; {@link AgentRunner#start} has the promises. */
+  /** Starts an agent; see {@link AgentRunner#start} for the contract. */
   @FunctionalInterface
   public interface Runner {
     AgentRunner.Running start(
         FenceSwitch device, FenceAction action, Duration timeout, Consumer<AgentResult> end);
   }
 
-  /** One device's line of runs in this process. The permit guards the other fields. */
+  /** One device's queue of runs in this process. The permit guards the other fields. */
   private static final class Line {
     final Semaphore permit = new Semaphore(1, true);
     final DeviceLock lock;

@@ -17,8 +17,8 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 
 /**
- * Adds to a lost node's ledger file what happened outside the fencer. Every node's fencer accepts a
- * proof from that file for as long as the lost node has not touched its locks.
+ * Adds events from outside the fencer to a lost node's ledger file. Every node's fencer accepts a
+ * proof from that file as long as the lost node's locks are unchanged.
  */
 public final class LedgerNotes {
   /** Longer than another writer takes from reading the file to replacing it. */
@@ -46,7 +46,7 @@ public final class LedgerNotes {
     }
   }
 
-  /** The digests of the manager lock and of its agent lock, as far as the node holds them. */
+  /** The digests of the manager lock and the node's agent lock, if the node holds them. */
   public Set<String> locksOf(NodeName node) throws IOException {
     int id =
         membership
@@ -79,7 +79,8 @@ public final class LedgerNotes {
    */
   void prove(NodeName node, Proof proof, Evidence.Kind kind, String detail)
       throws IOException, InterruptedException {
-    Set<String> held = locksOf(node); // before the look at the membership: these are of its past
+    Set<String> held =
+        locksOf(node); // read before the membership check, so that these values predate it
     long wallMs = System.currentTimeMillis();
     for (int i = 0; i < WRITES_MAX; i++) {
       requireAbsent(node);

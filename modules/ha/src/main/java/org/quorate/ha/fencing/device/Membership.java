@@ -9,7 +9,7 @@ import org.quorate.model.NodeName;
 
 /** Corosync's membership as it is now. Without quorum a node is neither a member nor absent. */
 public final class Membership {
-  /** The resolution of a drill's figures. */
+  /** The resolution of a drill's timings. */
   static final Duration POLL = Duration.ofMillis(50);
 
   private final Supplier<Optional<ClusterInfo>> cluster;
@@ -18,7 +18,7 @@ public final class Membership {
     this.cluster = cluster;
   }
 
-  /** Empty while the cluster file system does not answer. */
+  /** Empty while the cluster file system does not respond. */
   public Optional<ClusterInfo> info() {
     return cluster.get();
   }

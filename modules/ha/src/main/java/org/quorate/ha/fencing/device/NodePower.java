@@ -23,11 +23,11 @@ import org.quorate.model.NodeName;
 /** Switches a node's power outside of fencing. Whether that is allowed is the caller's concern. */
 public final class NodePower {
   /**
-   * The times of a completed "off", counted from its start.
+   * The timings of a completed "off", measured from its start.
    *
    * @param proof until every switch had been read back
-   * @param left until the node had left the membership; empty if it was no member, or quorum went
-   *     with it
+   * @param left until the node had left the membership; empty if it was not a member, or quorum was
+   *     lost with it
    */
   public record Off(List<FenceSwitch> switches, Duration proof, Optional<Duration> left) {}
 
@@ -174,7 +174,7 @@ public final class NodePower {
     return answers.stream().allMatch(answer -> answer.result().said() == AgentOutcome.ON);
   }
 
-  /** Records an operator's word that an absent node is off; it counts as proof. */
+  /** Records an operator's confirmation that an absent node is off; it counts as proof. */
   public void confirm(NodeName node, String user) throws IOException, InterruptedException {
     new OperatorOff(files).set(node, user);
     ledger.prove(node, Proof.OPERATOR, Evidence.Kind.OPERATOR_CONFIRMED, user);

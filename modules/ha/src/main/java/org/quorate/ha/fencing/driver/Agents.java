@@ -11,7 +11,7 @@ import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.model.NodeName;
 
-/** Runs fence agents; {@link AgentRunner} has the promises. */
+/** Runs fence agents; see {@link AgentRunner} for the contract. */
 @FunctionalInterface
 public interface Agents {
   AgentRunner.Running start(
@@ -20,24 +20,29 @@ public interface Agents {
   /** Prepares storages for the loss of a node; may take long. */
   default void prepare() throws IOException {}
 
-  /** Storages that refused this host when they were last prepared, by how they do it. */
+  /**
+   * The storage fencing methods that were blocking this host when the storages were last prepared.
+   */
   default Set<String> refusing() {
     return Set.of();
   }
 
   /**
-   * Frees what a node whose power is off left open, in the background.
+   * Releases, in the background, the storage resources that a powered-off node left open.
    *
-   * @param storage how it refuses nodes: {@link StorageAgent#CEPH}
+   * @param storage the storage fencing method: {@link StorageAgent#CEPH}
    */
   default void release(NodeName node, String storage) {}
 
-  /** Whether one of these storages refuses this host. */
+  /** Whether one of these storages has fenced this host. */
   default boolean refusesThisHost(Set<String> storages) throws IOException {
     return false;
   }
 
-  /** Lets these storages take this host again; nothing of old may run here then. */
+  /**
+   * Lifts the fencing of this host on these storages; no process from before the fencing may still
+   * run here.
+   */
   default void readmitThisHost(Set<String> storages) throws IOException {}
 
   /** See {@link AgentRunner#learn}; may take seconds. */
@@ -46,7 +51,7 @@ public interface Agents {
   /** See {@link AgentRunner#expect}. */
   default void expect(Set<FenceSwitch> devices) {}
 
-  /** The host's own programs. */
+  /** The implementation that runs the host's programs. */
   static Agents of(AgentRunner runner, StorageAgent storage) {
     return new Agents() {
       @Override

@@ -4,11 +4,13 @@ import java.util.HashSet;
 import java.util.Set;
 import org.quorate.model.NodeName;
 
-/** Has Ceph free what a node whose power was cut left open there, once for each loss. */
+/** Makes Ceph release the resources that a powered-off node left open, once per loss. */
 final class CephLockRelease {
   private final Agents agents;
 
-  /** For whom it was asked; an entry goes with the proof of that node's loss. */
+  /**
+   * Nodes for which the release was requested; an entry is removed together with the node's proof.
+   */
   private final Set<NodeName> asked = new HashSet<>();
 
   CephLockRelease(Agents agents) {
@@ -16,8 +18,8 @@ final class CephLockRelease {
   }
 
   /**
-   * @param off nodes that this one has switched off
-   * @param inCeph lost nodes that may have something open there
+   * @param off nodes that this node has powered off
+   * @param inCeph lost nodes that may have open Ceph resources
    */
   void look(Set<NodeName> off, Set<NodeName> inCeph) {
     asked.retainAll(off);

@@ -45,24 +45,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ledgers of all other nodes, driven in rounds of one thread: what the cluster and the agents
- * say goes in, agents are run and the files written. Reads nothing that may block.
+ * Drives the ledgers of all other nodes in single-threaded rounds: it feeds in cluster state and
+ * agent results, runs agents and writes the ledger files. It performs no blocking reads.
  */
 public final class Fencer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Fencer.class);
   private static final Duration IDLE = Duration.ofSeconds(10);
 
-  /** Something to tell one ledger in the next round. */
+  /** An input for one ledger in the next round. */
   private record Message(NodeName node, LedgerInput input) {}
 
   /**
-   * What the files say of a lost node.
+   * The data read from the files about a lost node.
    *
-   * @param victimEndMs how long it may act, by its own promise
-   * @param unguarded without end: it may run services on and nobody resets it
+   * @param victimEndMs how long it may act, according to its published lease
+   * @param unguarded it may run services indefinitely, because no watchdog resets it
    * @param provenWith see {@link Loss}
    * @param provenAtMs see {@link Loss}
-   * @param reach whether links reached it when it was missed
+   * @param reach whether links to it were up when it was found missing
    * @param readAtMs when reading began, on the ledgers' clock
    */
   public record LostNodeFacts(
@@ -74,15 +74,16 @@ public final class Fencer implements AutoCloseable {
       long readAtMs) {}
 
   /**
-   * What a round goes by.
+   * The input of one round.
    *
-   * @param info empty while the file system's daemon is away: nothing is judged then
+   * @param info empty while the cluster file system daemon is unavailable, in which case nothing is
+   *     decided
    * @param status {@code manager_status}
-   * @param unwanted services that are not to run
+   * @param unwanted services that are not requested to run
    * @param locks of lost nodes: the manager lock and their own agent locks, with their digests
    * @param leasesCount see {@link FencingDuty.Situation}
-   * @param told of lost nodes, as read from the tree
-   * @param devices the configured switches, and the storages that can refuse a lost node
+   * @param told the data about lost nodes, as read from the tree
+   * @param devices the configured switches, and the storages that can fence a lost node
    * @param states which switches are verified, and the delays
    * @param sites of the nodes
    */
@@ -134,33 +135,35 @@ public final class Fencer implements AutoCloseable {
   private final Runnable proofChanged;
 
   /**
-   * What is known of each other node's absence. A node is added when it is first listed and never
-   * removed; each step replaces its ledger.
+   * The ledger of each other node. A node is added when it is first listed and never removed; each
+   * step replaces its ledger.
    */
   private final Map<NodeName, Ledger> ledgers = new TreeMap<>();
 
-  /** Fence agents under way. An agent's answer or its cancelling takes it out. */
+  /** Running fence agents. An entry is removed when the agent answers or is cancelled. */
   private final Map<RunKey, AgentRunner.Running> running = new HashMap<>();
 
-  /** Agents that the ledgers asked for in this round; started, and emptied, at its end. */
+  /**
+   * Agents that the ledgers requested in this round; started and cleared at the end of the round.
+   */
   private final List<StartRequest> toStart = new ArrayList<>();
 
   /**
-   * Members whose losses of earlier processes were closed. Only grows: each is closed once a
+   * Members whose losses from earlier processes were closed. Only grows: each is closed once per
    * process.
    */
   private final Set<NodeName> seenAsMember = new HashSet<>();
 
-  /** Answers of agents and news of other threads; each round takes all of them. */
+  /** Agent results and messages from other threads; each round drains the queue. */
   private final ConcurrentLinkedQueue<Message> inbox = new ConcurrentLinkedQueue<>();
 
-  /** What the last round went by, or this one; replaced at the beginning of each. */
+  /** The input of the current or last round; replaced at the start of each round. */
   private volatile Reading read = Reading.NOTHING;
 
-  /** Who is to fence whom, by the last decision; its memory goes into the next. */
+  /** The last fencing duty decision; its memory is the input of the next one. */
   private FencingDuty.Decision duty = FencingDuty.Decision.initial();
 
-  /** Nodes proven off, as other threads may see them. Replaced at a round's end when it changed. */
+  /** Nodes proven off, for other threads. Replaced at the end of a round if the set changed. */
   private volatile Set<NodeName> provenOff = Set.of();
 
   /**
@@ -188,17 +191,17 @@ public final class Fencer implements AutoCloseable {
     this.proofChanged = proofChanged;
   }
 
-  /** Nodes proven off for their current absence, as this node knows. May be asked at any time. */
+  /** Nodes known here to be proven off for their current absence. May be called at any time. */
   public Set<NodeName> provenOff() {
     return provenOff;
   }
 
-  /** Gets to know the agents of these devices before they are needed; may take seconds. */
+  /** Inspects the agents of these devices before they are needed; may take seconds. */
   public void learn(FenceConfig devices) {
     agents.learn(devices);
   }
 
-  /** Has agents ready for the devices of these nodes, of which one may have to be fenced soon. */
+  /** Pre-starts agents for the devices of these nodes, one of which may have to be fenced soon. */
   public void expect(Set<NodeName> nodes) {
     FenceStates states = read.states();
     agents.expect(
@@ -209,15 +212,16 @@ public final class Fencer implements AutoCloseable {
             .collect(Collectors.toUnmodifiableSet()));
   }
 
-  /** Has storages ready to refuse a lost node; may take long. */
+  /** Prepares the storages for fencing a lost node; may take long. */
   public void prepareStorages() throws IOException {
     agents.prepare();
   }
 
   /**
-   * Frees what nodes that this one switched off left open in Ceph; call it after each round.
+   * Releases the Ceph resources left open by nodes that this node powered off; call after each
+   * round.
    *
-   * @param inCeph lost nodes that may have something open there
+   * @param inCeph lost nodes that may have open Ceph resources
    */
   public void release(Set<NodeName> inCeph) {
     Set<NodeName> off =
@@ -228,7 +232,7 @@ public final class Fencer implements AutoCloseable {
     releases.look(off, inCeph);
   }
 
-  /** This node took the agent lock of a lost node, which outlived its lifetime. */
+  /** Records that this node acquired the expired agent lock of a lost node. */
   public void leaseExpired(NodeName node) {
     inbox.add(new Message(node, new LedgerInput.LeaseExpired("ha_agent_" + node + "_lock taken")));
     wake.run();
@@ -319,7 +323,7 @@ public final class Fencer implements AutoCloseable {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** What was read before the loss does not count: the node may have promised more since. */
+  /** Ignores data read before the loss: the node may have published a longer lease since. */
   private void promised(NodeName node, @Nullable LostNodeFacts told, Timestamp now) {
     Ledger ledger = ledgers.get(node);
     Absence absence = ledger == null ? null : ledger.absence();
@@ -335,7 +339,7 @@ public final class Fencer implements AutoCloseable {
         .forEach(node -> ledgers.computeIfAbsent(node, Ledger::of));
   }
 
-  /** A loss that an earlier process wrote down, of a node that is here now, is over. */
+  /** Closes a loss that an earlier process recorded for a node that is now a member. */
   private void closeOldLosses(ClusterInfo info) {
     info.nodes().stream()
         .filter(node -> node.member() && !node.name().equals(self))
@@ -371,7 +375,8 @@ public final class Fencer implements AutoCloseable {
     switch (entry.kind()) {
       case RETURNED -> writer.closed(ledger.node(), ledger.history().getLast());
       case MEMBERSHIP_LOST -> {
-        if (duty.onDuty().contains(ledger.node())) { // else every node would write the same
+        if (duty.onDuty()
+            .contains(ledger.node())) { // otherwise every node would write the same entry
           writer.open(ledger, read.digests(ledger.node()));
         }
       }
@@ -439,7 +444,7 @@ public final class Fencer implements AutoCloseable {
     }
   }
 
-  /** Without quorum nothing is judged: a node that was proven off may be back unseen. */
+  /** Without quorum nothing is decided: a node that was proven off may have returned unnoticed. */
   private void publishProofs(boolean quorate) {
     Set<NodeName> proven = new HashSet<>(provenHere());
     if (quorate) {

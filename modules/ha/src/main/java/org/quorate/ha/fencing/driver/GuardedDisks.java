@@ -25,15 +25,15 @@ import org.quorate.model.config.SectionConfig;
 import org.quorate.model.tree.Tree;
 
 /**
- * Which guests have all their disks where a lost node can be refused: in the nodes' own Ceph, as
- * images of RBD, or on SCSI disks that are reserved, those of {@code reservations} in the line
- * {@code ha} of quorate.cfg.
+ * Determines which guests have all their disks on storage that can fence a lost node: RBD images in
+ * the nodes' own Ceph cluster, or reserved SCSI disks, as listed by {@code reservations} in the
+ * line {@code ha} of quorate.cfg.
  */
 public final class GuardedDisks {
   private final Tree tree;
   private final boolean ceph;
 
-  /** What a volume of each storage is; storages that are not here refuse nobody. */
+  /** Maps each storage's volumes to disks; storages that are not listed cannot fence a node. */
   private final Map<String, Function<String, StorageAgent.Disk>> storages = new HashMap<>();
 
   public GuardedDisks(HaFiles files) throws IOException {
@@ -59,9 +59,9 @@ public final class GuardedDisks {
   }
 
   /**
-   * Storages whose disks are reserved, as {@link ScsiDisks} calls them.
+   * The storages whose disks are reserved, by their names in {@link ScsiDisks}.
    *
-   * @throws InvalidInput naming one that cannot be
+   * @throws InvalidInput naming a storage that cannot be reserved
    */
   public static Set<String> reserved(HaFiles files) throws IOException {
     List<Section> sections =
@@ -118,7 +118,7 @@ public final class GuardedDisks {
     return !storages.isEmpty();
   }
 
-  /** Those of a guest; empty when it may write elsewhere, too, or nobody can tell. */
+  /** The disks of a guest; empty if it may also write to other storage, or if that is unknown. */
   public Optional<Set<StorageAgent.Disk>> of(ServiceId sid, NodeName home) throws IOException {
     String text = tree.read(HaFiles.guestPath(sid, home)).orElse("");
     if (!sid.type().equals("vm") || text.isBlank()) {

@@ -9,8 +9,8 @@ import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
 
 /**
- * Runs ceph(8), sg_persist(8) and the like with a limit: they wait for storages that are away, some
- * of them in the kernel, where nobody ends them.
+ * Runs ceph(8), sg_persist(8) and similar programs with a timeout. They block on unreachable
+ * storage, some of them uninterruptibly in the kernel.
  */
 public final class HostPrograms {
   private static final Duration LIMIT = Duration.ofSeconds(15);

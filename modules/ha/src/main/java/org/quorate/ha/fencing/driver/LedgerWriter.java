@@ -21,17 +21,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes ledgers beside the fencing, which must not wait for a file system that stands still. What
- * cannot be written, as for want of quorum, is kept and written later: the others must hear of a
- * proof, or they would switch the node off again.
+ * Writes ledgers asynchronously, because fencing must not wait for a hung file system. A change
+ * that cannot be written, for example without quorum, is kept and retried: the other nodes must
+ * learn of a proof, or they would power the node off again.
  */
 final class LedgerWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LedgerWriter.class);
 
-  /** Of one ledger; more come only when nothing can be written for very long. */
+  /** The limit per ledger; it is reached only if writes fail for a very long time. */
   private static final int UNWRITTEN_MAX = 100;
 
-  /** Longer than a quick device takes from "off" to the last read-back. */
+  /** Longer than a fast device takes from "off" to the last read-back. */
   private static final long GATHER_MS = 500;
 
   private final HaFiles files;
@@ -40,10 +40,7 @@ final class LedgerWriter implements AutoCloseable {
   /** Changes that are not in their file yet, oldest first; only the writer's thread uses it. */
   private final Map<NodeName, List<UnaryOperator<LedgerFile>>> unwritten = new TreeMap<>();
 
-  /**
-   * Whether something is not written yet. Set by the writer's thread after each attempt, read by
-   * rounds.
-   */
+  /** Whether changes are pending. Set by the writer's thread after each attempt, read by rounds. */
   private volatile boolean behind;
 
   private final ExecutorService thread =
@@ -63,8 +60,9 @@ final class LedgerWriter implements AutoCloseable {
   }
 
   /**
-   * As {@link #open}, for evidence that more follows at once. It goes into the file with that, or
-   * after a moment: each write has all nodes look at the loss anew, while the proof waits.
+   * Like {@link #open}, for evidence that more will follow immediately. It is written together with
+   * that evidence, or after a short delay: each write makes all nodes re-examine the loss, which
+   * delays the proof.
    */
   void gather(Ledger ledger, Set<String> locks) {
     thread.execute(() -> note(ledger.node(), file -> file.with(ledger, self, locks)));
@@ -76,7 +74,7 @@ final class LedgerWriter implements AutoCloseable {
     later(node, file -> file.closed(last));
   }
 
-  /** Tries again what could not be written. */
+  /** Retries the pending writes. */
   void catchUp() {
     if (behind) {
       thread.execute(this::writeAll);
@@ -121,7 +119,7 @@ final class LedgerWriter implements AutoCloseable {
     behind = !unwritten.isEmpty();
   }
 
-  /** A file that is not a ledger is replaced: it is a report, decisions do not rest on it. */
+  /** An invalid ledger file is replaced: it is a report, and decisions do not depend on it. */
   private LedgerFile readable(NodeName node) throws IOException {
     try {
       return files.ledger(node);

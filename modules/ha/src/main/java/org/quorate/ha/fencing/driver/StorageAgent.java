@@ -21,34 +21,36 @@ import org.quorate.model.NodeName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has storages refuse a lost node, as a fence agent has its power cut. */
+/** Fences a lost node at the storage, as a fence agent does by cutting its power. */
 public final class StorageAgent {
   /** Ceph's blocklist; the disks are images. */
   public static final String CEPH = "ceph";
 
-  /** Reservations of SCSI disks; the disks are whole storages. */
+  /** SCSI reservations; the disks are whole storages. */
   public static final String SCSI = "scsi";
 
-  /** In place of a program's name. */
+  /** A placeholder for the agent's program name. */
   public static final String AGENT = "storage";
 
-  /** After every switch of its power, which lets the node come back clean. */
+  /** Ranks after all power switches, which let the node come back in a clean state. */
   private static final int LAST = Integer.MAX_VALUE;
 
   private static final String NODE = "node";
   private static final Logger LOG = LoggerFactory.getLogger(StorageAgent.class);
 
   /**
-   * What a guest writes to.
+   * A disk that a guest writes to.
    *
-   * @param fence who refuses a node there: {@link #CEPH} or {@link #SCSI}
-   * @param name as that one knows it; empty for a guest without a disk
+   * @param fence the storage fencing method: {@link #CEPH} or {@link #SCSI}
+   * @param name the disk's name for that method; empty for a guest without a disk
    */
   public record Disk(String fence, String name) {}
 
   private final Map<String, StorageFence> fences;
 
-  /** Of which this host was refused when it last looked; replaced by each {@link #prepare}. */
+  /**
+   * The methods that were blocking this host at the last check; replaced by each {@link #prepare}.
+   */
   private volatile Set<String> refusing = Set.of();
 
   /**
@@ -59,7 +61,7 @@ public final class StorageAgent {
   }
 
   /**
-   * The switches for a lost node, which have to refuse it all.
+   * The switches for a lost node; all of them must fence it.
    *
    * @param disks of its guests
    */
@@ -79,7 +81,7 @@ public final class StorageAgent {
     return switches;
   }
 
-  /** Its programs have time limits of their own; what they did is not undone by cancelling. */
+  /** The storage programs have their own timeouts; cancelling does not undo their effects. */
   AgentRunner.Running start(FenceSwitch device, FenceAction action, Consumer<AgentResult> end) {
     var unused =
         Thread.ofVirtual()
@@ -112,7 +114,7 @@ public final class StorageAgent {
     return new AgentResult(said, detail, Duration.ofNanos(System.nanoTime() - began));
   }
 
-  /** See {@link StorageFence#release}; nobody waits for it. */
+  /** See {@link StorageFence#release}; runs asynchronously. */
   void release(NodeName node, String name) {
     var unused =
         Thread.ofVirtual()
@@ -143,7 +145,7 @@ public final class StorageAgent {
   /**
    * See {@link StorageFence#prepare}; may take long.
    *
-   * @throws IOException after all were asked
+   * @throws IOException only after all storages were tried
    */
   void prepare() throws IOException {
     Set<String> refused = new TreeSet<>();

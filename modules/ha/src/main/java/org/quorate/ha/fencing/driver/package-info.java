@@ -1,4 +1,4 @@
-/** Keeps the ledgers of the other nodes: runs fence agents, writes down what is known. */
+/** Maintains the ledgers of the other nodes: runs fence agents and records the evidence. */
 @NullMarked
 package org.quorate.ha.fencing.driver;
 

@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the host's programs work on a guest under HA. Asked to start one, they only set its
- * requested state and leave the rest to the HA manager, unless its state is {@code ignored}: so it
- * is that for as long as they work, and {@link HeldStates} keeps what people want.
+ * Lets the host's programs operate on an HA guest directly. Normally they only set its requested
+ * state and leave the rest to the HA manager, unless the state is {@code ignored}. This class
+ * therefore sets that state while they run, and {@link HeldStates} keeps the user's requested
+ * state.
  */
 final class DirectControl {
   private static final Logger LOG = LoggerFactory.getLogger(DirectControl.class);
@@ -27,11 +28,11 @@ final class DirectControl {
   private final IntSupplier id;
   private final NodeName self;
 
-  /** Guests that this daemon works on now; guarded by this object. */
+  /** Guests that this daemon is operating on; guarded by this object. */
   private final Set<ServiceId> working = new HashSet<>();
 
   /**
-   * @param id this node's, in Corosync
+   * @param id this node's Corosync node ID
    */
   DirectControl(HaFiles files, EditLock edits, IntSupplier id, NodeName self) {
     this.files = files;
@@ -50,7 +51,7 @@ final class DirectControl {
     working.add(sid);
   }
 
-  /** Tried again by {@link #giveBackLeft} when it fails. */
+  /** Restores the requested state; {@link #giveBackLeft} retries after a failure. */
   synchronized void giveBack(ServiceId sid) {
     working.remove(sid);
     try {
@@ -60,7 +61,7 @@ final class DirectControl {
     }
   }
 
-  /** Gives back what a daemon that was killed, or a node that died, left held. */
+  /** Restores the states that a killed daemon or a failed node left held. */
   synchronized void giveBackLeft(HostTasks tasks) throws IOException {
     Map<ServiceId, HeldStates.Held> left =
         HeldStates.parse(files.tree().read(HeldStates.PATH).orElse(""));

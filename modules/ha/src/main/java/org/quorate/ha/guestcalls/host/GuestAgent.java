@@ -8,7 +8,7 @@ import org.quorate.ha.guestcalls.LocalApi;
 import org.quorate.ha.readiness.network.GuestProbes;
 import org.quorate.model.ServiceId;
 
-/** Asks guests' agents by {@code qm guest cmd ID ping}. */
+/** Pings guest agents with {@code qm guest cmd ID ping}. */
 public final class GuestAgent implements GuestProbes.Agent {
   private static final int FAILED = 500;
 
@@ -17,9 +17,9 @@ public final class GuestAgent implements GuestProbes.Agent {
   private final Duration margin;
 
   /**
-   * @param programs of {@code qm}: {@code /usr/sbin}
-   * @param run for what it says: {@code /run/quorate}
-   * @param margin what the program may take beside the agent
+   * @param programs the directory of {@code qm}: {@code /usr/sbin}
+   * @param run the directory for its output: {@code /run/quorate}
+   * @param margin the time that the program may take in addition to the agent
    */
   public GuestAgent(Path programs, Path run, Duration margin) {
     this.programs = programs;

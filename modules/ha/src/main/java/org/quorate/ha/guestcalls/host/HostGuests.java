@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Guests of a host that keeps Proxmox VE, by its programs {@code qm} and {@code pct}: their tasks
- * show in the host's page, and they respect the guests' locks. Whether a guest runs is seen at its
- * process.
+ * Controls the guests of a Proxmox VE host through its programs {@code qm} and {@code pct}, so
+ * their tasks appear in the host's web interface and they respect guest locks. A guest's process
+ * shows whether it runs.
  *
  * <p>Source: the manual pages qm(1), pct(1) and ha-manager(1).
  */
@@ -33,12 +33,12 @@ public final class HostGuests implements Guests {
   private static final Logger LOG = LoggerFactory.getLogger(HostGuests.class);
   private static final Duration POLL = Duration.ofMillis(100);
 
-  /** A start or a shutdown beyond its own timeout; a migration may take hours. */
+  /** The allowance for a start or shutdown beyond its own timeout; a migration may take hours. */
   private static final Duration MARGIN = Duration.ofSeconds(240);
 
   private static final Duration MOVE_MAX = Duration.ofHours(12);
 
-  /** What may bring up a guest here: a migration that fails leaves it running. */
+  /** Operations that may leave a guest running here, including a migration, which may fail. */
   private static final Set<Work> STARTS = Set.of(Work.START, Work.MIGRATE);
 
   private final Places places;
@@ -51,18 +51,18 @@ public final class HostGuests implements Guests {
   private final ApiGuests.Failures failures;
 
   /**
-   * Where the host has things.
+   * The host's directories.
    *
    * @param programs of {@code qm} and {@code pct}: {@code /usr/sbin}
    * @param guests guests' pid files: {@code /run/qemu-server}
-   * @param containers where the kernel shows containers' groups
-   * @param run for what programs say: {@code /run/quorate}
+   * @param containers the parent of the containers' cgroups
+   * @param run for program output: {@code /run/quorate}
    */
   public record Places(Path programs, Path guests, Path containers, Path run) {}
 
   /**
-   * @param edits under which the HA files are changed
-   * @param id this node's, in Corosync
+   * @param edits the lock under which the HA files are changed
+   * @param id this node's Corosync node ID
    */
   public HostGuests(
       Places places,
@@ -133,7 +133,7 @@ public final class HostGuests implements Guests {
     }
     if (!isNode(target)) {
       failures.failed(sid, "migrate failed: node " + target + " does not exist");
-      return false; // a container would be stopped for nothing
+      return false; // a container would be stopped needlessly
     }
     boolean online = live && runs(sid) && sid.type().equals("vm");
     if (!online && runs(sid) && !stop(sid, null)) {
@@ -160,7 +160,7 @@ public final class HostGuests implements Guests {
     try {
       return files.tree().exists("nodes/" + node);
     } catch (IOException unknown) {
-      return true; // the program finds out
+      return true; // the program detects the error itself
     }
   }
 
@@ -191,7 +191,9 @@ public final class HostGuests implements Guests {
     }
   }
 
-  /** Waits for work of this kind that somebody began before; false when there was none. */
+  /**
+   * Waits for an operation of this kind that is already running; returns false if there was none.
+   */
   private boolean awaitEarlier(ServiceId sid, Work work, Duration limit) {
     long deadline = System.nanoTime() + limit.toNanos();
     boolean was = false;
@@ -206,7 +208,7 @@ public final class HostGuests implements Guests {
     return was;
   }
 
-  /** Calls the host's program and waits for its end; true when it ended well. */
+  /** Runs the host's program and waits for it; returns true on success. */
   private boolean call(ServiceId sid, Work work, List<String> options, Duration limit) {
     List<String> argv = new ArrayList<>();
     argv.add(places.programs().resolve(HostTasks.program(sid)).toString());

@@ -12,11 +12,11 @@ import org.quorate.model.Quoted;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * Runs programs of the host. What they say goes to a file, so that they go on when this daemon is
- * started again.
+ * Runs programs of the host. Their output goes to a file, so they keep running when this daemon
+ * restarts.
  */
 final class HostProgram {
-  /** Of what a program said, the end tells why it failed. */
+  /** Only the tail of a program's output is needed to explain its failure. */
   private static final int SAID_MAX = 500;
 
   private static final File NOTHING = new File("/dev/null");
@@ -24,10 +24,10 @@ final class HostProgram {
   private final Path run;
 
   /**
-   * How a program ended.
+   * A program's result.
    *
-   * @param code its exit code; -1 when it was ended for taking too long
-   * @param said the last line it wrote
+   * @param code its exit code; -1 if it was killed on timeout
+   * @param said the last line of its output
    */
   record Ended(int code, String said) {
     boolean ok() {
@@ -43,10 +43,10 @@ final class HostProgram {
   }
 
   /**
-   * Runs it to its end.
+   * Runs the program and waits for it.
    *
-   * @param name of the file it writes to
-   * @param argv the program, and its arguments as they are
+   * @param name of its output file
+   * @param argv the program and its verbatim arguments
    */
   Ended run(String name, List<String> argv, Duration limit)
       throws IOException, InterruptedException {

@@ -12,11 +12,12 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.process.HostProcess;
 
 /**
- * What the host works on now, whoever asked for it: its programs and its tasks are processes that
- * name the guest, as {@code qm start 100} or {@code task UPID:…:qmstart:100:root@pam:}.
+ * Finds the host's running guest operations, regardless of who started them. Its programs and tasks
+ * are processes that name the guest, such as {@code qm start 100} or {@code task
+ * UPID:…:qmstart:100:root@pam:}.
  */
 final class HostTasks {
-  /** What may be done to a guest, with the task's type after {@code qm} or {@code vz}. */
+  /** A guest operation, with its task type after the prefix {@code qm} or {@code vz}. */
   enum Work {
     START("start"),
     STOP("stop"),
@@ -34,7 +35,7 @@ final class HostTasks {
     }
   }
 
-  /** The type of a migration's task, which begins with one letter only. */
+  /** The task type of a migration, which has a one-letter prefix. */
   private static final String MIGRATION_TASK = "qmigrate";
 
   private static final Map<String, String> PROGRAMS = Map.of("vm", "qm", "ct", "pct");
@@ -43,7 +44,7 @@ final class HostTasks {
   private final Path proc;
 
   /**
-   * @param proc of the kernel
+   * @param proc the procfs mount
    */
   HostTasks(Path proc) {
     this.proc = proc;
@@ -53,12 +54,12 @@ final class HostTasks {
     return PROGRAMS.getOrDefault(sid.type(), "qm");
   }
 
-  /** The processes that do one of these to the guest. */
+  /** The processes that run one of these operations on the guest. */
   List<Long> of(ServiceId sid, Set<Work> works) {
     return matching(words -> works.stream().anyMatch(work -> does(words, sid, work)));
   }
 
-  /** Whether anything of this kind is done to any guest. */
+  /** Whether such an operation runs on any guest. */
   boolean any(Set<Work> works) {
     return !matching(words -> works.stream().anyMatch(work -> doesToAny(words, work))).isEmpty();
   }
@@ -104,7 +105,7 @@ final class HostTasks {
     return kind.equals("qm") && work == Work.MIGRATE ? MIGRATION_TASK : kind + work.word();
   }
 
-  /** An interpreter may stand before the program; an empty guest means any. */
+  /** An interpreter may precede the program; an empty guest matches any. */
   private static boolean called(List<String> words, String program, String work, String guest) {
     for (int i = 0; i + 2 < words.size(); i++) {
       String name = words.get(i).substring(words.get(i).lastIndexOf('/') + 1);

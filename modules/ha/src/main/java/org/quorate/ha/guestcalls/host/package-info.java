@@ -1,4 +1,4 @@
-/** Starting, stopping and moving guests by the host's own programs, {@code qm} and {@code pct}. */
+/** Starts, stops and migrates guests with the host's own programs, {@code qm} and {@code pct}. */
 @NullMarked
 package org.quorate.ha.guestcalls.host;
 

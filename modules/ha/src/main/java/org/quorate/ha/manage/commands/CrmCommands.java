@@ -26,9 +26,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 
-/**
- * What people command the master to do: lines of its queue, refused while they cannot be obeyed.
- */
+/** Queues users' commands for the master, and refuses those that cannot be executed now. */
 public final class CrmCommands implements HaRequests {
   private final HaResources resources;
   private final ClusterView cluster;
@@ -93,7 +91,7 @@ public final class CrmCommands implements HaRequests {
     if (record != null && record.state() == ServiceState.STARTED) {
       orderStop(sid, timeoutSeconds);
     } else {
-      request(sid, RequestedState.STOPPED); // nothing runs that a time could be given to
+      request(sid, RequestedState.STOPPED); // nothing is running, so a timeout does not apply
     }
   }
 
@@ -139,7 +137,7 @@ public final class CrmCommands implements HaRequests {
   }
 
   /**
-   * Moves a service and those that stay with it.
+   * Migrates a service and its positive affinity partners.
    *
    * @param how migrate or relocate
    */
@@ -164,9 +162,9 @@ public final class CrmCommands implements HaRequests {
   }
 
   /**
-   * Stops a service for good.
+   * Stops a service and keeps it stopped.
    *
-   * @param timeoutSeconds it may take to shut down before it is stopped by force; 0 = by force
+   * @param timeoutSeconds for the shutdown before a hard stop; 0 = immediate hard stop
    */
   public void orderStop(ServiceId sid, int timeoutSeconds) throws IOException {
     refuseUnlessSteered(sid, resources.files().managerStatus());
@@ -174,9 +172,9 @@ public final class CrmCommands implements HaRequests {
   }
 
   /**
-   * Empties a node of its services, or lets them come back.
+   * Evacuates a node for maintenance, or lets its services return.
    *
-   * @return guests that will not leave it by themselves
+   * @return guests that will not leave it automatically
    */
   public List<Evacuation.Guest> maintenance(NodeName node, boolean enable) throws IOException {
     resources.refuseUnknown(node, "node");
@@ -198,9 +196,9 @@ public final class CrmCommands implements HaRequests {
   }
 
   /**
-   * Lets go of the watchdogs.
+   * Disarms HA, which releases the watchdogs.
    *
-   * @param wait after that HA is armed again by itself; empty = when somebody says so
+   * @param wait the time until HA is re-armed automatically; empty = only on request
    */
   public void disarm(Disarm.Mode mode, Optional<Duration> wait) throws IOException {
     Disarm now = resources.files().managerStatus().disarm();
@@ -210,7 +208,7 @@ public final class CrmCommands implements HaRequests {
               + now.mode().text()
               + ": run 'ha-manager crm-command arm-ha' before changing the mode");
     }
-    // First, so that HA is never disarmed for longer than was asked for.
+    // Done first, so that HA is never disarmed for longer than requested.
     if (wait.isPresent()) {
       resources.files().tree().directories("ha");
       timer.set(wait.get());
@@ -225,7 +223,7 @@ public final class CrmCommands implements HaRequests {
     timer.clear();
   }
 
-  /** Arms HA when the time is over for which it was disarmed. */
+  /** Re-arms HA when the disarm period has expired. */
   public boolean armIfDue() throws IOException {
     boolean due = timer.isOver();
     if (due) {
@@ -234,7 +232,7 @@ public final class CrmCommands implements HaRequests {
     return due;
   }
 
-  /** While an order would be lost or left undone, it is refused. */
+  /** Refuses a command that would currently be lost or not executed. */
   private void refuseUnlessSteered(ServiceId sid, ManagerStatus status) {
     resources.refuseUnmanaged(sid);
     ServiceRecord record = status.services().get(sid);
@@ -264,7 +262,10 @@ public final class CrmCommands implements HaRequests {
     }
   }
 
-  /** A guest with replicated disks moves only to a replica, and so do those that follow it. */
+  /**
+   * A guest with replicated disks migrates only to a node with a replica; the same applies to its
+   * followers.
+   */
   private void refuseUnlessReplicated(MigrationImpact migration, String how) throws IOException {
     ReplicaPlacement replicas = new ReplicaFiles(resources.files()).read();
     NodeName target = migration.target();

@@ -8,7 +8,10 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 
-/** What the guests' methods need of the HA manager: who steers a guest is asked to do it. */
+/**
+ * The HA operations that the guest API methods need: requests for an HA-controlled guest are
+ * delegated to the HA manager.
+ */
 public interface HaRequests {
   /** Whether the guest is under HA management (configured, and not {@code ignored}). */
   boolean managed(ServiceId sid);
@@ -16,63 +19,64 @@ public interface HaRequests {
   /**
    * Puts a guest under HA management.
    *
-   * @param started whether it shall run
-   * @throws Refused when it is under management, or cannot be
+   * @param started whether it should run
+   * @throws Refused if it is already managed, or cannot be managed
    */
   default void manage(ServiceId sid, boolean started) {
     throw new UnsupportedOperationException(sid + " cannot be managed");
   }
 
   /**
-   * Takes a guest that is about to be destroyed out of HA's resources, rules, start order and
-   * probes; one that stands nowhere there is fine.
+   * Removes a guest that is about to be destroyed from HA's resources, rules, start order and
+   * probes; an unreferenced guest is not an error.
    *
-   * @return what it was taken out of, in words
-   * @throws Refused when HA's files cannot be changed now
+   * @return descriptions of what it was removed from
+   * @throws Refused if HA's files cannot be changed now
    */
   List<String> forget(ServiceId sid) throws IOException;
 
   /**
-   * Whether the HA manager steers the guest now: it is managed, and HA is not disarmed in mode
-   * {@code ignore}, which leaves managed guests to their administrator.
+   * Whether the HA manager currently controls the guest: it is managed, and HA is not disarmed in
+   * mode {@code ignore}, which leaves managed guests to the administrator.
    */
   boolean steered(ServiceId sid) throws IOException;
 
   /**
-   * Why a managed guest that is not steered must not come up on this node; empty = it may. Nobody
-   * resets the node if it is lost, so the others must know that guests may run here.
+   * Why a managed guest that HA does not currently control must not start on this node; empty = it
+   * may. No watchdog resets the node if it is lost, so the other nodes must know that guests may
+   * run here.
    */
   Optional<String> obstacle(ServiceId sid) throws IOException;
 
   /**
-   * Sets the requested state of a managed guest; the HA manager carries it out.
+   * Sets the requested state of a managed guest; the HA manager applies it.
    *
-   * @throws Refused when it is not managed, or in error and not to be disabled
+   * @throws Refused if it is not managed, or is in error and the new state is not disabled
    */
   void request(ServiceId sid, RequestedState state);
 
   /**
-   * Orders the stop of a managed guest.
+   * Requests the stop of a managed guest.
    *
-   * @param timeoutSeconds it may take to shut down before it is ended by force; 0 = at once
+   * @param timeoutSeconds for the shutdown before a hard stop; 0 = immediately
    * @throws Refused as {@link #request}
    */
   void stop(ServiceId sid, int timeoutSeconds) throws IOException;
 
-  /** Why a request is not carried out at once, in words; empty = it is. */
+  /** Why a request is not executed immediately; empty = it is. */
   Optional<String> delay() throws IOException;
 
-  /** What to consider before a guest that HA does not steer is moved there; empty = nothing. */
+  /** A warning about migrating a guest that HA does not control to that node; empty = none. */
   default Optional<String> warning(NodeName target) throws IOException {
     return Optional.empty();
   }
 
   /**
-   * Orders the move of a managed guest, while it runs if it runs; the HA manager carries it out.
+   * Requests the migration of a managed guest, live if it is running; the HA manager executes it.
    *
-   * @return guests that will move with it
-   * @throws Refused when it is not steered, in error, the node is not online, or a guest on the
-   *     node must not meet it
+   * @return guests that will migrate with it
+   * @throws Refused if HA does not control it, it is in error, the node is not online, or a guest
+   *     on the node has negative affinity to it
    */
   List<ServiceId> move(ServiceId sid, NodeName target) throws IOException;
 }

@@ -12,10 +12,11 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * What moving a service means for others.
+ * The effect of a service's migration on other services.
  *
- * @param followers services that move with it
- * @param blockers services on the target that must not meet it: while there are any, it cannot move
+ * @param followers services that migrate with it
+ * @param blockers services on the target with negative affinity to it; any of them prevents the
+ *     migration
  */
 public record MigrationImpact(
     ServiceId sid, NodeName target, List<ServiceId> followers, List<ServiceId> blockers) {

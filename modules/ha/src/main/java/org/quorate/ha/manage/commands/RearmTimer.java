@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.quorate.ha.files.HaFiles;
 
 /**
- * When HA arms itself again after it was disarmed for a while. The time lies in {@code /etc/pve},
- * so that it holds whichever node is there by then.
+ * The time at which temporarily disarmed HA re-arms itself. It is stored in {@code /etc/pve}, so it
+ * takes effect whichever nodes are online then.
  */
 public final class RearmTimer {
 
@@ -32,7 +32,10 @@ public final class RearmTimer {
     files.tree().remove(FILE);
   }
 
-  /** Empty when nothing is planned; what cannot be read is overdue: HA is better armed. */
+  /**
+   * Empty if no re-arming is scheduled. An unreadable file counts as overdue, since armed is the
+   * safer state.
+   */
   public static Optional<Instant> due(HaFiles files) throws IOException {
     return files
         .tree()

@@ -16,7 +16,7 @@ import org.quorate.ha.rules.RulesFile;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 
-/** Groups that are rules by now: whoever names one, or leaves it, means the rule it became. */
+/** Handles groups that were converted to rules: joining or leaving such a group edits its rule. */
 final class GroupRules {
   private static final String GROUP = HaGroups.TYPE;
 
@@ -26,9 +26,7 @@ final class GroupRules {
     this.resources = resources;
   }
 
-  /**
-   * The properties for {@code resources.cfg}: a group that is a rule by now is not written there.
-   */
+  /** The properties for {@code resources.cfg}; a converted group is not written there. */
   Map<String, String> written(Map<String, String> properties) throws IOException {
     String group = properties.get(GROUP);
     if (group == null || resources.groupsConfig().section(group).isPresent()) {
@@ -48,9 +46,9 @@ final class GroupRules {
   }
 
   /**
-   * The rules when the service is in this group and in no other.
+   * The rules with the service in this group and no other.
    *
-   * @throws Refused when its rule could not hold, or another could not any more
+   * @throws Refused if its rule or another rule would become infeasible
    */
   RulesFile joining(RulesFile rules, ServiceId sid, String group) throws IOException {
     String id = LegacyGroups.PREFIX + group;
@@ -68,9 +66,9 @@ final class GroupRules {
   }
 
   /**
-   * The rules when the service is in no group; one that was about nothing else goes.
+   * The rules with the service in no group; a rule left without services is removed.
    *
-   * @throws Refused when another rule could not hold any more
+   * @throws Refused if another rule would become infeasible
    */
   RulesFile leaving(RulesFile rules, ServiceId sid) {
     return holding(rules, withoutGroups(rules, sid, ""), "");
@@ -104,7 +102,7 @@ final class GroupRules {
     return after;
   }
 
-  /** A group that has no rule since it has no services. */
+  /** A converted group that has no rule because it has no services. */
   private Optional<Group> migrated(String group) throws IOException {
     return resources.groupsConfig().section(group).isPresent()
         ? Optional.empty()
@@ -119,7 +117,7 @@ final class GroupRules {
         .map(NodeAffinityRule.class::cast);
   }
 
-  /** The group's rule, which is about nothing yet. */
+  /** The group's rule, still without services. */
   private static NodeAffinityRule rule(Group group) {
     return new NodeAffinityRule(
         LegacyGroups.PREFIX + group.id(),

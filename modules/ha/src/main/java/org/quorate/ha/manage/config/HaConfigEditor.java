@@ -21,8 +21,8 @@ import org.quorate.model.tree.TextDigest;
 import org.quorate.model.tree.Tree;
 
 /**
- * The HA manager's files as people change them: under the cluster's lock, in one step, and not when
- * they changed since they were read. A digest that is not given is not compared.
+ * Applies users' edits to the HA files: under the cluster lock, atomically, and only if the files
+ * are unchanged since they were read. The digest is compared only if one is given.
  */
 public final class HaConfigEditor {
   private final HaFiles files;
@@ -35,18 +35,18 @@ public final class HaConfigEditor {
     this.cluster = cluster;
   }
 
-  /** What becomes of a file. */
+  /** A transformation of a file. */
   @FunctionalInterface
   public interface Edit<T> {
     T of(T before) throws IOException;
   }
 
-  /** What is under HA management, and where it may be. */
+  /** The HA resources and their placement rules. */
   record Placement(SectionConfig resources, RulesFile rules) {}
 
   /**
-   * Both files or, when it is refused, none. The rules come first: cut off in between, the same
-   * edit once more completes it.
+   * Edits both files, or neither if the edit is refused. The rules are written first, so repeating
+   * an interrupted edit completes it.
    *
    * @param digest of the resources
    */

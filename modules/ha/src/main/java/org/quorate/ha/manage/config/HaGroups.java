@@ -16,8 +16,8 @@ import org.quorate.model.config.SectionConfig;
 import org.quorate.model.tree.TextDigest;
 
 /**
- * {@code ha/groups.cfg}: the groups of nodes that were there before rules. They are edited until
- * there are rules; the HA manager turns them into rules by itself.
+ * {@code ha/groups.cfg}: the legacy node groups that predate rules. They can be edited until rules
+ * exist; the HA manager converts them to rules automatically.
  */
 public final class HaGroups {
   public static final String TYPE = "group";
@@ -116,7 +116,7 @@ public final class HaGroups {
             });
   }
 
-  /** Groups are of the time before rules: where there are rules, there are no new groups. */
+  /** Groups are the legacy mechanism: no new groups are allowed once rules exist. */
   private void refuseOnceThereAreRules(String id, String nodes) throws IOException {
     if (resources.groupsAreRules()) {
       throw new Refused(

@@ -17,7 +17,7 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.config.Section;
 import org.quorate.model.tree.TextDigest;
 
-/** {@code ha/quorate-probes.cfg} as administrators read and change it, with what the probes see. */
+/** Lets administrators read and edit {@code ha/quorate-probes.cfg}, and shows the probe results. */
 public final class HaProbes {
   private final HaResources resources;
   private final ClusterView cluster;

@@ -31,9 +31,9 @@ import org.quorate.model.config.SectionConfig;
 import org.quorate.model.tree.TextDigest;
 import org.quorate.model.tree.Tree;
 
-/** {@code ha/resources.cfg} as people read and change it. */
+/** Lets administrators read and edit {@code ha/resources.cfg}. */
 public final class HaResources {
-  /** Properties that are numbers or flags; written and answered as numbers. */
+  /** Properties that are numbers or flags; written and returned as numbers. */
   private static final Set<String> NUMBERS =
       Set.of("max_restart", "max_relocate", "failback", "auto-rebalance", "max-replica-age");
 
@@ -70,9 +70,9 @@ public final class HaResources {
   }
 
   /**
-   * The real one.
+   * The production instance.
    *
-   * @param run this node's own state of the current boot: {@code /run/quorate}
+   * @param run this node's own state for the current boot: {@code /run/quorate}
    */
   public static HaResources of(
       Path etcPve, Path run, ClusterDaemon clusterFs, ClusterView cluster) {
@@ -168,7 +168,7 @@ public final class HaResources {
         });
   }
 
-  /** One that nobody would start again is refused now, not found out when its node is lost. */
+  /** Refuses a container that no node could recover now, rather than when its node fails. */
   static void refuseContainer(String parameter, ServiceId sid) {
     if (sid.type().equals("ct")) {
       throw Refused.parameter(
@@ -188,7 +188,7 @@ public final class HaResources {
                 : "remove it with 'ha-manager remove " + taken + "' before adding '" + sid + "'"));
   }
 
-  /** The state a change asks for; setting it back asks for the default. */
+  /** The state that an edit requests; deleting the property requests the default. */
   private static Optional<RequestedState> requested(
       Map<String, String> properties, List<String> delete) {
     return delete.contains(STATE)
@@ -243,10 +243,10 @@ public final class HaResources {
   }
 
   /**
-   * Takes a guest that is about to be destroyed out of everything HA knows of guests: resources,
-   * rules, start order and probes. Files that do not name it are not touched.
+   * Removes a guest that is about to be destroyed from all HA configuration: resources, rules,
+   * start order and probes. Files that do not reference it are not touched.
    *
-   * @return what it was taken out of, in words
+   * @return descriptions of what it was removed from
    */
   public List<String> forget(ServiceId sid) throws IOException {
     List<String> left = new ArrayList<>();
@@ -296,7 +296,7 @@ public final class HaResources {
     return section(sid).filter(section -> !isIgnored(section)).isPresent();
   }
 
-  /** Whether the guest stands in the file, wherever it is and whatever is asked of it. */
+  /** Whether the guest is listed in the file, regardless of its node and requested state. */
   boolean configured(ServiceId sid) {
     return section(sid).isPresent();
   }

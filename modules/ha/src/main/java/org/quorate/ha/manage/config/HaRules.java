@@ -28,9 +28,9 @@ import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.tree.TextDigest;
 
-/** {@code ha/rules.cfg} as administrators read and change it. */
+/** Lets administrators read and edit {@code ha/rules.cfg}. */
 public final class HaRules {
-  /** Properties that are flags; answered as numbers. */
+  /** Properties that are flags; returned as numbers. */
   private static final Set<String> FLAGS = Set.of("strict", "disable");
 
   private static final String NOT_THIS_TYPE = "is not a property of rules of type ";
@@ -96,7 +96,7 @@ public final class HaRules {
                         ? (Object) (Flag.isOn(value) ? 1 : 0)
                         : value));
     if (row.containsKey("disable")) {
-      row.put("disable", 1); // whatever stands there disables
+      row.put("disable", 1); // any value disables the rule
     }
     String problem = problems.get(section.id());
     if (problem != null) {
@@ -156,7 +156,7 @@ public final class HaRules {
             });
   }
 
-  /** Rules and groups do not mix: the HA manager makes rules of the groups first. */
+  /** Rules and groups do not mix: the HA manager must convert the groups to rules first. */
   private void refuseWhileThereAreGroups() throws IOException {
     if (!resources.groupsConfig().sections().isEmpty()) {
       throw new Refused(
@@ -169,7 +169,7 @@ public final class HaRules {
     return file.section(id).orElseThrow(() -> new Refused("HA rule '" + id + "' does not exist"));
   }
 
-  /** The rule of what is given and, where nothing is given, what the section says. */
+  /** Builds the rule from the given properties, with the section's values as defaults. */
   private static Rule rule(
       String id, String type, @Nullable Section before, Map<String, String> given) {
     Properties properties = new Properties(before, given);
@@ -193,7 +193,7 @@ public final class HaRules {
     };
   }
 
-  /** What a rule is made of. */
+  /** The properties of a rule. */
   private record Properties(@Nullable Section before, Map<String, String> given) {
     Optional<String> get(String key) {
       String value = given.get(key);
@@ -230,8 +230,8 @@ public final class HaRules {
   }
 
   /**
-   * The file with the rule, if it can hold and the nodes and resources that it did not name before
-   * exist.
+   * The file with the rule, provided that it is feasible and its newly referenced nodes and
+   * resources exist.
    */
   private RulesFile accepted(RulesFile file, Rule rule) throws IOException {
     @Nullable Rule before = file.rule(rule.id()).orElse(null);
@@ -271,7 +271,7 @@ public final class HaRules {
     throw Refused.parameter("resources", "'" + sid + "' " + why);
   }
 
-  /** What makes rules void, by rule. */
+  /** Why rules are infeasible, by rule. */
   static Map<String, String> infeasible(RulesFile file, Set<NodeName> members) {
     Map<String, String> problems = new LinkedHashMap<>();
     for (Finding finding : Compilation.of(file.rules(), members).dropped()) {
@@ -281,9 +281,9 @@ public final class HaRules {
   }
 
   /**
-   * Refuses what an edit makes of the rules when one of those it concerns is void.
+   * Refuses an edit if it leaves one of the affected rules infeasible.
    *
-   * @param parameter of the edit, which is to blame
+   * @param parameter the edit's parameter to name in the error
    */
   static void refuseInfeasible(
       String parameter, RulesFile after, Set<NodeName> members, Predicate<String> concerned) {

@@ -15,7 +15,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Sites;
 
-/** The sites file as administrators read and change it. */
+/** Lets administrators read and edit the sites file. */
 public final class HaSites {
   private final HaResources resources;
 

@@ -12,7 +12,7 @@ import org.quorate.ha.order.OrderRule;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileNotice;
 
-/** The start order as administrators read and change it. */
+/** Lets administrators read and edit the start order. */
 public final class HaStartOrder {
   private final HaResources resources;
 

@@ -25,7 +25,7 @@ import org.quorate.ha.files.HaFiles;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 
-/** The answers of the methods that switch nothing: one row for each switch of a node. */
+/** The results of the methods that do not switch power: one row for each switch of a node. */
 public final class FenceDeviceReports {
   /** Older BMCs accept only 3 (SHA-1); OpenBMC and newer Intel boards only 17 (SHA-256). */
   private static final List<String> IPMI_CIPHERS = List.of("17", "3");
@@ -87,7 +87,7 @@ public final class FenceDeviceReports {
     return new FenceFile(control.files().tree().read(HaFiles.FENCE).orElse("")).entries();
   }
 
-  /** The node's connections that a bad line keeps from being used. */
+  /** The node's connections that are disabled by an invalid line. */
   private static List<Map<String, Object>> disabled(
       NodeName node, FenceConfig config, List<FenceEntry> entries) {
     List<Map<String, Object>> rows = new ArrayList<>();
@@ -198,10 +198,10 @@ public final class FenceDeviceReports {
   }
 
   /**
-   * Asks the fence devices of all nodes for their power, and records the checks.
+   * Queries the power state from the fence devices of all nodes, and records the checks.
    *
-   * @param say hears of each device and each node without one
-   * @return whether all devices answered
+   * @param say receives a line for each device and each node without one
+   * @return whether all devices responded
    */
   public boolean checkAll(List<ClusterNode> nodes, Consumer<String> say)
       throws IOException, InterruptedException {

@@ -27,9 +27,9 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 
-/** {@code ha/fence.cfg} as administrators read and change it, and whether the devices answer. */
+/** Lets administrators read and edit {@code ha/fence.cfg}, and test whether the devices respond. */
 public final class HaFenceDevices {
-  /** Where secrets are kept that were given here; below {@code priv}, which only root can read. */
+  /** The directory for secrets entered here; below {@code priv}, which only root can read. */
   private static final String SECRETS = "fence/";
 
   private final HaResources resources;
@@ -56,9 +56,9 @@ public final class HaFenceDevices {
   }
 
   /**
-   * What is to be changed of a device; null = it stays.
+   * The changes to a device; null = unchanged.
    *
-   * @param options as the file has them; secrets that are not among them stay
+   * @param options in the file's format; secrets that are not listed are kept
    * @param nodes "node1", or "node1/3" on plug 3
    */
   public record Update(
@@ -212,7 +212,7 @@ public final class HaFenceDevices {
     }
   }
 
-  /** What was written about a connection that stays is kept. */
+  /** Keeps the existing settings of a connection that remains. */
   private List<FenceEntry.Connection> connections(FenceEntry entry, List<String> places) {
     List<FenceEntry.Connection> connections = new ArrayList<>();
     for (String place : new LinkedHashSet<>(places)) {
@@ -287,7 +287,7 @@ public final class HaFenceDevices {
     return rows;
   }
 
-  /** Changes the given settings of a node or of the cluster, and tells those in force. */
+  /** Changes the given settings of a node or of the cluster, and returns the effective ones. */
   public Map<String, Object> options(Optional<NodeName> node, Map<String, String> changes)
       throws IOException {
     node.ifPresent(name -> resources.refuseUnknown(name, "node"));

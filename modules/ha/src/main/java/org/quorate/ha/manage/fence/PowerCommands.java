@@ -26,12 +26,12 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 
-/** The operator's commands that change a node's power or what is known of it. */
+/** The operator's commands that change a node's actual or recorded power state. */
 public final class PowerCommands {
   /** Power supplies must discharge, and BMCs ignore an "on" right after an "off". */
   public static final Duration OFF_TIME = Duration.ofSeconds(5);
 
-  /** The node gives up a drill so long after its watchdog should have fired. */
+  /** The node aborts a drill this long after its watchdog should have fired. */
   private static final Duration WATCHDOG_MARGIN = Duration.ofSeconds(15);
 
   /** A BMC answers up to about three minutes after it got power. */
@@ -67,7 +67,10 @@ public final class PowerCommands {
     return Math.round(time.toMillis() / 100.0) / 10.0;
   }
 
-  /** Needs no quorum, which it may restore, and no verification: an outlet that is off has none. */
+  /**
+   * Powers a node on. This needs no quorum, which it may restore, and no verification, which an
+   * outlet that is off cannot have.
+   */
   public Map<String, Object> on(NodeName node) throws IOException, InterruptedException {
     List<FenceSwitch> switches = FenceDeviceReports.switches(control.files().fence(), node);
     switchOn(node, switches, "cannot power on " + node);
@@ -78,7 +81,8 @@ public final class PowerCommands {
       throws IOException, InterruptedException {
     boolean wasAbsent = !control.membership().isMember(node);
     List<NodePower.Answer> answers = awaitBmcs(node, control.power().on(switches, () -> false));
-    if (wasAbsent && control.membership().isMember(node)) { // it runs, whatever its BMC says
+    if (wasAbsent
+        && control.membership().isMember(node)) { // the node is running, whatever its BMC reports
       List<FenceSwitch> booting = mayBeBooting(answers);
       answers = answers.stream().filter(one -> !booting.contains(one.device())).toList();
     }

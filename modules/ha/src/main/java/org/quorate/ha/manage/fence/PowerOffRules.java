@@ -22,7 +22,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.Flag;
 
-/** What speaks against cutting a node's power; "off", "cycle" and "drill" all ask here. */
+/** The objections to powering off a node; "off", "cycle" and "drill" all check them. */
 final class PowerOffRules {
   /** More guests are only counted. */
   private static final int NAMED_MAX = 8;
@@ -39,7 +39,7 @@ final class PowerOffRules {
   private final HaFiles files;
   private final ClusterView cluster;
 
-  /** Beside Proxmox VE nobody publishes the vote. One that is unknown is not counted on. */
+  /** On Proxmox VE hosts no daemon publishes the vote. An unknown vote is not counted. */
   private final IntPredicate hasDeviceVote;
 
   PowerOffRules(HaFiles files, ClusterView cluster, IntPredicate hasDeviceVote) {

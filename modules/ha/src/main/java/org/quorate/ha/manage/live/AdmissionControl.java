@@ -21,20 +21,25 @@ import org.quorate.model.ServiceId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How many nodes may be lost, and who would make it fewer than was promised. */
+/**
+ * Computes the failover capacity, and checks whether a start would reduce it below the configured
+ * number of node failures.
+ */
 public final class AdmissionControl {
   private static final Logger LOG = LoggerFactory.getLogger(AdmissionControl.class);
 
-  /** Lists ask every few seconds; what a cluster can bear changes slowly and costs to find out. */
+  /**
+   * Status lists poll every few seconds; the capacity changes slowly and is expensive to compute.
+   */
   private static final Duration KEPT = Duration.ofSeconds(10);
 
-  /** How long a list waits for a new answer; thousands of guests take longer. */
+  /** How long a status list waits for a new result; thousands of guests take longer. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-  /** More nodes are of no interest, unless they were promised. */
+  /** More node failures are simulated only if the configuration requires them. */
   private static final int NODES_OF_INTEREST = 2;
 
-  /** Finding out takes at most this part of a processor's time. */
+  /** Limits the computation to one part in this many of a CPU's time. */
   private static final int SHARE = 20;
 
   private record Known(Capacity capacity, long atNs, long tookNs) {
@@ -55,8 +60,8 @@ public final class AdmissionControl {
   }
 
   /**
-   * @param nanos the monotonic clock by which answers age
-   * @param patience how long a list waits for a new answer
+   * @param nanos the monotonic clock for the age of results
+   * @param patience how long a status list waits for a new result
    */
   public AdmissionControl(
       HaFiles files, ClusterView cluster, LongSupplier nanos, Duration patience) {
@@ -71,9 +76,10 @@ public final class AdmissionControl {
   }
 
   /**
-   * The last answer. An old one is renewed, and waited for unless that took too long last time.
+   * The last result. A stale result is recomputed, and the call waits for that unless it took too
+   * long last time.
    *
-   * @return empty when there is none yet
+   * @return empty if there is no result yet
    */
   private Optional<Known> capacity() throws InterruptedException {
     Known last = known;
@@ -127,9 +133,10 @@ public final class AdmissionControl {
   }
 
   /**
-   * Looks at a guest that is about to be started.
+   * Checks a guest that is about to be started.
    *
-   * @throws Refused when that breaks the promise and is to be refused
+   * @throws Refused if the start violates the configured failover capacity and violations are
+   *     refused
    */
   public void admit(ServiceId sid) {
     Optional<String> objection;
@@ -168,7 +175,7 @@ public final class AdmissionControl {
     return data;
   }
 
-  /** The capacity for people; {@code broken promise} comes first where there is one. */
+  /** The capacity for display, followed by the configured requirement and whether it is met. */
   static String sentence(Capacity capacity, FailoverTarget promise) {
     String promised =
         promise.nodes() == 0
@@ -179,7 +186,7 @@ public final class AdmissionControl {
     return capacity.sentence() + promised;
   }
 
-  /** For a list, which must not wait. */
+  /** The capacity for a status list, which must not block. */
   public String status() throws InterruptedException {
     try {
       FailoverTarget promise = files.promise();

@@ -25,17 +25,17 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Which guests still run on a node that is to be emptied, and which of them will not leave. */
+/** Lists the guests that still run on a node being evacuated, and which of them will not leave. */
 public final class Evacuation {
   private final HaFiles files;
   private final ClusterView cluster;
   private final Obstacles obstacles;
 
-  /** What keeps a guest itself from another node: disks and devices that only its host has. */
+  /** Finds what prevents a guest's migration to another node: local disks and devices. */
   @FunctionalInterface
   public interface Obstacles {
     /**
-     * One sentence each; empty = it can go there.
+     * One sentence per obstacle; empty = it can migrate there.
      *
      * @param config the text of its configuration
      */
@@ -43,14 +43,14 @@ public final class Evacuation {
   }
 
   /**
-   * A guest that runs there.
+   * A guest that runs on the node.
    *
-   * @param why it is there still, as a phrase
-   * @param stays it does not leave by itself
-   * @param managed the HA manager looks after it
+   * @param why a phrase that explains why it is still there
+   * @param stays it does not leave automatically
+   * @param managed it is under HA management
    */
   public record Guest(ServiceId sid, String why, boolean stays, boolean managed) {
-    /** The guest with its reason, as in a list. */
+    /** The guest and its reason, as a list item. */
     String phrase() {
       return sid.name() + (why.startsWith("is ") ? " " : ": ") + why;
     }
@@ -91,7 +91,9 @@ public final class Evacuation {
     return left;
   }
 
-  /** What keeps a guest that runs from a live migration to the target; empty for a stopped one. */
+  /**
+   * What prevents the live migration of a running guest to the target; empty for a stopped guest.
+   */
   public List<String> liveMigrationObstacles(ServiceId sid, NodeName target) throws IOException {
     NodeName home = files.homes().get(sid);
     if (home == null
@@ -134,7 +136,7 @@ public final class Evacuation {
         : new Guest(sid, why, true, true);
   }
 
-  /** What keeps it from every other node; empty when one can take it. */
+  /** What prevents its migration to every other node; empty if some node can take it. */
   private String held(Situation situation, NodeName node, ServiceId sid, String text)
       throws IOException {
     SortedSet<NodeName> others = new TreeSet<>(situation.online());
@@ -177,8 +179,8 @@ public final class Evacuation {
   }
 
   /**
-   * How far it is, in the words of {@code ha-manager status}: the node is in maintenance when
-   * nothing of the HA manager runs there any more.
+   * The progress as shown by {@code ha-manager status}: the node is in maintenance once no HA
+   * service runs on it.
    */
   public static String words(List<Guest> left) {
     String state =

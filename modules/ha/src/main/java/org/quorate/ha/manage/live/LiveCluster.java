@@ -76,7 +76,7 @@ public final class LiveCluster implements SituationFiles.Live {
         : Optional.empty();
   }
 
-  /** A node that is gone runs nothing that matters; one that told nothing is not known. */
+  /** Empty if the node is offline, or has published nothing. */
   @Override
   public Optional<Boolean> running(ServiceId sid, NodeName home) {
     return online(home).orElse(false)

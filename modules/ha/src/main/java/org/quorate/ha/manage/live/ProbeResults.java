@@ -16,7 +16,7 @@ public final class ProbeResults {
   /** A guest as the node that runs it sees it. */
   public record Observation(NodeName node, PublishedHealth guest) {}
 
-  /** What the nodes that are there show. */
+  /** The results published by the online nodes. */
   public static Map<ServiceId, Observation> seen(ClusterView cluster) {
     Map<ServiceId, Observation> seen = new TreeMap<>();
     for (ClusterNode node : cluster.info().nodes()) {

@@ -24,7 +24,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Which guests do not run as their HA record says, by what the nodes publish. */
+/** Finds guests whose published state contradicts their HA record. */
 final class Downtimes {
 
   private final HaFiles files;
@@ -33,10 +33,10 @@ final class Downtimes {
   private final long nowSeconds;
   private final Map<NodeName, StartReport> reports = new HashMap<>();
 
-  /** Whether each node's LRM is silent; filled as they are asked about. */
+  /** Whether each node's LRM is unresponsive; filled on demand. */
   private final Map<NodeName, Boolean> silent = new HashMap<>();
 
-  /** As of this moment. */
+  /** Uses the current state. */
   Downtimes(HaFiles files, ClusterView cluster, Instant now) {
     this.files = files;
     this.cluster = cluster;
@@ -87,7 +87,7 @@ final class Downtimes {
     try {
       return files.lrmStatus(node).map(LrmStatus::timestampSeconds).orElse(0L);
     } catch (InvalidInput broken) {
-      return 0; // the row of that LRM says so
+      return 0; // that LRM's status row reports the error
     }
   }
 }

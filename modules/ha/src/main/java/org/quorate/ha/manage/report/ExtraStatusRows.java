@@ -50,7 +50,7 @@ final class ExtraStatusRows {
     return row;
   }
 
-  /** Guests that are looked at: how they are, and why nothing is done, if so. */
+  /** The probed guests: their health, and the reason if no action is taken. */
   private List<Map<String, Object>> probes() {
     List<Map<String, Object>> rows = new ArrayList<>();
     ProbeResults.seen(cluster).forEach((sid, seen) -> rows.add(probe(seen.node(), seen.guest())));

@@ -46,7 +46,7 @@ import org.quorate.model.ServiceId;
 
 /** Explanations and forecasts of this cluster as it is now. */
 public final class HaInsights {
-  /** A master that was not heard of for longer decides nothing now. */
+  /** A master without a heartbeat for longer counts as inactive. */
   private static final long SILENT_SECONDS = 30;
 
   private final HaFiles files;
@@ -63,7 +63,7 @@ public final class HaInsights {
     return new SituationFiles(files).read(new LiveCluster(cluster));
   }
 
-  /** Foreign daemons in the cluster work in rounds. */
+  /** Foreign daemons in the cluster react only in periodic rounds. */
   ForecastTimings pace() {
     return cluster.info().foreign() ? ForecastTimings.ROUNDS : ForecastTimings.WATCHING;
   }
@@ -145,13 +145,13 @@ public final class HaInsights {
           lost.put(node.name(), Math.max(0, since / 1000));
         }
       } catch (InvalidInput broken) {
-        continue; // the HA manager's log names it
+        continue; // the HA manager logs the error
       }
     }
     return lost;
   }
 
-  /** What all nodes remember of the service. */
+  /** The service's history from all nodes. */
   private List<PastDecision> past(ServiceId sid) {
     List<PastDecision> all = new ArrayList<>();
     for (ClusterNode node : cluster.info().nodes()) {
@@ -200,10 +200,10 @@ public final class HaInsights {
   }
 
   /**
-   * What the loss of these nodes would mean; without any, the loss of each node that is there, then
-   * of each site.
+   * Forecasts the failure of these nodes. If none is given, forecasts the failure of each online
+   * node, then of each site.
    *
-   * @param lose nodes, or sites for all of theirs
+   * @param lose node names, or site names for all their nodes
    * @throws Refused for a node that is not in the cluster
    */
   public List<Map<String, Object>> forecasts(List<String> lose) throws IOException {

@@ -58,7 +58,7 @@ public final class HaRecords {
     return data(StatusJson.text(status));
   }
 
-  /** The file's own text: no field can be forgotten. */
+  /** Uses the file's own text, so that no field can be omitted. */
   private static Map<String, Object> data(String text) {
     return JsonMapper.shared().readValue(text, new TypeReference<>() {});
   }

@@ -43,9 +43,9 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
 
-/** The rows of {@code ha-manager status}, one fact each, as Proxmox VE words them. */
+/** The rows of {@code ha-manager status}, one fact each, in Proxmox VE's wording. */
 public final class HaStatus {
-  /** A status that was not renewed for longer is old: its writer may be dead. */
+  /** A status that was not renewed for longer is stale: its writer may be dead. */
   static final long STALE_SECONDS = 30;
 
   /** A timestamp further in the future means that two nodes' clocks differ. */
@@ -107,7 +107,7 @@ public final class HaStatus {
     return rows;
   }
 
-  /** A part of the configuration that has no effect, or another than its writer may think. */
+  /** A row for a part of the configuration that has no effect, or an unexpected one. */
   private Map<String, Object> notice(FileNotice notice) {
     String id = "notice:" + notice.file() + ":" + notice.line();
     Map<String, Object> row = row("notice", id, cluster.node(), notice.toString());
@@ -130,7 +130,7 @@ public final class HaStatus {
     return lrms;
   }
 
-  /** One fact. */
+  /** One status row. */
   static Map<String, Object> row(String type, String id, NodeName node, String status) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("type", type);
@@ -160,7 +160,9 @@ public final class HaStatus {
     return row;
   }
 
-  /** A master that has nothing to manage gives its lock and watchdog back and falls silent. */
+  /**
+   * A master with nothing to manage releases its lock and watchdog, and stops updating its status.
+   */
   private boolean isIdle(ManagerStatus status) {
     NodeName master = status.masterNode();
     return master != null
@@ -209,7 +211,7 @@ public final class HaStatus {
     return row;
   }
 
-  /** What the node tells of its watchdog and profile; nothing of who is away or foreign. */
+  /** The node's published watchdog state and profile; empty for an offline or foreign node. */
   private Optional<Map<String, Object>> watchdog(ClusterNode node) {
     return view.published(node.name(), WatchdogState.KEY)
         .filter(text -> node.member())
@@ -270,7 +272,7 @@ public final class HaStatus {
     return rows;
   }
 
-  /** A row of its own, so that the service's keeps its form. */
+  /** A separate row, so that the service's row keeps its format. */
   private static Map<String, Object> down(ServiceId sid, NodeName node, Downtime downtime) {
     Map<String, Object> row =
         row("down", "down:" + sid, node, sid + " (" + node + ", " + downtime.why() + ")");
@@ -287,7 +289,7 @@ public final class HaStatus {
       try {
         sections.put(new ServiceId(section.type(), section.id()), section);
       } catch (InvalidInput notAService) {
-        continue; // the HA manager's log names it
+        continue; // the HA manager logs the error
       }
     }
     return sections;
@@ -325,7 +327,7 @@ public final class HaStatus {
     return row;
   }
 
-  /** The state in the administrator's words. */
+  /** The state as shown to administrators. */
   static String shown(@Nullable ServiceRecord record, @Nullable ServiceConfig config) {
     if (config == null) {
       return "deleting";

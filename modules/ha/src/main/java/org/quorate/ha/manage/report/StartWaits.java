@@ -12,14 +12,16 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 
-/** Which starts wait for others, by the word of the nodes that are to do them. */
+/** The starts that wait for other services, as reported by the nodes that will perform them. */
 final class StartWaits {
   private StartWaits() {}
 
   /** A wait and the node that is to start the guest. */
   record Observation(NodeName node, StartWait start) {}
 
-  /** What nodes that are there show; what a node showed before it lost the guest is left out. */
+  /**
+   * The waits published by online nodes; entries for guests that a node no longer has are omitted.
+   */
   static List<Observation> seen(ClusterView cluster, ManagerStatus status) {
     List<Observation> waits = new ArrayList<>();
     for (ClusterNode node : cluster.info().nodes()) {

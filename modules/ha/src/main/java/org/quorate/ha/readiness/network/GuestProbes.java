@@ -18,14 +18,17 @@ import org.quorate.model.tls.UnverifiedTls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks at guests as their users would; a delay is not looked at, its time must have passed. */
+/**
+ * Probes guests as their clients would. A delay is not checked here: its time must already have
+ * passed.
+ */
 public final class GuestProbes implements Readiness, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GuestProbes.class);
 
-  /** Who serves answers sooner. */
+  /** A healthy service responds sooner. */
   static final Duration LIMIT = Duration.ofSeconds(3);
 
-  /** What quorate-api may take beside the agent: nothing, unless it hangs. */
+  /** The time that quorate-api may take in addition to the agent; it needs none unless it hangs. */
   private static final Duration BESIDE_THE_AGENT = Duration.ofSeconds(10);
 
   private static final int OK_MIN = 200;
@@ -34,27 +37,27 @@ public final class GuestProbes implements Readiness, AutoCloseable {
   private final Agent agent;
   private final HttpClient http;
 
-  /** Asks the agent in a guest. */
+  /** Pings a guest agent. */
   @FunctionalInterface
   public interface Agent {
     /**
-     * Returns when it answered.
+     * Returns when the agent has responded.
      *
-     * @param limit for its answer, in whole seconds
-     * @throws LocalApi.Refused when it does not answer
-     * @throws IOException when it could not be asked
+     * @param limit the response timeout, in whole seconds
+     * @throws LocalApi.Refused if the agent does not respond
+     * @throws IOException if the request could not be made
      */
     void ping(ServiceId guest, Duration limit) throws IOException, InterruptedException;
   }
 
-  /** Agents are asked by way of quorate-api. */
+  /** Pings agents through quorate-api. */
   public GuestProbes(LocalApi api, NodeName self) {
     this((guest, limit) -> ping(api, self, guest, limit));
   }
 
   public GuestProbes(Agent agent) {
     this.agent = agent;
-    // Nothing secret is said, and whoever answers answers for "it serves".
+    // No secret is sent, and any responder shows that the service is up.
     this.http =
         HttpClient.newBuilder().connectTimeout(LIMIT).sslContext(UnverifiedTls.context()).build();
   }
@@ -73,11 +76,12 @@ public final class GuestProbes implements Readiness, AutoCloseable {
   }
 
   /**
-   * Looks once.
+   * Probes once.
    *
-   * @param limit for a connection and for an answer over it, in whole seconds for the agent
-   * @throws LocalApi.Refused when quorate-api said that the agent does not answer
-   * @throws IOException otherwise, saying why there was no answer
+   * @param limit the timeout for the connection and for the response, in whole seconds for the
+   *     agent
+   * @throws LocalApi.Refused if quorate-api reports that the agent does not respond
+   * @throws IOException for any other failure, with the reason
    */
   public boolean look(ServiceId guest, Probe probe, Duration limit)
       throws IOException, InterruptedException {

@@ -14,7 +14,10 @@ import org.quorate.ha.takeover.Preconditions;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 
-/** Hands this host's HA from Proxmox VE's manager to Quorate's and back, if nothing forbids it. */
+/**
+ * Hands this host's HA from Proxmox VE's manager to Quorate's and back, if the preconditions are
+ * met.
+ */
 public final class HostHandover {
   private final HaFiles files;
   private final ClusterView cluster;
@@ -33,8 +36,8 @@ public final class HostHandover {
   /**
    * Hands this node's HA to Quorate's manager.
    *
-   * @param say hears of notes and steps
-   * @throws Refused with all that is against it: nothing was changed
+   * @param say receives notes and steps
+   * @throws Refused listing all obstacles; nothing was changed
    */
   public void takeOver(Consumer<String> say) throws IOException, InterruptedException {
     Handover handover = new Handover(new Systemd(), say);
@@ -63,7 +66,10 @@ public final class HostHandover {
     giveStatesBack(say);
   }
 
-  /** A program that outlived the manager which called it has nobody who sets the state back. */
+  /**
+   * Restores held states: nothing else does so for a program that outlived the manager that called
+   * it.
+   */
   private void giveStatesBack(Consumer<String> say) throws InterruptedException {
 
     try {

@@ -23,7 +23,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.process.Program;
 
-/** Looks at a host and its cluster before the node's HA changes hands. */
+/** Inspects a host and its cluster before an HA handover. */
 public final class HostInspector {
   /** {@code pve-manager/8.4.1/2a5fa54a8503f96d (running kernel: …)}. */
   private static final Pattern VERSION =
@@ -41,10 +41,10 @@ public final class HostInspector {
   }
 
   /**
-   * Looks.
+   * Inspects the host.
    *
-   * @throws IOException when {@code /etc/pve} cannot be read
-   * @throws InvalidInput when the manager's status is broken
+   * @throws IOException if {@code /etc/pve} cannot be read
+   * @throws InvalidInput if the manager status is invalid
    */
   public HostFacts look(ClusterInfo info) throws IOException, InterruptedException {
     return new HostFacts(

@@ -6,7 +6,7 @@ import java.util.List;
 import org.quorate.ha.takeover.Units;
 import org.quorate.model.process.Program;
 
-/** By {@code systemctl}; see systemctl(1). */
+/** Controls units with {@code systemctl}; see systemctl(1). */
 public final class Systemd implements Units {
 
   @Override

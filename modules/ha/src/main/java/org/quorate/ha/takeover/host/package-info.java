@@ -1,4 +1,4 @@
-/** The units of a host with systemd, and what is seen of its HA. */
+/** The systemd units of a host, and the inspection of its HA state. */
 @NullMarked
 package org.quorate.ha.takeover.host;
 
