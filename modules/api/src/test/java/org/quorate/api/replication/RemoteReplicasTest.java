@@ -18,7 +18,7 @@ import org.quorate.guest.GuestSettings;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
-import org.quorate.guest.replication.files.Holdings;
+import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.nodes.Arrival;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
@@ -41,7 +41,7 @@ class RemoteReplicasTest {
           VolumeId.parse("local:100/vm-100-disk-0.raw"), DiskFormat.RAW, 1 << 20, Basis.REST);
 
   @TempDir private Path dir;
-  private Holdings holdings;
+  private ReplicaRecords holdings;
   private ReplicaHost host;
 
   @BeforeEach
@@ -49,7 +49,7 @@ class RemoteReplicasTest {
     Path pve = Files.createDirectories(dir.resolve("pve"));
     GuestSettings settings =
         GuestSettings.of(NODE2, pve, dir.resolve("run")).withState(dir.resolve("state"));
-    holdings = new Holdings(settings.replicas());
+    holdings = new ReplicaRecords(settings.replicas());
     Files.writeString(
         pve.resolve("storage.cfg"), "dir: local\n\tpath " + dir + "\n\tcontent images\n");
     Files.write(

@@ -4,7 +4,7 @@ import java.io.IOException;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.LoggedProgress;
-import org.quorate.guest.migration.files.Marks;
+import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.Refused;
@@ -20,14 +20,14 @@ public final class ExitWatcher {
   private final GuestLocker locker;
   private final QemuProcesses processes;
   private final RuntimeCleanup cleanup;
-  private final Marks marks;
+  private final MigrationRecords marks;
 
   public ExitWatcher(
       PostStopHooks postStops,
       GuestLocker locker,
       QemuProcesses processes,
       RuntimeCleanup cleanup,
-      Marks marks) {
+      MigrationRecords marks) {
     this.postStops = postStops;
     this.locker = locker;
     this.processes = processes;

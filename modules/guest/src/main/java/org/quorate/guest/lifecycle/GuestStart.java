@@ -27,7 +27,7 @@ import org.quorate.guest.edit.GuestEdit;
 import org.quorate.guest.hotplug.qmp.ChangingQemu;
 import org.quorate.guest.launch.LaunchPlanner;
 import org.quorate.guest.migration.Incoming;
-import org.quorate.guest.migration.files.Marks;
+import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.qmp.ReceivingQemu;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.OwnScope;
@@ -69,7 +69,7 @@ public final class GuestStart {
   private final PostStopHooks postStops;
   private final QemuProcesses processes;
   private final RuntimeCleanup cleanup;
-  private final Marks marks;
+  private final MigrationRecords marks;
   private final CloudInit seeds;
   private final LaunchPlanner launches;
   private final Hibernation hibernation;
@@ -93,7 +93,7 @@ public final class GuestStart {
       PostStopHooks postStops,
       QemuProcesses processes,
       RuntimeCleanup cleanup,
-      Marks marks,
+      MigrationRecords marks,
       CloudInit seeds,
       LaunchPlanner launches,
       Hibernation hibernation,

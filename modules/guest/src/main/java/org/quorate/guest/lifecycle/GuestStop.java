@@ -15,7 +15,7 @@ import org.quorate.guest.HookScript;
 import org.quorate.guest.cleanup.PostStopHooks;
 import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.migration.files.Marks;
+import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
@@ -36,7 +36,7 @@ public final class GuestStop {
   private final QemuProcesses processes;
   private final RuntimeCleanup cleanup;
   private final BootQueue bootQueue;
-  private final Marks marks;
+  private final MigrationRecords marks;
 
   public GuestStop(
       GuestSettings settings,
@@ -48,7 +48,7 @@ public final class GuestStop {
       QemuProcesses processes,
       RuntimeCleanup cleanup,
       BootQueue bootQueue,
-      Marks marks) {
+      MigrationRecords marks) {
     this.settings = settings;
     this.store = store;
     this.storages = storages;

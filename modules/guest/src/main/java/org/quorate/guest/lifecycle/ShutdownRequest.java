@@ -9,7 +9,7 @@ import org.quorate.guest.ConfigStore;
 import org.quorate.guest.agent.AgentChannel;
 import org.quorate.guest.agent.GuestAgent;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.migration.files.Marks;
+import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.monitor.PauseState;
 import org.quorate.guest.monitor.PauseTracker;
 import org.quorate.guest.monitor.StatusReader;
@@ -27,7 +27,7 @@ record ShutdownRequest(
     ConfigStore store,
     RunFiles runFiles,
     QemuProcesses processes,
-    Marks marks,
+    MigrationRecords marks,
     VmId vmid,
     Progress progress) {
   /** For the agent to answer, and to refuse; success has no answer. */

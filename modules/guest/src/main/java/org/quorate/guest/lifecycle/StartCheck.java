@@ -29,7 +29,7 @@ import org.quorate.guest.qemu.HugePages;
 import org.quorate.guest.qemu.Launch;
 import org.quorate.guest.qemu.Need;
 import org.quorate.guest.qemu.Tap;
-import org.quorate.guest.replication.files.Holdings;
+import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.runtime.QemuProcesses;
@@ -151,7 +151,7 @@ public final class StartCheck {
       VmId vmid, SortedMap<String, String> values, Optional<VolumeId> state)
       throws IOException, InterruptedException {
     List<VolumeId> arriving =
-        new Holdings(settings.replicas())
+        new ReplicaRecords(settings.replicas())
             .read(vmid).arriving().stream().map(CopiedDisk::volume).toList();
     List<StartObstacle> found = new ArrayList<>();
     for (var probed : storages.probe().probe(needed(values, state), LIMIT).entrySet()) {

@@ -16,7 +16,7 @@ import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.hotplug.qmp.ChangingQemu;
 import org.quorate.guest.launch.LaunchPlanner;
-import org.quorate.guest.migration.files.Marks;
+import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.InvalidInput;
@@ -34,12 +34,12 @@ public final class Balloons {
 
   private final ConfigStore store;
   private final QemuProcesses processes;
-  private final Marks marks;
+  private final MigrationRecords marks;
 
   /** Guests that have all of theirs as far as is known: asked again when the host is short. */
   private final Set<VmId> whole = new HashSet<>();
 
-  public Balloons(ConfigStore store, QemuProcesses processes, Marks marks) {
+  public Balloons(ConfigStore store, QemuProcesses processes, MigrationRecords marks) {
     this.store = store;
     this.processes = processes;
     this.marks = marks;

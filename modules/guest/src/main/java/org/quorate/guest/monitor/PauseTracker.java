@@ -20,7 +20,7 @@ import org.quorate.guest.GuestLocks;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.migration.files.Marks;
+import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
@@ -70,7 +70,7 @@ public final class PauseTracker {
   private final RunFiles runFiles;
   private final GuestLocks locks;
   private final QemuProcesses processes;
-  private final Marks marks;
+  private final MigrationRecords marks;
   private final Ownership ownership;
 
   /** Replaced by every answer of a QEMU; a guest that executes has no entry. */
@@ -91,7 +91,7 @@ public final class PauseTracker {
       RunFiles runFiles,
       GuestLocks locks,
       QemuProcesses processes,
-      Marks marks,
+      MigrationRecords marks,
       Ownership ownership) {
     this.store = store;
     this.storages = storages;

@@ -14,7 +14,7 @@ import org.quorate.guest.cleanup.ExitWatcher;
 import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.DiskMove;
-import org.quorate.guest.migration.files.Marks;
+import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.live.LiveMigration;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.replication.files.SourceTokens;
@@ -40,7 +40,7 @@ public record Reattach(
     GuestLocker locker,
     QemuProcesses processes,
     RuntimeCleanup cleanup,
-    Marks marks,
+    MigrationRecords marks,
     GuestFreeze guestFreeze,
     DiskSnapshots diskSnapshots,
     DiskMove.Factory diskMoveFactory,

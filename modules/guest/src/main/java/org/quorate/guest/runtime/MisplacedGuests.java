@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.Ownership;
-import org.quorate.guest.migration.files.Marks;
+import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -19,11 +19,11 @@ import org.quorate.model.VmId;
 public final class MisplacedGuests {
   private final ConfigStore store;
   private final QemuProcesses processes;
-  private final Marks marks;
+  private final MigrationRecords marks;
   private final Ownership ownership;
 
   public MisplacedGuests(
-      ConfigStore store, QemuProcesses processes, Marks marks, Ownership ownership) {
+      ConfigStore store, QemuProcesses processes, MigrationRecords marks, Ownership ownership) {
     this.store = store;
     this.processes = processes;
     this.marks = marks;

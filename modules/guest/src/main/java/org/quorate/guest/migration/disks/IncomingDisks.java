@@ -16,10 +16,10 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
-import org.quorate.guest.migration.files.MovedDisks;
-import org.quorate.guest.migration.files.MovedDisks.Disk;
-import org.quorate.guest.migration.files.MovedDisks.Move;
-import org.quorate.guest.migration.files.MovedDisks.Side;
+import org.quorate.guest.migration.files.MigrationDiskRecords;
+import org.quorate.guest.migration.files.MigrationDiskRecords.Disk;
+import org.quorate.guest.migration.files.MigrationDiskRecords.Move;
+import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.DiskCopy;
@@ -54,7 +54,7 @@ public final class IncomingDisks {
   private final ConfigStore store;
   private final Storages storages;
   private final QemuProcesses processes;
-  private final MovedDisks moves;
+  private final MigrationDiskRecords moves;
   private final DiskCopy diskCopy;
   private final ReceivedDisks received;
 
@@ -63,7 +63,7 @@ public final class IncomingDisks {
       ConfigStore store,
       Storages storages,
       QemuProcesses processes,
-      MovedDisks moves,
+      MigrationDiskRecords moves,
       DiskCopy diskCopy,
       ReceivedDisks received) {
     this.settings = settings;

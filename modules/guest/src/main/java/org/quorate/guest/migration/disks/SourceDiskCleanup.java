@@ -7,10 +7,10 @@ import java.util.Optional;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Migration;
-import org.quorate.guest.migration.files.MovedDisks;
-import org.quorate.guest.migration.files.MovedDisks.Disk;
-import org.quorate.guest.migration.files.MovedDisks.Move;
-import org.quorate.guest.migration.files.MovedDisks.Side;
+import org.quorate.guest.migration.files.MigrationDiskRecords;
+import org.quorate.guest.migration.files.MigrationDiskRecords.Disk;
+import org.quorate.guest.migration.files.MigrationDiskRecords.Move;
+import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -24,9 +24,9 @@ public final class SourceDiskCleanup {
 
   private final ConfigStore store;
   private final Storages storages;
-  private final MovedDisks movedDisks;
+  private final MigrationDiskRecords movedDisks;
 
-  public SourceDiskCleanup(ConfigStore store, Storages storages, MovedDisks movedDisks) {
+  public SourceDiskCleanup(ConfigStore store, Storages storages, MigrationDiskRecords movedDisks) {
     this.store = store;
     this.storages = storages;
     this.movedDisks = movedDisks;

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.migration.files.MovedDisks;
+import org.quorate.guest.migration.files.MigrationDiskRecords;
 import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.migration.offline.MigrationToDisks;
-import org.quorate.guest.replication.files.Holdings;
+import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.files.ReplicaNames;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.guest.volume.GuestDisks;
@@ -26,10 +26,10 @@ public final class VolumeLookup {
   private final GuestSettings settings;
   private final ConfigStore store;
   private final Storages nodeStorages;
-  private final MovedDisks movedDisks;
+  private final MigrationDiskRecords movedDisks;
 
   public VolumeLookup(
-      GuestSettings settings, ConfigStore store, Storages nodeStorages, MovedDisks movedDisks) {
+      GuestSettings settings, ConfigStore store, Storages nodeStorages, MigrationDiskRecords movedDisks) {
     this.settings = settings;
     this.store = store;
     this.nodeStorages = nodeStorages;
@@ -56,7 +56,7 @@ public final class VolumeLookup {
   }
 
   private Optional<String> copy(VmId vmid, VolumeId volume) throws IOException {
-    Holding holding = new Holdings(settings.replicas()).read(vmid);
+    Holding holding = new ReplicaRecords(settings.replicas()).read(vmid);
     if (Stream.concat(holding.disks().stream(), holding.arriving().stream())
         .anyMatch(disk -> disk.volume().own().equals(volume.own()))) {
       return Optional.of("a replica");
@@ -64,7 +64,7 @@ public final class VolumeLookup {
     if (ReplicaNames.isReserved(volume)) {
       return Optional.of("a conflict copy or an incomplete replica");
     }
-    for (MovedDisks.Side side : MovedDisks.Side.values()) {
+    for (MigrationDiskRecords.Side side : MigrationDiskRecords.Side.values()) {
       if (movedDisks.read(side, vmid).stream()
           .flatMap(move -> move.disks().stream())
           .flatMap(disk -> Stream.of(disk.volume(), disk.end()))

@@ -16,9 +16,9 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Incoming;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.disks.IncomingDisks;
-import org.quorate.guest.migration.files.Marks;
-import org.quorate.guest.migration.files.Marks.Mark;
-import org.quorate.guest.migration.files.Marks.Phase;
+import org.quorate.guest.migration.files.MigrationRecords;
+import org.quorate.guest.migration.files.MigrationRecords.Mark;
+import org.quorate.guest.migration.files.MigrationRecords.Phase;
 import org.quorate.guest.migration.nodes.Target.Resumption;
 import org.quorate.guest.migration.qmp.ReceivingQemu;
 import org.quorate.guest.process.QemuProcess;
@@ -49,7 +49,7 @@ public final class IncomingQemu {
   private final GuestLocker locker;
   private final QemuProcesses processes;
   private final RuntimeCleanup cleanup;
-  private final Marks marks;
+  private final MigrationRecords marks;
   private final IncomingDisks disks;
   private final BiConsumer<VmId, QemuProcess> arrived;
 
@@ -65,7 +65,7 @@ public final class IncomingQemu {
       GuestLocker locker,
       QemuProcesses processes,
       RuntimeCleanup cleanup,
-      Marks marks,
+      MigrationRecords marks,
       IncomingDisks disks,
       BiConsumer<VmId, QemuProcess> arrived) {
     this.store = store;

@@ -29,8 +29,8 @@ import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.Transfer;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.disks.IncomingDisks;
-import org.quorate.guest.migration.files.Marks;
-import org.quorate.guest.migration.files.Marks.Mark;
+import org.quorate.guest.migration.files.MigrationRecords;
+import org.quorate.guest.migration.files.MigrationRecords.Mark;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.StreamAddress;
@@ -66,7 +66,7 @@ public final class LiveMigration {
   private final ConfigStore store;
   private final GuestLocker locker;
   private final QemuProcesses processes;
-  private final Marks marks;
+  private final MigrationRecords marks;
   private final IncomingDisks incomingDisks;
   private final IncomingQemu awaited;
   private final MigrationTarget incoming;
@@ -95,7 +95,7 @@ public final class LiveMigration {
       ConfigStore store,
       GuestLocker locker,
       QemuProcesses processes,
-      Marks marks,
+      MigrationRecords marks,
       IncomingDisks incomingDisks,
       IncomingQemu awaited,
       MigrationTarget incoming,

@@ -20,7 +20,7 @@ import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.Outgoing;
 import org.quorate.guest.migration.Stage;
 import org.quorate.guest.migration.StreamOptions;
-import org.quorate.guest.migration.files.Marks;
+import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.Target;
@@ -48,7 +48,7 @@ public final class MigrationSource {
   private final ConfigStore store;
   private final QemuProcesses processes;
   private final RuntimeCleanup cleanup;
-  private final Marks marks;
+  private final MigrationRecords marks;
   private final Cluster cluster;
   private final GuestStop guestStop;
   private final Migration migration;
@@ -375,7 +375,7 @@ public final class MigrationSource {
       ConfigStore store,
       QemuProcesses processes,
       RuntimeCleanup cleanup,
-      Marks marks,
+      MigrationRecords marks,
       Cluster cluster,
       GuestStop guestStop,
       OutgoingDisks.Factory outgoingDisksFactory,

@@ -15,9 +15,9 @@ import org.quorate.guest.migration.Contact;
 import org.quorate.guest.migration.Incoming;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.disks.IncomingDisks;
-import org.quorate.guest.migration.files.Marks;
-import org.quorate.guest.migration.files.Marks.Mark;
-import org.quorate.guest.migration.files.Marks.Phase;
+import org.quorate.guest.migration.files.MigrationRecords;
+import org.quorate.guest.migration.files.MigrationRecords.Mark;
+import org.quorate.guest.migration.files.MigrationRecords.Phase;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.Target.Resumption;
 import org.quorate.guest.qmp.QmpClient;
@@ -39,7 +39,7 @@ public final class MigrationTarget {
   private final ConfigStore store;
   private final GuestLocker locker;
   private final QemuProcesses processes;
-  private final Marks marks;
+  private final MigrationRecords marks;
   private final Cluster cluster;
   private final IncomingDisks disks;
   private final IncomingQemu awaited;
@@ -49,7 +49,7 @@ public final class MigrationTarget {
       ConfigStore store,
       GuestLocker locker,
       QemuProcesses processes,
-      Marks marks,
+      MigrationRecords marks,
       Cluster cluster,
       IncomingDisks disks,
       IncomingQemu awaited) {

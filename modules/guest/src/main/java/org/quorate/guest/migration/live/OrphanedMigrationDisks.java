@@ -15,11 +15,11 @@ import org.quorate.guest.diskmove.Leftover;
 import org.quorate.guest.diskmove.Leftover.Whereabouts;
 import org.quorate.guest.migration.disks.IncomingDisks;
 import org.quorate.guest.migration.disks.SourceDiskCleanup;
-import org.quorate.guest.migration.files.Marks;
-import org.quorate.guest.migration.files.MovedDisks;
-import org.quorate.guest.migration.files.MovedDisks.Disk;
-import org.quorate.guest.migration.files.MovedDisks.Move;
-import org.quorate.guest.migration.files.MovedDisks.Side;
+import org.quorate.guest.migration.files.MigrationRecords;
+import org.quorate.guest.migration.files.MigrationDiskRecords;
+import org.quorate.guest.migration.files.MigrationDiskRecords.Disk;
+import org.quorate.guest.migration.files.MigrationDiskRecords.Move;
+import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.GuestDisks;
@@ -43,8 +43,8 @@ public final class OrphanedMigrationDisks {
   private final Storages storages;
   private final GuestLocks locks;
   private final QemuProcesses processes;
-  private final MovedDisks movedDisks;
-  private final Marks marks;
+  private final MigrationDiskRecords movedDisks;
+  private final MigrationRecords marks;
   private final SourceDiskCleanup sourceDiskCleanup;
   private final Cluster cluster;
   private final IncomingDisks disks;
@@ -56,8 +56,8 @@ public final class OrphanedMigrationDisks {
       Storages storages,
       GuestLocks locks,
       QemuProcesses processes,
-      MovedDisks movedDisks,
-      Marks marks,
+      MigrationDiskRecords movedDisks,
+      MigrationRecords marks,
       SourceDiskCleanup sourceDiskCleanup,
       Cluster cluster,
       IncomingDisks disks,

@@ -17,8 +17,8 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.disks.IncomingDisks;
-import org.quorate.guest.migration.files.Marks;
-import org.quorate.guest.migration.files.Marks.Mark;
+import org.quorate.guest.migration.files.MigrationRecords;
+import org.quorate.guest.migration.files.MigrationRecords.Mark;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.Network;
@@ -47,7 +47,7 @@ public final class TargetPreparation {
   private final ConfigStore store;
   private final GuestLocker locker;
   private final QemuProcesses processes;
-  private final Marks marks;
+  private final MigrationRecords marks;
   private final CloudInit cloudInit;
   private final GuestStart start;
   private final Cluster cluster;
@@ -63,7 +63,7 @@ public final class TargetPreparation {
       ConfigStore store,
       GuestLocker locker,
       QemuProcesses processes,
-      Marks marks,
+      MigrationRecords marks,
       CloudInit cloudInit,
       GuestStart start,
       Cluster cluster,

@@ -21,7 +21,7 @@ import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.Replica.Input;
 import org.quorate.guest.replication.Replica.Phase;
-import org.quorate.guest.replication.files.Holdings;
+import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.files.ReplicaReceiver;
 import org.quorate.guest.replication.files.Replicas;
 import org.quorate.guest.replication.files.SourceTokens;
@@ -49,7 +49,7 @@ public final class LocalReplicas {
   private final GuestSettings settings;
   private final ConfigStore store;
   private final Replicas files;
-  private final Holdings holdings;
+  private final ReplicaRecords holdings;
   private final StillDisks still;
   private final Storages storages;
   private final ReplicaTakeover takeover;
@@ -71,7 +71,7 @@ public final class LocalReplicas {
     this.settings = settings;
     this.store = store;
     this.files = new Replicas(storages, settings.node());
-    this.holdings = new Holdings(settings.replicas());
+    this.holdings = new ReplicaRecords(settings.replicas());
     this.still = new StillDisks(settings.replicas());
     this.storages = storages;
     this.takeover = new ReplicaTakeover(settings.node(), store, storages, files, still, holdings);

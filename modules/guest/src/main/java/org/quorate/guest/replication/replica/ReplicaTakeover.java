@@ -20,7 +20,7 @@ import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
-import org.quorate.guest.replication.files.Holdings;
+import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.files.ReplicaNames;
 import org.quorate.guest.replication.files.Replicas;
 import org.quorate.guest.replication.files.StillDisks;
@@ -51,7 +51,7 @@ record ReplicaTakeover(
     Storages storages,
     Replicas files,
     StillDisks still,
-    Holdings holdings) {
+    ReplicaRecords holdings) {
   private static final Logger log = LoggerFactory.getLogger(ReplicaTakeover.class);
 
   /**

@@ -21,7 +21,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.disks.IncomingDisks;
-import org.quorate.guest.migration.files.MovedDisks.Side;
+import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.Target;

@@ -28,7 +28,7 @@ import org.quorate.storage.VolumeId;
  * scsi0 fast:vm-100-arriving-scsi0-01234567 fast:vm-100-disk-0
  * </pre>
  */
-public final class MovedDisks {
+public final class MigrationDiskRecords {
   private static final int MAX_BYTES = 1 << 16;
 
   private final Path directory;
@@ -66,7 +66,7 @@ public final class MovedDisks {
   /**
    * @param directory outlives a reboot; it is made with the first file
    */
-  public MovedDisks(Path directory) {
+  public MigrationDiskRecords(Path directory) {
     this.directory = directory;
   }
 

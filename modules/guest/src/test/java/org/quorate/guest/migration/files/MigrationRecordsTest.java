@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.migration.MigrationId;
-import org.quorate.guest.migration.files.Marks.Mark;
+import org.quorate.guest.migration.files.MigrationRecords.Mark;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -17,7 +17,7 @@ import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
 /** What a daemon leaves for the one that comes after it. */
-class MarksTest {
+class MigrationRecordsTest {
   private static final VmId VM = new VmId(100);
   private static final Mark MARK = new Mark(new NodeName("node2"), MigrationId.of(7));
 
@@ -25,7 +25,7 @@ class MarksTest {
 
   @Test
   void aMarkIsFoundAgainAndRemoved() throws IOException {
-    Marks marks = new Marks(new RunFiles(dir.resolve("run").toString()));
+    MigrationRecords marks = new MigrationRecords(new RunFiles(dir.resolve("run").toString()));
     assertThat(marks.allIncoming()).isEmpty();
     marks.writeIncoming(VM, MARK);
     assertThat(marks.incoming(VM)).contains(MARK);

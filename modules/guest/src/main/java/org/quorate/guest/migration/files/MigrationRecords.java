@@ -22,7 +22,7 @@ import org.quorate.model.io.ReadLimit;
  * mark holds the other node's name and the migration's id. While {@code ID.incoming} is there the
  * guest's QEMU waits for a stream and does not count as running.
  */
-public final class Marks {
+public final class MigrationRecords {
   private static final int MAX_BYTES = 256;
   private final RunFiles files;
 
@@ -65,7 +65,7 @@ public final class Marks {
     }
   }
 
-  public Marks(RunFiles files) {
+  public MigrationRecords(RunFiles files) {
     this.files = files;
   }
 

@@ -30,7 +30,7 @@ import org.quorate.model.io.ReadLimit;
  * next local:100/vm-100-disk-0.qcow2 QCOW2 34359738368 REPLICA
  * </pre>
  */
-public final class Holdings {
+public final class ReplicaRecords {
   private static final int MAX_BYTES = 1 << 20;
 
   private final Path directory;
@@ -38,7 +38,7 @@ public final class Holdings {
   /**
    * @param directory is made with the first file
    */
-  public Holdings(Path directory) {
+  public ReplicaRecords(Path directory) {
     this.directory = directory;
   }
 
