@@ -5,6 +5,7 @@ import java.time.Duration;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.config.Memory;
 import org.quorate.model.NodeName;
+import org.quorate.operations.journal.Journal;
 
 /**
  * Where guests' files are and how long operations wait.
@@ -54,11 +55,14 @@ public record GuestSettings(
         run.resolve("quorate").resolve(REPLICAS));
   }
 
-  /**
-   * What the node remembers of disks that move with guests or are being made, also after a reboot.
-   */
-  public Path moves() {
-    return replicas.resolveSibling("moves");
+  /** The node's persistent state, normally {@code /var/lib/quorate}. */
+  public Path state() {
+    return replicas.resolveSibling("");
+  }
+
+  /** Opens the node's journal without task logs, for a program that runs no tasks. */
+  public Journal openJournal() {
+    return Journal.ofNode(state(), run.resolveSibling(""), (task, line) -> {});
   }
 
   /** How long QEMU may take to come up with this much memory. */

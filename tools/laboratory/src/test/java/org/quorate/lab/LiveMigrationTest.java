@@ -245,7 +245,11 @@ class LiveMigrationTest {
           "the API of " + node.name() + ", without an outgoing migration",
           () ->
               SHELL
-                  .command(node, "sh", "-c", "test ! -e /run/qemu-server/100.outgoing && qm list")
+                  .command(
+                      node,
+                      "sh",
+                      "-c",
+                      "test ! -e /run/quorate/operations/migration-outgoing.100.json && qm list")
                   .run()
                   .ok());
     }

@@ -200,11 +200,7 @@ public final class ApiDaemon implements AutoCloseable {
             () -> wake(publishing.get()),
             (user, body) -> FileReserve.inherited(() -> clusterFs.onBehalf(user, body)));
     scheduler = new Scheduler(clock);
-    journal =
-        new Journal(
-            settings.state().resolve("operations"),
-            settings.run().resolve("quorate/operations"),
-            tasks::report);
+    journal = Journal.ofNode(settings.state(), settings.run(), tasks::report);
     HostStatus host = new HostStatus(Path.of("/proc"), Path.of("/"));
     Storages storages = new Storages(settings.etcPve().resolve("storage.cfg"), settings.node());
     https = new HttpsEndpoint(settings, cluster);
@@ -217,7 +213,8 @@ public final class ApiDaemon implements AutoCloseable {
         GuestSettings.of(settings.node(), settings.etcPve(), settings.run())
             .withState(settings.state());
     Guests guests =
-        new Guests(guestSettings, storages, new ClusterNodes(cluster, https, quorum), quorum);
+        new Guests(
+            guestSettings, storages, new ClusterNodes(cluster, https, quorum), quorum, journal);
     history =
         MetricStore.open(
             settings.state().resolve("rrd"), () -> living(guests, settings.etcPve()), clock);
@@ -446,7 +443,7 @@ public final class ApiDaemon implements AutoCloseable {
             clusterFs,
             new NodeState(host, storageMethods, tasks, history).with(localGuests));
     publishing.set(publisher);
-    localGuests.adoptWhenMounted(settings.etcPve());
+    localGuests.recoverWhenMounted(scheduler, settings.etcPve());
     bootStart.schedule(scheduler, tasks);
     journal.start(scheduler);
     access.syncJobs().schedule(scheduler, tasks, () -> isFirst(cluster, settings.node()));

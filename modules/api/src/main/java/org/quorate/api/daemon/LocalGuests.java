@@ -6,16 +6,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.quorate.cluster.status.GuestStates;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.vm.Guests;
 import org.quorate.metrics.store.MetricStore;
-import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
+import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,22 +41,22 @@ final class LocalGuests implements GuestStates {
   }
 
   /** Finds the guests that outlived the daemon before, as soon as /etc/pve can be read. */
-  void adoptWhenMounted(Path etcPve) {
-    Thread.ofVirtual()
-        .name("adopt")
-        .start(
-            () -> {
-              try {
-                while (!Files.exists(etcPve.resolve(".version")) || !adopted()) {
-                  Thread.sleep(RETRY);
-                }
-                while (!hasDirectory()) {
-                  Thread.sleep(RETRY_WRITE);
-                }
-              } catch (InterruptedException stop) {
-                Thread.currentThread().interrupt();
-              }
-            });
+  void recoverWhenMounted(Scheduler scheduler, Path etcPve) {
+    AtomicBoolean started = new AtomicBoolean();
+    scheduler.until(
+        "guest-startup",
+        RETRY,
+        () -> {
+          if (!started.get()) {
+            if (!Files.exists(etcPve.resolve(".version"))) {
+              return Optional.of(RETRY);
+            }
+            guests.recovery().start(scheduler, findings);
+            started.set(true);
+            guests.warmUp();
+          }
+          return hasDirectory() ? Optional.empty() : Optional.of(RETRY_WRITE);
+        });
   }
 
   /** Who moves a guest's file here by hand expects its directory. */
@@ -64,16 +66,6 @@ final class LocalGuests implements GuestStates {
       return true;
     } catch (IOException later) {
       LOG.debug("the guests' directory waits for quorum: {}", later.getMessage());
-      return false;
-    }
-  }
-
-  private boolean adopted() throws InterruptedException {
-    try {
-      guests.adopt(findings);
-      return true;
-    } catch (IOException | InvalidInput again) {
-      LOG.warn("running guests cannot be looked for: {}", again.getMessage());
       return false;
     }
   }

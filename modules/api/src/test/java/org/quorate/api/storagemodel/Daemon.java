@@ -27,10 +27,19 @@ import org.quorate.api.NodeForwarder;
 import org.quorate.api.Page;
 import org.quorate.api.Request;
 import org.quorate.api.replication.ManualScheduler;
+import org.quorate.guest.blocks.StorageDaemon;
+import org.quorate.guest.disk.ReassignmentRecord;
+import org.quorate.guest.recovery.GuestRecovery;
+import org.quorate.guest.recovery.Reattach;
+import org.quorate.guest.replication.replica.LocalReplicas;
+import org.quorate.guest.volume.Allocation;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.schedule.Scheduler;
 import org.quorate.operations.tasks.TaskBody;
 import org.quorate.operations.tasks.Tasks;
 import tools.jackson.databind.json.JsonMapper;
@@ -63,6 +72,7 @@ final class Daemon implements NodeForwarder, InstantSource {
   private final Set<Thread> stopped = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Object> death = new CompletableFuture<>();
   private final NodeApi api;
+  private final Scheduler background = new Scheduler(InstantSource.system());
 
   Daemon(String node, TestCluster cluster) throws IOException {
     this.node = node;
@@ -76,7 +86,20 @@ final class Daemon implements NodeForwarder, InstantSource {
   void adopt() {
     execute(
         () -> {
-          api.guests().adopt((vmid, what) -> cluster.log(node, "VM " + vmid + ": " + what));
+          GuestRecovery recovery = api.guests().recovery();
+          Journal journal = recovery.journal();
+          // The loops start on a virtual thread, so that they are not in the group that drain()
+          // awaits.
+          Uninterruptible.run(
+              () ->
+                  recovery.start(
+                      background, (vmid, what) -> cluster.log(node, "VM " + vmid + ": " + what)));
+          journal.recoverNow(Reattach.KIND);
+          journal.recoverNow(StorageDaemon.KIND);
+          journal.recoverNow(Allocation.KIND);
+          journal.recoverNow(ReassignmentRecord.KIND);
+          journal.recoverNow(LocalReplicas.KIND);
+          Uninterruptible.run(() -> journal.start(background));
           return null;
         });
   }
@@ -234,6 +257,7 @@ final class Daemon implements NodeForwarder, InstantSource {
 
   synchronized void kill() {
     if (death.completeExceptionally(new ApiException(ANSWER_FAILED, node + ": daemon killed"))) {
+      background.close();
       try {
         Files.move(locks, Path.of(locks + "-dead"));
         Files.createFile(locks);

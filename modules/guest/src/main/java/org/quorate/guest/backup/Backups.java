@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
@@ -40,6 +41,11 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.Recovery.Outcome;
+import org.quorate.operations.journal.TrackedOperation;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.Volume;
@@ -50,15 +56,16 @@ import org.quorate.storage.directory.PartialFile;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Guests as files, made while they run. */
 public final class Backups {
-  private static final Logger log = LoggerFactory.getLogger(Backups.class);
 
   /** Without quorum a configuration cannot be unlocked. */
   private static final Duration AGAIN = Duration.ofSeconds(20);
+
+  /** The subject is the VM ID. The state is the configuration's lock. */
+  public static final OperationKind KIND =
+      OperationKind.persistent("backup", "copying").retriedEvery(AGAIN);
 
   /** The guest is paused while its EFI variables and TPM state, a few MiB, are copied. */
   private static final Duration STATE_COPY_TIMEOUT = Duration.ofSeconds(30);
@@ -69,7 +76,11 @@ public final class Backups {
   private final GuestLocker locker;
   private final QemuProcesses processes;
   private final GuestFreeze guestFreeze;
+  private final Journal journal;
   private final ActiveVolumes activeVolumes;
+
+  /** The guests that this daemon is backing up; an entry is added under the guest's lock. */
+  private final Map<VmId, Running> running = new ConcurrentHashMap<>();
 
   public Backups(
       GuestSettings settings,
@@ -78,6 +89,7 @@ public final class Backups {
       GuestLocker locker,
       QemuProcesses processes,
       GuestFreeze guestFreeze,
+      Journal journal,
       ActiveVolumes activeVolumes) {
     this.settings = settings;
     this.store = store;
@@ -85,6 +97,7 @@ public final class Backups {
     this.locker = locker;
     this.processes = processes;
     this.guestFreeze = guestFreeze;
+    this.journal = journal;
     this.activeVolumes = activeVolumes;
   }
 
@@ -107,7 +120,8 @@ public final class Backups {
   public VolumeId take(VmId vmid, Wish wish, LocalDateTime now, Progress progress)
       throws IOException, InterruptedException {
     DirectoryFiles files = storages.files(wish.storage());
-    VmConfig config = lock(vmid);
+    Running backup = lock(vmid);
+    VmConfig config = backup.config;
     try {
       String name = freeName(files, wish.storage(), vmid, now);
       try (PartialFile archive = files.receive(Content.BACKUP, name);
@@ -127,7 +141,7 @@ public final class Backups {
         return archive.id();
       }
     } finally {
-      Uninterruptible.run(() -> unlock(vmid));
+      backup.end();
     }
   }
 
@@ -145,22 +159,49 @@ public final class Backups {
   private record Target(
       BackupArchive.Writer writer, Path file, DirectoryFiles files, String name) {}
 
-  private VmConfig lock(VmId vmid) throws IOException, InterruptedException {
+  /** A backup of this daemon that has locked its guest. */
+  private final class Running {
+    private final VmId vmid;
+    private final VmConfig config;
+    private final TrackedOperation tracked;
+
+    Running(VmId vmid, VmConfig config) {
+      this.vmid = vmid;
+      this.config = config;
+      this.tracked = journal.track(KIND.of(vmid.toString()));
+      running.put(vmid, this);
+    }
+
+    /** Unlocks the guest. */
+    void end() throws IOException {
+      try (tracked) {
+        Uninterruptible.run(
+            () -> {
+              try (GuestLocks.Held held = locker.lock(vmid)) {
+                unlock(vmid);
+              }
+            });
+      } finally {
+        running.remove(vmid, this);
+      }
+    }
+  }
+
+  private Running lock(VmId vmid) throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
       VmConfig config = store.require(vmid);
       ConfigLock.requireUnlocked(vmid, config, false);
       store.write(vmid, config.with("lock", ConfigLock.BACKUP));
-      return config;
+      return new Running(vmid, config);
     }
   }
 
+  /** Call with the guest's lock held. */
   private void unlock(VmId vmid) throws IOException, InterruptedException {
-    try (GuestLocks.Held held = locker.lock(vmid)) {
-      activeVolumes.release(vmid);
-      VmConfig config = store.require(vmid);
-      if (config.get("lock").filter(ConfigLock.BACKUP::equals).isPresent()) {
-        store.write(vmid, config.without("lock"));
-      }
+    activeVolumes.release(vmid);
+    VmConfig config = store.require(vmid);
+    if (isLocked(config)) {
+      store.write(vmid, config.without("lock"));
     }
   }
 
@@ -309,58 +350,29 @@ public final class Backups {
     target.writer().end(disk.key());
   }
 
-  /** Ends what a daemon that died was saving, as soon as that can be. */
-  public void endLeftOver(VmId vmid) throws IOException {
-    if (!isLocked(vmid)) {
-      return;
-    }
-    log.info("VM {}: the backup that was being made is given up", vmid);
-    guestFreeze.recoverUnmarked(vmid, store.require(vmid));
-    Thread.ofVirtual()
-        .name("backup-" + vmid)
-        .start(
-            () -> {
-              try {
-                while (!ended(vmid)) {
-                  Thread.sleep(AGAIN);
-                }
-              } catch (InterruptedException stopped) {
-                Thread.currentThread().interrupt();
-              }
-            });
-  }
-
-  /** Ends what keeps guests that do not run from their disks, since a daemon died saving them. */
-  public void letGo() {
-    try {
-      StorageDaemon.endLeftOver(settings.run());
-    } catch (IOException left) {
-      log.warn("a backup that is given up may still have its disks: {}", left.getMessage());
-    }
-  }
-
-  private boolean isLocked(VmId vmid) throws IOException {
-    return store
-        .read(vmid)
-        .flatMap(config -> config.get("lock"))
-        .filter(ConfigLock.BACKUP::equals)
-        .isPresent();
-  }
-
-  private boolean ended(VmId vmid) throws InterruptedException {
-    try {
-      if (isLocked(vmid)) {
+  /** Recovers {@link #KIND}: aborts the backup and unlocks the guest. */
+  public Outcome recover(Operation operation, Progress progress)
+      throws IOException, InterruptedException {
+    VmId vmid = VmId.parse(operation.subject());
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      if (running.containsKey(vmid)) {
+        return Outcome.RETRY; // the lock belongs to a backup of this daemon
+      }
+      if (store.read(vmid).filter(Backups::isLocked).isPresent()) {
         if (processes.find(vmid).isPresent()) {
           Blocks blocks = processes.blocks(vmid);
           PackedCopy.release(blocks);
           PointInTimeView.release(blocks);
         }
         unlock(vmid);
+        progress.line("the interrupted backup is aborted, and the VM is unlocked");
       }
-      return true;
-    } catch (IOException | Refused notNow) {
-      log.warn("VM {} is still locked by its backup: {}", vmid, notNow.getMessage());
-      return false;
+      return Outcome.DONE;
     }
+  }
+
+  /** Whether a backup has locked the configuration. */
+  public static boolean isLocked(VmConfig config) {
+    return config.get("lock").filter(ConfigLock.BACKUP::equals).isPresent();
   }
 }

@@ -6,14 +6,25 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.guest.process.PidFile;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.model.process.Program;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.Recovery.Outcome;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** QEMU's block layer without a guest; it ends with this. */
 public final class StorageDaemon implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(StorageDaemon.class);
+
+  /** A QEMU tool that outlived its daemon. The subject is the name of its directory. */
+  public static final OperationKind KIND = OperationKind.untilReboot("block-helper", "running");
+
   private static final Duration START = Duration.ofSeconds(30);
   private static final Duration QUIT = Duration.ofSeconds(30);
   private static final String DIRECTORY = "blocks-";
@@ -60,8 +71,8 @@ public final class StorageDaemon implements AutoCloseable {
   }
 
   /**
-   * Makes the directory of a QEMU tool that runs in the background, where {@link #endLeftOver}
-   * finds it. The tool gets {@link #pidFile} as an argument of its own.
+   * Makes the directory of a QEMU tool that runs in the background, where {@link #detect} finds it.
+   * The tool gets {@link #pidFile} as an argument of its own.
    */
   public static Path newDirectory(Path in) throws IOException {
     Files.createDirectories(in);
@@ -81,15 +92,29 @@ public final class StorageDaemon implements AutoCloseable {
     end(directory);
   }
 
-  /** Ends those that outlived who started them: they keep guests from their disks. */
-  public static void endLeftOver(Path in) throws IOException {
+  /** The tools that have a directory in {@code in}. Call when the daemon starts. */
+  public static List<Operation> detect(Path in) throws IOException {
+    List<Operation> tools = new ArrayList<>();
     try (DirectoryStream<Path> left = Files.newDirectoryStream(in, DIRECTORY + "*")) {
       for (Path directory : left) {
-        end(directory);
+        tools.add(KIND.of(String.valueOf(directory.getFileName())));
       }
     } catch (NoSuchFileException none) {
       // Nothing was ever started there.
     }
+    return tools;
+  }
+
+  /**
+   * Recovers {@link #KIND}: stops the tool, which keeps a guest's disks open. One attempt is made.
+   */
+  public static Outcome recover(Path in, Operation operation) {
+    try {
+      end(in.resolve(operation.subject()));
+    } catch (IOException left) {
+      log.warn("a backup that is given up may still have its disks: {}", left.getMessage());
+    }
+    return Outcome.DONE;
   }
 
   /** Ends the tool of that directory, and removes the directory. */

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.quorate.guest.blocks.ZeroFilter;
+import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.qemu.RunFiles;
+import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.ActiveVolumes;
@@ -19,12 +21,22 @@ public final class RuntimeCleanup {
   private final Taps taps;
   private final QemuProcesses processes;
   private final ActiveVolumes volumes;
+  private final MigrationRecords migrations;
+  private final GuestFreeze freeze;
 
-  public RuntimeCleanup(RunFiles files, Taps taps, QemuProcesses processes, ActiveVolumes volumes) {
+  public RuntimeCleanup(
+      RunFiles files,
+      Taps taps,
+      QemuProcesses processes,
+      ActiveVolumes volumes,
+      MigrationRecords migrations,
+      GuestFreeze freeze) {
     this.files = files;
     this.taps = taps;
     this.processes = processes;
     this.volumes = volumes;
+    this.migrations = migrations;
+    this.freeze = freeze;
   }
 
   /** Cleans up after a guest that ended and deactivates its volumes. Call with the lock held. */
@@ -45,5 +57,8 @@ public final class RuntimeCleanup {
     for (String file : files.all(vmid)) {
       Files.deleteIfExists(Path.of(file));
     }
+    freeze.forget(vmid);
+    migrations.removeIncoming(vmid);
+    migrations.removeOutgoing(vmid);
   }
 }

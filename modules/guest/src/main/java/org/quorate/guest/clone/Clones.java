@@ -3,6 +3,7 @@ package org.quorate.guest.clone;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,9 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.TrackedOperation;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.StorageDefinition;
@@ -43,6 +47,11 @@ import org.quorate.storage.node.VolumeChains.Operation;
 
 /** Guests made from others. */
 public final class Clones {
+  /** The subject is the VM ID. The state is in the configuration: see {@link #isBegun}. */
+  public static final OperationKind TEMPLATE_CONVERSION =
+      OperationKind.persistent("template-conversion", "converting")
+          .retriedEvery(Duration.ofSeconds(10));
+
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private static final String TEMPLATE = "template";
@@ -56,6 +65,7 @@ public final class Clones {
   private final GuestLocker locker;
   private final QemuProcesses processes;
   private final DiskSnapshots diskSnapshots;
+  private final Journal journal;
   private final DiskCopy diskCopy;
   private final NewDisks.Factory newDisksFactory;
   private final DiskCopy copies;
@@ -67,6 +77,7 @@ public final class Clones {
       GuestLocker locker,
       QemuProcesses processes,
       DiskSnapshots diskSnapshots,
+      Journal journal,
       DiskCopy diskCopy,
       NewDisks.Factory newDisksFactory) {
     this(
@@ -76,6 +87,7 @@ public final class Clones {
         locker,
         processes,
         diskSnapshots,
+        journal,
         diskCopy,
         newDisksFactory,
         0);
@@ -88,6 +100,7 @@ public final class Clones {
       GuestLocker locker,
       QemuProcesses processes,
       DiskSnapshots diskSnapshots,
+      Journal journal,
       DiskCopy diskCopy,
       NewDisks.Factory newDisksFactory,
       long bytesPerSecond) {
@@ -97,6 +110,7 @@ public final class Clones {
     this.locker = locker;
     this.processes = processes;
     this.diskSnapshots = diskSnapshots;
+    this.journal = journal;
     this.diskCopy = diskCopy;
     this.newDisksFactory = newDisksFactory;
 
@@ -112,6 +126,7 @@ public final class Clones {
         locker,
         processes,
         diskSnapshots,
+        journal,
         diskCopy,
         newDisksFactory,
         bytesPerSecond);
@@ -362,7 +377,9 @@ public final class Clones {
           new VolumeChains(storages).require(Operation.TEMPLATE, disk.get());
         }
       }
-      makeTemplate(vmid, config, progress);
+      try (TrackedOperation tracked = journal.track(TEMPLATE_CONVERSION.of(vmid.toString()))) {
+        makeTemplate(vmid, config, progress);
+      }
     }
   }
 

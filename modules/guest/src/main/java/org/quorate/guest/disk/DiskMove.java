@@ -317,7 +317,7 @@ public final class DiskMove {
      * @param told hears what became of each disk
      * @throws IOException when one has to wait
      */
-    public void endLeftOver(VmId vmid, Consumer<String> told)
+    public void resolveInterrupted(VmId vmid, Consumer<String> told)
         throws IOException, InterruptedException {
       Blocks blocks = processes.blocks(vmid);
       Set<String> jobs = blocks.jobs();

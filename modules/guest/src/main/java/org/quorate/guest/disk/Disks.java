@@ -140,7 +140,7 @@ public final class Disks {
     try (GuestLocks.Held held = locker.lock(vmid)) {
       boolean running = processes.find(vmid).isPresent();
       if (running) {
-        diskMoveFactory.endLeftOver(vmid, progress::line);
+        diskMoveFactory.resolveInterrupted(vmid, progress::line);
       }
       VmConfig config = store.require(vmid);
       ConfigChange.requireDigest(config, digest);

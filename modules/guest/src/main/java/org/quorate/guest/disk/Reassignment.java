@@ -10,12 +10,8 @@ import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.GuestSettings;
-import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.files.Reassignments;
-import org.quorate.guest.files.Reassignments.Note;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.GuestDisks;
@@ -26,6 +22,10 @@ import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.Recovery.Outcome;
+import org.quorate.operations.journal.RunningOperation;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -42,22 +42,25 @@ public final class Reassignment {
   private final GuestLocks locks;
   private final GuestLocker locker;
   private final QemuProcesses processes;
-  private final Reassignments notes;
+  private final Journal journal;
+  private final Cluster cluster;
 
   public Reassignment(
-      GuestSettings settings,
       ConfigStore store,
       Storages storages,
       GuestLocks locks,
       GuestLocker locker,
-      QemuProcesses processes) {
+      QemuProcesses processes,
+      Journal journal,
+      Cluster cluster) {
     this.store = store;
     this.storages = storages;
     this.locks = locks;
     this.locker = locker;
     this.processes = processes;
 
-    this.notes = new Reassignments(settings.moves());
+    this.journal = journal;
+    this.cluster = cluster;
   }
 
   /**
@@ -97,20 +100,22 @@ public final class Reassignment {
       }
       storages.requireExclusive("reassign", disk, from.vmid());
       List<VolumeId> others = volumes(disk.storage(), to.vmid()).stream().map(Volume::id).toList();
-      Note note = new Note(from.vmid(), from.key(), to.vmid(), to.key(), value, others);
+      ReassignmentRecord note =
+          new ReassignmentRecord(from.vmid(), from.key(), to.vmid(), to.key(), value, others);
       store.write(from.vmid(), giver); // without quorum it is refused here, at once
-      notes.write(note);
       Volume given;
-      try {
-        store.write(from.vmid(), without);
-        given = storages.give(disk, to.vmid());
-      } catch (IOException | InvalidInput refused) {
-        store.conclude(from.vmid(), giver);
-        notes.remove(note);
-        throw refused;
+      try (RunningOperation running = journal.begin(note.toOperation())) {
+        try {
+          store.write(from.vmid(), without);
+          given = storages.give(disk, to.vmid());
+        } catch (IOException | InvalidInput refused) {
+          store.conclude(from.vmid(), giver);
+          running.finish();
+          throw refused;
+        }
+        store.conclude(to.vmid(), taker.with(to.key(), value(to.key(), value, given)));
+        running.finish();
       }
-      store.conclude(to.vmid(), taker.with(to.key(), value(to.key(), value, given)));
-      notes.remove(note);
       progress.line(
           "'"
               + disk
@@ -132,25 +137,29 @@ public final class Reassignment {
         .toList();
   }
 
-  /** Names the disks of reassignments that did not come to their end. */
-  public void endLeftOver(Cluster cluster, RecoveryListener findings)
+  /** Recovers a {@link ReassignmentRecord}: the guest whose ID the volume has gets the disk. */
+  public Outcome recover(Operation operation, Progress progress)
       throws IOException, InterruptedException {
-    for (Note note : notes.all()) {
-      try (GuestLocks.Held giver = locks.take(note.giver(), Duration.ZERO);
-          GuestLocks.Held taker = locks.take(note.taker(), Duration.ZERO)) {
-        if (giver != null && taker != null && cluster.quorate() && notes.all().contains(note)) {
-          end(note, findings);
-          notes.remove(note);
-        }
+    ReassignmentRecord note = ReassignmentRecord.of(operation);
+    try (GuestLocks.Held giver = locks.take(note.giver(), Duration.ZERO);
+        GuestLocks.Held taker = locks.take(note.taker(), Duration.ZERO)) {
+      if (giver == null || taker == null || !cluster.quorate()) {
+        return Outcome.RETRY;
       }
+      if (!journal.find(operation.kind(), operation.subject()).equals(Optional.of(operation))) {
+        return Outcome.RETRY; // it was finished or replaced meanwhile
+      }
+      end(note, progress::line);
+      journal.remove(operation.kind(), operation.subject()); // before the taker gets other volumes
+      return Outcome.DONE;
     }
   }
 
-  private void end(Note note, RecoveryListener findings) throws IOException {
+  private void end(ReassignmentRecord note, Consumer<String> told) throws IOException {
     VolumeId disk =
         GuestDisks.volumeOf(note.value())
             .orElseThrow(() -> new IOException(note.value() + " is no disk"));
-    Consumer<String> told = what -> findings.found(note.giver(), what);
+
     Optional<Volume> stayed = storages.find(disk);
     if (stayed.isPresent()) {
       name(note.giver(), note.from(), note.value(), stayed.get(), told);

@@ -87,19 +87,9 @@ public record RunFiles(String directory) {
     return file(vmid, "cloudinit");
   }
 
-  /** There while the guest's QEMU waits for its migration to arrive. */
+  /** Exists while the guest's QEMU waits for an incoming migration; quorate-ha reads it. */
   public String incoming(VmId vmid) {
     return file(vmid, "incoming");
-  }
-
-  /** There while the guest is leaving for another node. */
-  public String outgoing(VmId vmid) {
-    return file(vmid, "outgoing");
-  }
-
-  /** Exists while the guest's file systems may be frozen for a copy. */
-  public String frozen(VmId vmid) {
-    return file(vmid, "frozen");
   }
 
   /** Everything a guest may leave behind. */
@@ -109,10 +99,7 @@ public record RunFiles(String directory) {
                 pid(vmid),
                 qmp(vmid),
                 file(vmid, "still"),
-                frozen(vmid),
                 agent(vmid),
-                incoming(vmid),
-                outgoing(vmid),
                 firmware(vmid),
                 tpm(vmid),
                 vnc(vmid),

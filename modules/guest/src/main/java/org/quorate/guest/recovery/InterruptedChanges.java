@@ -2,62 +2,41 @@ package org.quorate.guest.recovery;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.snapshot.Snapshots;
-import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
-import org.quorate.model.Refused;
 import org.quorate.model.VmId;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.Recovery.Outcome;
 
 /**
  * Guests whose snapshot or template a daemon had in hand when it died, as their configurations
  * tell. A snapshot that was not whole is removed; everything else is brought to its end.
  */
-public final class InterruptedChanges {
-  private static final Logger log = LoggerFactory.getLogger(InterruptedChanges.class);
-
+public record InterruptedChanges(
+    ConfigStore store, GuestLocks locks, Cluster cluster, Snapshots snapshots, Clones clones) {
   /** Who works on the guest goes first. */
   private static final Duration NO_WAIT = Duration.ZERO;
 
-  private final ConfigStore store;
-  private final GuestLocks locks;
-  private final Cluster cluster;
-  private final Snapshots snapshots;
-  private final Clones clones;
-  private final RecoveryListener findings;
-
-  /** Those that are not in order yet; filled when the daemon begins. */
-  private final Set<VmId> left = ConcurrentHashMap.newKeySet();
-
-  public InterruptedChanges(
-      ConfigStore store,
-      GuestLocks locks,
-      Cluster cluster,
-      Snapshots snapshots,
-      Clones clones,
-      RecoveryListener findings) {
-    this.store = store;
-    this.locks = locks;
-
-    this.cluster = cluster;
-    this.snapshots = snapshots;
-    this.clones = clones;
-    this.findings = findings;
-  }
-
-  /** Notes a guest for {@link #look} if something was begun. */
-  public boolean find(VmId vmid, VmConfig config) {
-    return (Clones.isBegun(config) || !inHand(config).isEmpty()) && left.add(vmid);
+  /** The operation that left this configuration locked, if it is one of these. */
+  static Optional<Operation> detect(VmId vmid, VmConfig config) {
+    if (Clones.isBegun(config)) {
+      return Optional.of(Clones.TEMPLATE_CONVERSION.of(vmid.toString()));
+    }
+    String snapshot = inHand(config);
+    if (snapshot.isEmpty()) {
+      return Optional.empty();
+    }
+    Operation operation = Snapshots.KIND.of(vmid.toString());
+    String phase = state(config, snapshot);
+    return Optional.of(
+        Snapshots.KIND.phases().contains(phase) ? operation.inPhase(phase) : operation);
   }
 
   /** The snapshot with which a locked guest was left; empty without one. */
@@ -78,41 +57,31 @@ public final class InterruptedChanges {
     return config.snapshot(snapshot).orElseThrow().getOrDefault(ConfigLock.SNAPSHOT_STATE, "");
   }
 
-  /** Says what the one before would have said to its task. */
-  private record Told(VmId vmid, RecoveryListener findings) implements Progress {
-    @Override
-    public void line(String text) {
-      findings.found(vmid, text);
+  /**
+   * Recovers {@link Snapshots#KIND} and {@link Clones#TEMPLATE_CONVERSION}, by the configuration.
+   */
+  Outcome recover(Operation operation, Progress progress) throws IOException, InterruptedException {
+    if (!cluster.quorate()) {
+      return Outcome.RETRY;
     }
-
-    @Override
-    public void warn(String text) {
-      findings.found(vmid, text);
-    }
-  }
-
-  /** Looks once; what the cluster or a storage does not allow now is done the next time. */
-  public void look() throws InterruptedException {
-    for (VmId vmid : cluster.quorate() ? left : Set.<VmId>of()) {
-      try (GuestLocks.Held held = locks.take(vmid, NO_WAIT)) {
-        if (held != null) {
-          finish(vmid);
-          left.remove(vmid);
-        }
-      } catch (IOException | InvalidInput | Refused later) {
-        log.warn("VM {} is locked by what was begun: {}", vmid, later.getMessage());
+    VmId vmid = VmId.parse(operation.subject());
+    try (GuestLocks.Held held = locks.take(vmid, NO_WAIT)) {
+      if (held == null) {
+        return Outcome.RETRY;
       }
+      finish(vmid, progress);
+      return Outcome.DONE;
     }
   }
 
-  private void finish(VmId vmid) throws IOException, InterruptedException {
+  private void finish(VmId vmid, Progress told) throws IOException, InterruptedException {
     if (!store.local().contains(vmid)) {
       return; // it runs elsewhere now
     }
     VmConfig config = store.require(vmid);
     VmConfig unlocked = config.without("lock");
     String snapshot = inHand(config);
-    Progress told = new Told(vmid, findings);
+
     if (Clones.isBegun(config)) {
       clones.makeTemplate(vmid, unlocked, told);
     } else if (ConfigLock.unfinishedRollback(config).filter(snapshot::equals).isPresent()) {

@@ -4,23 +4,22 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.DiskMove;
-import org.quorate.guest.disk.Reassignment;
-import org.quorate.guest.files.PendingAllocations;
-import org.quorate.guest.files.PendingAllocations.Making;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.runtime.QemuProcesses;
-import org.quorate.model.InvalidInput;
+import org.quorate.guest.volume.Allocation;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.usage.VolumeUsage;
@@ -38,61 +37,60 @@ public record OrphanedAllocations(
     GuestLocks locks,
     QemuProcesses processes,
     GuestLocks allocationLocks,
-    PendingAllocations allocations,
-    Reassignment reassignment,
+    Journal journal,
     DiskMove.Factory diskMoveFactory,
-    Cluster cluster,
-    RecoveryListener findings) {
+    Cluster cluster) {
   private static final Logger log = LoggerFactory.getLogger(OrphanedAllocations.class);
 
   /** Who is making something, or works on the guest, goes first. */
   private static final Duration NO_WAIT = Duration.ZERO;
 
-  /** Looks once; without quorum, or while a storage is away, remains have to wait. */
-  public void look() throws InterruptedException {
-    try {
-      Map<String, Making> all = allocations.all();
-      if (!all.isEmpty() && cluster.quorate()) {
-        for (Map.Entry<String, Making> one : all.entrySet()) {
-          alone(one.getKey(), one.getValue().vmid());
-        }
+  /** Recovers an {@link Allocation}. Nothing is freed without quorum. */
+  Outcome recover(Operation operation, Progress progress) throws IOException, InterruptedException {
+    if (!cluster.quorate()) {
+      return Outcome.RETRY;
+    }
+    VmId vmid = Allocation.of(operation).vmid();
+    try (GuestLocks.Held allocating = allocationLocks.take(vmid, NO_WAIT);
+        GuestLocks.Held held = allocating == null ? null : locks.take(vmid, NO_WAIT)) {
+      if (held == null) {
+        return Outcome.RETRY;
       }
-      reassignment.endLeftOver(cluster, findings);
-    } catch (IOException | InvalidInput unreadable) {
-      log.warn("unfinished disks cannot be looked for: {}", unreadable.getMessage());
+      Optional<Operation> current = journal.find(Allocation.KIND, operation.subject());
+      if (current.isPresent()) { // else it was finished meanwhile
+        undo(Allocation.of(current.get()), progress);
+        journal.remove(Allocation.KIND, operation.subject()); // before its names can be reused
+      }
+      return Outcome.DONE;
     }
   }
 
-  private void alone(String name, VmId vmid) throws InterruptedException {
-    try (GuestLocks.Held made = allocationLocks.take(vmid, NO_WAIT);
-        GuestLocks.Held held = made == null ? null : locks.take(vmid, NO_WAIT)) {
-      Optional<Making> left = held == null ? Optional.empty() : allocations.read(name);
-      if (left.isPresent()) { // else it was finished meanwhile
-        undo(left.get());
-        allocations.remove(name);
-      }
-    } catch (IOException | InvalidInput later) {
-      log.warn("VM {} is unfinished, and not removed yet: {}", vmid, later.getMessage());
-    }
+  /** Whether the guest was being created, so that {@link #recover} decides on its removal. */
+  boolean isBeingCreated(VmId vmid) throws IOException {
+    return journal.list(Allocation.KIND).stream()
+        .filter(operation -> operation.subject().startsWith(vmid + "."))
+        .anyMatch(operation -> Allocation.of(operation).newGuest());
   }
 
-  private void undo(Making making) throws IOException, InterruptedException {
-    VmId vmid = making.vmid();
+  private void undo(Allocation allocation, Progress progress)
+      throws IOException, InterruptedException {
+    VmId vmid = allocation.vmid();
     NodeName owner = store.everywhere().get(vmid);
     if (owner != null && !owner.equals(settings.node())) {
       log.warn("VM {} is on {} now: 'qm disk rescan' there finds unfinished disks", vmid, owner);
       return;
     }
-    Optional<VmConfig> empty = store.read(vmid).filter(config -> making.whole() && isEmpty(config));
+    Optional<VmConfig> empty =
+        store.read(vmid).filter(config -> allocation.newGuest() && isEmpty(config));
     if (empty.isPresent()) { // what cannot be changed cannot be removed: better known before
       store.write(vmid, empty.get());
     }
     if (processes.find(vmid).isPresent()) { // a copy may go on to a disk that is to go
-      diskMoveFactory.endLeftOver(vmid, what -> findings.found(vmid, what));
+      diskMoveFactory.resolveInterrupted(vmid, progress::line);
     }
     List<VolumeId> freed = new ArrayList<>();
     VolumeUsage usage = storages.usage();
-    for (VolumeId disk : making.disks()) {
+    for (VolumeId disk : allocation.disks()) {
       if (usage.of(disk).isEmpty() && !isOnOtherContent(disk)) {
         storages.free(disk);
         freed.add(disk);
@@ -101,7 +99,7 @@ public record OrphanedAllocations(
     if (empty.isPresent()) {
       store.delete(vmid);
     }
-    tell(making, empty.isPresent(), freed);
+    report(allocation, empty.isPresent(), freed, progress);
   }
 
   /** Such a volume is never freed, so trying again would not help. */
@@ -113,11 +111,12 @@ public record OrphanedAllocations(
     return config.without("lock").text().isBlank();
   }
 
-  private void tell(Making making, boolean removed, List<VolumeId> freed) {
+  private static void report(
+      Allocation allocation, boolean removed, List<VolumeId> freed, Progress progress) {
     String disks =
         (freed.size() == 1 ? "disk " : "disks ")
             + freed.stream().map(disk -> "'" + disk + "'").collect(Collectors.joining(", "));
-    String guest = "VM " + making.vmid() + ", which was being made,";
+    String guest = "VM " + allocation.vmid() + ", which was being made,";
     String what;
     if (removed) {
       what = guest + (freed.isEmpty() ? " was removed" : " and its " + disks + " were removed");
@@ -127,7 +126,6 @@ public record OrphanedAllocations(
     } else {
       return;
     }
-    log.info("VM {}: {}", making.subject(), what);
-    findings.found(making.subject(), what);
+    progress.line(what);
   }
 }

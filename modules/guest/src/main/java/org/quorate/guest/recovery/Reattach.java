@@ -1,13 +1,14 @@
 package org.quorate.guest.recovery;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.backup.Backups;
 import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.cleanup.ExitWatcher;
@@ -15,84 +16,102 @@ import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.DiskMove;
 import org.quorate.guest.migration.files.MigrationRecords;
-import org.quorate.guest.migration.live.LiveMigration;
+import org.quorate.guest.migration.live.IncomingQemu;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.replication.files.SourceTokens;
-import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.replication.source.Replication;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.snapshot.DiskSnapshots;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
 import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a daemon that begins does with the guests that it finds. */
+/**
+ * Reconnects a daemon that starts to one guest: to its QEMU if it runs, else it cleans up after it.
+ * It ends the block jobs and pauses of the previous daemon, and finds the operation that has locked
+ * the configuration.
+ */
 public record Reattach(
     GuestSettings settings,
     ConfigStore store,
     Storages storages,
-    LocalReplicas replicas,
     GuestLocker locker,
     QemuProcesses processes,
     RuntimeCleanup cleanup,
-    MigrationRecords marks,
+    MigrationRecords migrations,
     GuestFreeze guestFreeze,
     DiskSnapshots diskSnapshots,
     DiskMove.Factory diskMoveFactory,
-    ExitWatcher endings,
-    LiveMigration migrations,
-    Backups backups,
-    OrphanedAllocations makings,
-    InterruptedChanges begun,
-    RecoveryListener findings) {
+    ExitWatcher exitWatcher,
+    OrphanedAllocations allocations) {
+  /** The subject is the VM ID. Each guest of the node has one when the daemon starts. */
+  public static final OperationKind KIND =
+      OperationKind.untilReboot("guest-reattach", "pending").retriedEvery(Duration.ofSeconds(1));
+
   private static final Logger log = LoggerFactory.getLogger(Reattach.class);
 
-  /** Looks after those that run, and tidies up after those that ended. */
-  public void run() throws IOException, InterruptedException {
-    Thread.ofPlatform().daemon().name("uploads").start(this::sweep); // a storage may hang
-    guestFreeze.recover();
-    makings.look();
-    for (VmId vmid : store.local()) {
-      if (marks.has(vmid)) {
-        findings.found(vmid, "its migration goes on");
-        continue;
-      }
-      try (GuestLocks.Held held = locker.lock(vmid)) {
-        Optional<QemuProcess> process = processes.find(vmid);
-        if (process.isPresent()) {
-          log.info("VM {} runs as pid {}", vmid, process.get().pid());
-          findings.found(vmid, "it runs");
-          endMoves(vmid);
-          endings.expect(vmid, process.get());
-        } else {
-          cleanup.afterExit(vmid);
-          findings.found(vmid, "it does not run");
-        }
-        removeSourceTokens(vmid);
-      } catch (Refused busy) {
-        log.warn("{}", busy.getMessage());
-      }
-      store
-          .read(vmid)
-          .filter(config -> !begun.find(vmid, config))
-          .flatMap(config -> config.get("lock"))
-          .ifPresent(lock -> findings.found(vmid, afterwards(vmid, lock)));
-      migrations.unlockLeftOver(vmid);
-      backups.endLeftOver(vmid);
+  List<Operation> detect() throws IOException {
+    return store.local().stream().map(vmid -> KIND.of(vmid.toString())).toList();
+  }
+
+  /**
+   * Recovers {@link #KIND}.
+   *
+   * @param findings receives the guest's state, for its interrupted tasks
+   * @return the operation that has locked the configuration, if it can be recovered
+   */
+  Optional<Operation> recover(VmId vmid, Progress findings)
+      throws IOException, InterruptedException {
+    if (migrations.has(vmid)) {
+      findings.line("its migration goes on");
+      return Optional.empty();
     }
-    migrations.lookAfter(
-        () -> {
-          makings.look();
-          begun.look();
-          releaseStorages();
-        });
-    backups.letGo();
-    replicas.restart();
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      if (migrations.has(vmid)) {
+        return Optional.empty(); // it began while this waited for the lock
+      }
+      Optional<QemuProcess> process = processes.find(vmid);
+      if (process.isPresent()) {
+        log.info("VM {} runs as pid {}", vmid, process.get().pid());
+        findings.line("it runs");
+        releaseQemu(vmid, findings);
+        exitWatcher.expect(vmid, process.get());
+      } else {
+        cleanup.afterExit(vmid);
+        findings.line("it does not run");
+      }
+      removeSourceTokens(vmid);
+    } catch (Refused busy) {
+      log.warn("{}", busy.getMessage());
+    }
+    Optional<VmConfig> config = store.read(vmid);
+    return config.isEmpty() ? Optional.empty() : lockOwner(vmid, config.get(), findings);
+  }
+
+  private Optional<Operation> lockOwner(VmId vmid, VmConfig config, Progress findings)
+      throws IOException {
+    Optional<Operation> change = InterruptedChanges.detect(vmid, config);
+    Optional<String> lock = config.get("lock");
+    if (change.isEmpty() && lock.isPresent() && !allocations.isBeingCreated(vmid)) {
+      findings.line(afterwards(vmid, lock.get()));
+    }
+    if (ConfigLock.isMigrating(config)) {
+      log.info("VM {} is unlocked: its migration is over", vmid);
+      return Optional.of(IncomingQemu.UNLOCK.of(vmid.toString()));
+    }
+    if (Backups.isLocked(config)) {
+      guestFreeze.recoverUnmarked(vmid, config);
+      return Optional.of(Backups.KIND.of(vmid.toString()));
+    }
+    return change;
   }
 
   private void removeSourceTokens(VmId vmid) {
@@ -104,24 +123,6 @@ public record Reattach(
       }
     } catch (IOException | InvalidInput later) {
       log.warn("VM {}: replication tokens stay until the next sync: {}", vmid, later.getMessage());
-    }
-  }
-
-  private void sweep() {
-    try {
-      storages.sweep();
-    } catch (IOException later) {
-      log.warn("uploads that broke off stay until the next one: {}", later.getMessage());
-    }
-  }
-
-  private void releaseStorages() {
-    try {
-      if (makings.cluster().quorate()) {
-        storages.release();
-      }
-    } catch (IOException later) {
-      log.warn("storages that were removed stay mounted: {}", later.getMessage());
     }
   }
 
@@ -142,20 +143,20 @@ public record Reattach(
     };
   }
 
-  private void endMoves(VmId vmid) throws InterruptedException {
+  private void releaseQemu(VmId vmid, Progress findings) throws InterruptedException {
     try {
       processes.blocks(vmid).endStill();
       if (PointInTimeView.isPresent(processes.blocks(vmid))) {
         guestFreeze.recoverUnmarked(vmid, store.require(vmid));
       }
-      diskMoveFactory.endLeftOver(vmid, what -> findings.found(vmid, what));
+      diskMoveFactory.resolveInterrupted(vmid, findings::line);
       if (store.require(vmid).get("lock").isEmpty()) { // else it is a backup that has them open
-        Replication.endLeftOver(processes, vmid);
+        Replication.releaseInterruptedSync(processes, vmid);
       }
-      diskSnapshots.endLeftOver(vmid);
+      diskSnapshots.resumeAfterInterruptedSnapshot(vmid);
     } catch (IOException | InvalidInput silent) {
       log.warn("VM {}: a disk may still be on its way: {}", vmid, silent.getMessage());
-      findings.found(vmid, "a disk may still be on its way: " + silent.getMessage());
+      findings.line("a disk may still be on its way: " + silent.getMessage());
     }
   }
 }

@@ -1,7 +1,6 @@
 package org.quorate.guest.runtime;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -14,15 +13,18 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
-import org.quorate.model.io.DurableFile;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.Recovery.Outcome;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Freezes a guest's file systems for a point-in-time copy, and always thaws them again.
  *
- * <p>A marker file is written before the freeze is sent and removed only when the agent has
+ * <p>A journal record is written before the freeze is sent and removed only when the agent has
  * confirmed the thaw or the guest has stopped. While it exists the thaw is retried, also by a
  * restarted daemon. The agent executes commands in order, so a confirmed thaw also covers a freeze
  * whose answer was late or lost.
@@ -32,17 +34,21 @@ import org.slf4j.LoggerFactory;
 public final class GuestFreeze {
   private static final Logger log = LoggerFactory.getLogger(GuestFreeze.class);
 
+  /** The subject is the VM ID. */
+  public static final OperationKind KIND =
+      OperationKind.untilReboot("fs-freeze", "frozen").retriedEvery(Duration.ofSeconds(2));
+
   /**
    * @param status for a query; short, because many guests have the option set but no agent
-   * @param command for a freeze, which flushes the guest's page cache, and for a thaw
-   * @param retry between attempts to thaw
+   * @param command for a freeze, which flushes the guest's page cache, and for a thaw * @param
+   *     retry the extra time that a caller waits for a retried thaw
    */
   record Timeouts(Duration status, Duration command, Duration retry) {
     static final Timeouts DEFAULT =
         new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofSeconds(2));
   }
 
-  private final GuestSettings settings;
+  private final Journal journal;
   private final RunFiles runFiles;
   private final QemuProcesses processes;
   private final Timeouts timeouts;
@@ -50,13 +56,18 @@ public final class GuestFreeze {
   /** Keeps a retried thaw from ending the freeze of a later operation. */
   private final GuestLocks locks;
 
-  public GuestFreeze(GuestSettings settings, RunFiles runFiles, QemuProcesses processes) {
-    this(settings, runFiles, processes, Timeouts.DEFAULT);
+  public GuestFreeze(
+      GuestSettings settings, RunFiles runFiles, QemuProcesses processes, Journal journal) {
+    this(settings, runFiles, processes, journal, Timeouts.DEFAULT);
   }
 
   public GuestFreeze(
-      GuestSettings settings, RunFiles runFiles, QemuProcesses processes, Timeouts timeouts) {
-    this.settings = settings;
+      GuestSettings settings,
+      RunFiles runFiles,
+      QemuProcesses processes,
+      Journal journal,
+      Timeouts timeouts) {
+    this.journal = journal;
     this.runFiles = runFiles;
     this.processes = processes;
 
@@ -95,12 +106,12 @@ public final class GuestFreeze {
         work.run();
         return;
       }
-      boolean retrying = Files.exists(marker(vmid));
+
       try {
         freeze(vmid, progress);
         work.run();
       } finally {
-        Uninterruptible.run(() -> thawOrRetry(vmid, retrying, progress));
+        Uninterruptible.run(() -> thawOrWarn(vmid, progress));
       }
     }
   }
@@ -108,7 +119,7 @@ public final class GuestFreeze {
   private void freeze(VmId vmid, Progress progress) throws InterruptedException {
     try {
       if (isFrozen(vmid)) {
-        if (!Files.exists(marker(vmid))) {
+        if (!mayBeFrozen(vmid)) {
           progress.warn(
               "the file systems of VM "
                   + vmid
@@ -119,7 +130,7 @@ public final class GuestFreeze {
         }
         return;
       }
-      mark(vmid);
+      journal.write(KIND.of(vmid.toString()));
       Object count = ask(vmid, "guest-fsfreeze-freeze", timeouts.command());
       progress.line("the guest agent froze " + count + " file systems");
     } catch (IOException failed) {
@@ -138,13 +149,11 @@ public final class GuestFreeze {
         + ". The copy is only crash-consistent; check qemu-guest-agent in the guest";
   }
 
-  private void thawOrRetry(VmId vmid, boolean retrying, Progress progress) {
+  private void thawOrWarn(VmId vmid, Progress progress) {
     try {
       thaw(vmid);
     } catch (IOException failed) {
-      if (!retrying) {
-        thawInBackground(vmid);
-      }
+
       progress.warn(
           "cannot thaw the file systems of VM "
               + vmid
@@ -156,7 +165,7 @@ public final class GuestFreeze {
 
   /** Returns when no freeze of ours can be in effect. Call with the freeze lock held. */
   private void thaw(VmId vmid) throws IOException {
-    if (Files.exists(marker(vmid)) && processes.find(vmid).isPresent()) {
+    if (mayBeFrozen(vmid) && processes.find(vmid).isPresent()) {
       try {
         var count = ask(vmid, "guest-fsfreeze-thaw", timeouts.command());
       } catch (GuestAgent.Refusal refused) {
@@ -166,7 +175,7 @@ public final class GuestFreeze {
         }
       }
     }
-    Files.deleteIfExists(marker(vmid));
+    forget(vmid);
   }
 
   private boolean isFrozen(VmId vmid) throws IOException {
@@ -178,7 +187,7 @@ public final class GuestFreeze {
   }
 
   /**
-   * Call before the guest's memory is migrated or saved. The marker does not go with it, so a thaw
+   * Call before the guest's memory is migrated or saved. The record does not go with it, so a thaw
    * that is still pending gets a last attempt. A hung agent must not keep a node from being
    * emptied.
    */
@@ -191,49 +200,47 @@ public final class GuestFreeze {
     }
   }
 
-  /** Thaws the guests that a previous daemon left frozen. Needs no quorum and does not wait. */
-  public void recover() throws IOException {
-    for (VmId vmid : processes.started()) {
-      if (Files.exists(marker(vmid))) {
-        thawInBackground(vmid);
+  /** Recovers {@link #KIND}: thaws the guest. Needs no quorum. */
+  public Outcome recover(Operation operation, Progress progress)
+      throws IOException, InterruptedException {
+    VmId vmid = VmId.parse(operation.subject());
+    try (GuestLocks.Held held = locks.take(vmid, Duration.ZERO)) {
+      if (held == null) {
+        return Outcome.RETRY;
       }
+      if (mayBeFrozen(vmid)) {
+        thaw(vmid);
+        progress.line("its file systems are no longer frozen");
+      }
+      return Outcome.DONE;
     }
+  }
+
+  /** Removes the record of a guest that is thawed or has stopped. */
+  public void forget(VmId vmid) throws IOException {
+    journal.remove(KIND, vmid.toString());
   }
 
   /** Thaws a guest whose copy was interrupted under a release that wrote no marker. */
   public void recoverUnmarked(VmId vmid, VmConfig config) throws IOException {
-    if (isEnabled(config) && processes.find(vmid).isPresent() && !Files.exists(marker(vmid))) {
-      mark(vmid);
-      thawInBackground(vmid);
+    if (isEnabled(config) && processes.find(vmid).isPresent() && !mayBeFrozen(vmid)) {
+      Operation freeze = KIND.of(vmid.toString());
+      journal.write(freeze);
+      journal.detected(freeze);
     }
-  }
-
-  private void thawInBackground(VmId vmid) {
-    Thread.ofVirtual()
-        .name("thaw-" + vmid)
-        .start(
-            () -> {
-              log.warn("VM {}: its file systems may be frozen, thawing them", vmid);
-              try {
-                while (!tryThaw(vmid, timeouts.retry())) {
-                  Thread.sleep(timeouts.retry());
-                }
-                log.info("VM {}: its file systems are no longer frozen", vmid);
-              } catch (InterruptedException stopped) {
-                Thread.currentThread().interrupt();
-              }
-            });
   }
 
   private boolean tryThaw(VmId vmid, Duration lockWait) throws InterruptedException {
-    if (!Files.exists(marker(vmid))) {
-      return true;
-    }
-    try (GuestLocks.Held held = locks.take(vmid, lockWait)) {
-      if (held != null) {
-        thaw(vmid);
+    try {
+      if (!mayBeFrozen(vmid)) {
+        return true;
       }
-      return held != null;
+      try (GuestLocks.Held held = locks.take(vmid, lockWait)) {
+        if (held != null) {
+          thaw(vmid);
+        }
+        return held != null;
+      }
     } catch (IOException failed) {
       log.debug("VM {}: thaw failed: {}", vmid, failed.getMessage());
       return false;
@@ -245,11 +252,7 @@ public final class GuestFreeze {
     return GuestAgent.ask(Path.of(runFiles.agent(vmid)), command, Map.of(), timeout);
   }
 
-  private void mark(VmId vmid) throws IOException {
-    DurableFile.write(settings.run(), String.valueOf(marker(vmid).getFileName()), "");
-  }
-
-  private Path marker(VmId vmid) {
-    return Path.of(runFiles.frozen(vmid));
+  private boolean mayBeFrozen(VmId vmid) throws IOException {
+    return journal.find(KIND, vmid.toString()).isPresent();
   }
 }

@@ -147,7 +147,7 @@ public final class DiskSnapshots {
   }
 
   /** Lets a guest go on that a daemon left standing still, which ended while it took a snapshot. */
-  public void endLeftOver(VmId vmid) throws IOException, InterruptedException {
+  public void resumeAfterInterruptedSnapshot(VmId vmid) throws IOException, InterruptedException {
     if (store.require(vmid).get("lock").filter("snapshot"::equals).isPresent()) {
       processes.blocks(vmid).execute("cont", Map.of());
     }

@@ -1,6 +1,7 @@
 package org.quorate.guest.snapshot;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,9 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.LocalDisks;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.TrackedOperation;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains.Operation;
@@ -45,6 +49,11 @@ public final class Snapshots {
 
   /** The state of a snapshot that stayed on a failed node. */
   public static final String LOST = LocalDisks.LOST;
+
+  /** The subject is the VM ID. The state is in the configuration; the phases are its snapstate. */
+  public static final OperationKind KIND =
+      OperationKind.persistent("snapshot", "prepare", ConfigLock.ROLLBACK, "delete")
+          .retriedEvery(Duration.ofSeconds(10));
 
   private static final String PARENT = "parent";
   private static final String LOCK = "lock";
@@ -63,6 +72,7 @@ public final class Snapshots {
   private final Hibernation hibernation;
   private final DiskSnapshots disks;
   private final NewDisks.Factory newDisksFactory;
+  private final Journal journal;
   private final GuestStop stop;
 
   public Snapshots(
@@ -73,6 +83,7 @@ public final class Snapshots {
       Hibernation hibernation,
       DiskSnapshots disks,
       NewDisks.Factory newDisksFactory,
+      Journal journal,
       GuestStop stop) {
     this.store = store;
     this.storages = storages;
@@ -82,6 +93,7 @@ public final class Snapshots {
     this.disks = disks;
     this.newDisksFactory = newDisksFactory;
 
+    this.journal = journal;
     this.stop = stop;
   }
 
@@ -135,23 +147,29 @@ public final class Snapshots {
       copy.put(ConfigLock.SNAPSHOT_STATE, "prepare");
       NewDisks fresh = newDisksFactory.of(vmid);
       boolean done = false;
-      try (fresh) {
-        if (room.isPresent()) {
-          fresh.add(room.get().volume());
+      try (TrackedOperation tracked = track(vmid, "prepare")) {
+        try (fresh) {
+          if (room.isPresent()) {
+            fresh.add(room.get().volume());
+          }
+          store.write(vmid, config.with(LOCK, "snapshot").withSnapshot(name, copy, description));
+          if (room.isPresent()) {
+            keep(vmid, room.get(), volumes, name, progress);
+          } else {
+            disks.take(vmid, volumes, name);
+          }
+          done = true;
+        } finally {
+          fresh.end(done);
+          store.conclude(vmid, done ? taken : config);
         }
-        store.write(vmid, config.with(LOCK, "snapshot").withSnapshot(name, copy, description));
-        if (room.isPresent()) {
-          keep(vmid, room.get(), volumes, name, progress);
-        } else {
-          disks.take(vmid, volumes, name);
-        }
-        done = true;
-      } finally {
-        fresh.end(done);
-        store.conclude(vmid, done ? taken : config);
       }
       progress.line("snapshot '" + name + "' holds " + volumes.size() + " disks");
     }
+  }
+
+  private TrackedOperation track(VmId vmid, String phase) {
+    return journal.track(KIND.of(vmid.toString()).inPhase(phase));
   }
 
   private void keep(
@@ -197,7 +215,9 @@ public final class Snapshots {
         ConfigLock.requireUnlocked(vmid, config, false);
         requireComplete(vmid, config, name);
       }
-      goBack(vmid, config, name, progress);
+      try (TrackedOperation tracked = track(vmid, ConfigLock.ROLLBACK)) {
+        goBack(vmid, config, name, progress);
+      }
     }
   }
 
@@ -325,7 +345,9 @@ public final class Snapshots {
           disks.requireUnchained(Operation.DELETE_SNAPSHOT, volume, name);
         }
       }
-      remove(vmid, config, name, forced, progress);
+      try (TrackedOperation tracked = track(vmid, "delete")) {
+        remove(vmid, config, name, forced, progress);
+      }
     }
   }
 

@@ -21,6 +21,7 @@ public final class CopyWiring {
             runtime.locker,
             runtime.processes,
             runtime.guestFreeze,
+            runtime.journal,
             runtime.activeVolumes);
     clones =
         new Clones(
@@ -30,6 +31,7 @@ public final class CopyWiring {
             runtime.locker,
             runtime.processes,
             volumes.diskSnapshots,
+            runtime.journal,
             volumes.diskCopy,
             volumes.newDisksFactory);
     restores =
@@ -54,6 +56,7 @@ public final class CopyWiring {
             lifecycle.hibernation,
             volumes.diskSnapshots,
             volumes.newDisksFactory,
+            runtime.journal,
             lifecycle.guestStop);
   }
 }

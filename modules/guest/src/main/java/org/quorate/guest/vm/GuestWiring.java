@@ -4,6 +4,9 @@ import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Quorum;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.recovery.GuestRecovery;
+import org.quorate.guest.recovery.ReleasedMarkers;
+import org.quorate.operations.journal.Journal;
 import org.quorate.storage.node.Storages;
 
 /**
@@ -19,6 +22,7 @@ public final class GuestWiring {
   public final CopyWiring copies;
   public final ReplicationWiring replicating;
   public final MigrationWiring migration;
+  public final GuestRecovery recovery;
 
   /**
    * @param quorum asked at each start
@@ -33,7 +37,21 @@ public final class GuestWiring {
       Storages storages,
       Cluster cluster,
       Quorum quorum) {
-    runtime = new RuntimeWiring(settings, store, storages, cluster, quorum);
+    this(settings, store, storages, cluster, quorum, settings.openJournal());
+  }
+
+  /**
+   * @param journal the daemon's; the marker files of earlier releases are imported into it
+   */
+  public GuestWiring(
+      GuestSettings settings,
+      ConfigStore store,
+      Storages storages,
+      Cluster cluster,
+      Quorum quorum,
+      Journal journal) {
+    ReleasedMarkers.importInto(journal, settings);
+    runtime = new RuntimeWiring(settings, store, storages, cluster, quorum, journal);
     monitoring = new MonitoringWiring(runtime);
     volumes = new VolumeWiring(runtime);
     configuration = new ConfigurationWiring(runtime, volumes);
@@ -41,5 +59,6 @@ public final class GuestWiring {
     copies = new CopyWiring(runtime, volumes, lifecycle);
     replicating = new ReplicationWiring(runtime, volumes);
     migration = new MigrationWiring(runtime, volumes, configuration, lifecycle, replicating);
+    recovery = RecoveryWiring.build(runtime, volumes, copies, migration);
   }
 }

@@ -6,7 +6,6 @@ import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.Quorum;
-import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.backup.Backups;
 import org.quorate.guest.backup.Restores;
 import org.quorate.guest.clone.Clones;
@@ -27,9 +26,7 @@ import org.quorate.guest.monitor.MachineControl;
 import org.quorate.guest.monitor.PauseTracker;
 import org.quorate.guest.ovf.OvfImport;
 import org.quorate.guest.reconfigure.GuestChange;
-import org.quorate.guest.recovery.InterruptedChanges;
-import org.quorate.guest.recovery.OrphanedAllocations;
-import org.quorate.guest.recovery.Reattach;
+import org.quorate.guest.recovery.GuestRecovery;
 import org.quorate.guest.replication.source.Replication;
 import org.quorate.guest.runtime.ConsoleSockets;
 import org.quorate.guest.runtime.GuestAgents;
@@ -37,6 +34,7 @@ import org.quorate.guest.runtime.MisplacedGuests;
 import org.quorate.guest.runtime.NicReconnect;
 import org.quorate.guest.snapshot.Snapshots;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
 import org.quorate.storage.node.Storages;
 
 /**
@@ -66,53 +64,34 @@ public final class Guests {
     this(new GuestWiring(settings, storages, cluster, quorum));
   }
 
+  /**
+   * @param journal the daemon's
+   */
+  public Guests(
+      GuestSettings settings, Storages storages, Cluster cluster, Quorum quorum, Journal journal) {
+    this(
+        new GuestWiring(
+            settings,
+            new ConfigStore(settings.nodes(), settings.node()),
+            storages,
+            cluster,
+            quorum,
+            journal));
+  }
+
   public Guests(GuestWiring wiring) {
     this.wiring = wiring;
     this.driver = new QemuDriver(wiring);
   }
 
-  /**
-   * Finds the guests that run since before this daemon's start and tidies up after those that ended
-   * meanwhile. Call when the daemon begins; a guest that is at work meanwhile is left alone.
-   */
-  public void adopt(RecoveryListener findings) throws IOException, InterruptedException {
+  /** The recovery of what a previous daemon left unfinished. */
+  public GuestRecovery recovery() {
+    return wiring.recovery;
+  }
+
+  /** Probes QEMU in the background, so that the first start does not wait for it. */
+  public void warmUp() {
     Thread.ofVirtual().name("host").start(this::knowHost);
-    new Reattach(
-            wiring.runtime.settings,
-            wiring.runtime.store,
-            wiring.runtime.storages,
-            wiring.runtime.replicas,
-            wiring.runtime.locker,
-            wiring.runtime.processes,
-            wiring.runtime.cleanup,
-            wiring.runtime.marks,
-            wiring.runtime.guestFreeze,
-            wiring.volumes.diskSnapshots,
-            wiring.volumes.diskMoveFactory,
-            wiring.runtime.exitWatcher,
-            wiring.migration.liveMigration,
-            wiring.copies.backups,
-            new OrphanedAllocations(
-                wiring.runtime.settings,
-                wiring.runtime.store,
-                wiring.runtime.storages,
-                wiring.runtime.locks,
-                wiring.runtime.processes,
-                wiring.runtime.allocationLocks,
-                wiring.runtime.allocations,
-                wiring.volumes.reassignment,
-                wiring.volumes.diskMoveFactory,
-                wiring.runtime.cluster,
-                findings),
-            new InterruptedChanges(
-                wiring.runtime.store,
-                wiring.runtime.locks,
-                wiring.runtime.cluster,
-                wiring.copies.snapshots,
-                wiring.copies.clones,
-                findings),
-            findings)
-        .run();
   }
 
   /** Asking QEMU and the first command line take half a second, which no guest should wait for. */

@@ -61,6 +61,7 @@ public final class MigrationWiring {
             runtime.processes,
             runtime.cleanup,
             runtime.marks,
+            runtime.journal,
             incomingDisks,
             runtime.exitWatcher::expect);
     migrationTarget =
@@ -124,17 +125,14 @@ public final class MigrationWiring {
             runtime.processes,
             runtime.marks,
             incomingDisks,
-            incomingQemu,
             migrationTarget,
-            orphanedMigrationDisks,
             targetPreparation,
             runtime.guestFreeze,
             volumes.cdImages,
             migrationSourceFactory,
             replicating.replicaHandOverFactory,
             runtime.cluster,
-            migrationPreconditions,
-            runtime.exitWatcher::expect);
+            migrationPreconditions);
     offlineDiskCopyFactory =
         new OfflineDiskCopy.Factory(
             runtime.settings,

@@ -13,9 +13,8 @@ import org.quorate.guest.Quorum;
 import org.quorate.guest.cleanup.ExitWatcher;
 import org.quorate.guest.cleanup.PostStopHooks;
 import org.quorate.guest.cleanup.RuntimeCleanup;
-import org.quorate.guest.files.PendingAllocations;
-import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.files.MigrationDiskRecords;
+import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.HostProbe;
@@ -27,6 +26,7 @@ import org.quorate.guest.runtime.MisplacedGuests;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
 import org.quorate.storage.node.Storages;
 
 /** Builds what every operation needs: configurations, locks, QEMU processes and their cleanup. */
@@ -35,6 +35,7 @@ public final class RuntimeWiring {
   public final Storages storages;
   public final ConfigStore store;
   public final Cluster cluster;
+  public final Journal journal;
   public final RunFiles runFiles;
   public final GuestLocks locks;
   public final Taps taps;
@@ -48,7 +49,7 @@ public final class RuntimeWiring {
   public final BootQueue bootQueue;
   public final MigrationDiskRecords movedDisks;
   public final GuestLocks allocationLocks;
-  public final PendingAllocations allocations;
+
   public final MigrationRecords marks;
   public final Predicate<VmId> hasReplica;
   public final Ownership ownership;
@@ -63,7 +64,9 @@ public final class RuntimeWiring {
       ConfigStore store,
       Storages storages,
       Cluster cluster,
-      Quorum quorum) {
+      Quorum quorum,
+      Journal journal) {
+    this.journal = journal;
     this.settings = settings;
     this.store = store;
     this.storages = storages;
@@ -77,18 +80,19 @@ public final class RuntimeWiring {
     locker = new GuestLocker(settings, locks, lockWaiters, replicas::takeOver);
     processes = new QemuProcesses(settings, runFiles, store);
     activeVolumes = new ActiveVolumes(store, storages, processes);
-    cleanup = new RuntimeCleanup(runFiles, taps, processes, activeVolumes);
+    marks = new MigrationRecords(journal, runFiles);
+    guestFreeze = new GuestFreeze(settings, runFiles, processes, journal);
+    cleanup = new RuntimeCleanup(runFiles, taps, processes, activeVolumes, marks, guestFreeze);
     bootQueue = new BootQueue(settings.run());
-    movedDisks = new MigrationDiskRecords(settings.moves());
+    movedDisks = new MigrationDiskRecords(journal);
     allocationLocks = new GuestLocks(settings.locks().resolve("makings"));
-    allocations = new PendingAllocations(settings.moves());
-    marks = new MigrationRecords(runFiles);
+
     hasReplica = replicas::has;
     ownership = new Ownership(quorum);
     pci = new PciLending(Path.of("/sys/bus/pci"));
     postStops = new PostStopHooks(store, storages);
     exitWatcher = new ExitWatcher(postStops, locker, processes, cleanup, marks);
-    guestFreeze = new GuestFreeze(settings, runFiles, processes);
+
     misplacedGuests = new MisplacedGuests(store, processes, marks, ownership);
   }
 }

@@ -52,12 +52,13 @@ public final class VolumeWiring {
     sharedDiskCheck = new SharedDiskCheck(runtime.settings, runtime.store, runtime.storages);
     reassignment =
         new Reassignment(
-            runtime.settings,
             runtime.store,
             runtime.storages,
             runtime.locks,
             runtime.locker,
-            runtime.processes);
+            runtime.processes,
+            runtime.journal,
+            runtime.cluster);
     strandedDisks =
         new StrandedDisks(runtime.settings, runtime.store, runtime.storages, runtime.hasReplica);
     newDisksFactory =
@@ -66,7 +67,7 @@ public final class VolumeWiring {
             runtime.store,
             runtime.storages,
             runtime.allocationLocks,
-            runtime.allocations,
+            runtime.journal,
             guestDisks,
             strandedDisks);
     diskMoveFactory =

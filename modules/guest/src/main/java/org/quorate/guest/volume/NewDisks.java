@@ -12,13 +12,13 @@ import org.quorate.guest.GuestLocks;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.NoQuorum;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.files.PendingAllocations;
-import org.quorate.guest.files.PendingAllocations.Making;
-import org.quorate.guest.recovery.OrphanedAllocations;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.RunningOperation;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The disks that an operation makes, and the new guest that they may be for. Each is noted before
- * anything is written to it, so that {@link OrphanedAllocations} can remove what a daemon that died
- * has left. Each ends with {@link #keep} or {@link #undo}, on the thread that began; what is only
- * closed is judged by {@link OrphanedAllocations} as well.
+ * anything is written to it, so that the recovery can remove what a daemon that died has left. Each
+ * ends with {@link #keep} or {@link #undo}, on the thread that began; what is only closed is judged
+ * by the recovery as well.
  */
 public final class NewDisks implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NewDisks.class);
@@ -37,18 +37,23 @@ public final class NewDisks implements AutoCloseable {
   private final ConfigStore store;
   private final Storages storages;
   private final GuestLocks allocationLocks;
-  private final PendingAllocations allocations;
+  private final Journal journal;
   private final GuestDisks guestDisks;
   private final StrandedDisks strandedDisks;
   private final boolean whole;
   private final VmId vmid;
-  private final VmId subject;
-  private final String name;
+
+  /** The record without disks. */
+  private final Operation operation;
+
   private final List<VolumeId> disks = new ArrayList<>();
   private final List<VolumeId> replaced = new ArrayList<>();
 
   /** Says that somebody is at work; null before the first note and after the end. */
   private GuestLocks.@Nullable Held held;
+
+  /** Null until the record is first written, and after the end. */
+  private @Nullable RunningOperation running;
 
   /** Set while a configuration may name them, which keeps {@link #undo} from freeing them. */
   private boolean mayBeNamed;
@@ -64,14 +69,14 @@ public final class NewDisks implements AutoCloseable {
     this.store = factory.store;
     this.storages = factory.storages;
     this.allocationLocks = factory.allocationLocks;
-    this.allocations = factory.allocations;
+    this.journal = factory.journal;
     this.guestDisks = factory.guestDisks;
     this.strandedDisks = factory.strandedDisks;
 
     this.whole = whole;
     this.vmid = vmid;
-    this.subject = subject;
-    this.name = vmid + "." + UUID.randomUUID();
+    this.operation =
+        new Allocation(whole, vmid, subject, List.of()).toOperation(vmid + "." + UUID.randomUUID());
   }
 
   private void note() throws IOException, InterruptedException {
@@ -83,7 +88,11 @@ public final class NewDisks implements AutoCloseable {
     }
     List<VolumeId> all = new ArrayList<>(disks);
     all.addAll(replaced);
-    allocations.write(name, new Making(whole, vmid, subject, all));
+    if (running == null) {
+      running = journal.begin(operation.withAllocated(all));
+    } else {
+      running.update(current -> current.withAllocated(all));
+    }
   }
 
   public void add(VolumeId made) throws IOException, InterruptedException {
@@ -118,7 +127,7 @@ public final class NewDisks implements AutoCloseable {
     }
   }
 
-  /** Whatever fails from now on, {@link OrphanedAllocations} decides which of them go. */
+  /** Whatever fails from now on, the recovery decides which of them go. */
   public void mayBeNamed() {
     mayBeNamed = true;
   }
@@ -162,7 +171,7 @@ public final class NewDisks implements AutoCloseable {
   /** A configuration names them now, and what they replace is gone. */
   public void keep() {
     try {
-      allocations.remove(name);
+      journal.remove(Allocation.KIND, operation.subject());
     } catch (IOException harmless) { // disks that are named stay
       log.warn("VM {}: a note of its new disks stays: {}", vmid, harmless.getMessage());
     } finally {
@@ -176,6 +185,10 @@ public final class NewDisks implements AutoCloseable {
     if (held != null) {
       held.close();
       held = null;
+    }
+    if (running != null) {
+      running.close();
+      running = null;
     }
   }
 
@@ -219,7 +232,7 @@ public final class NewDisks implements AutoCloseable {
       ConfigStore store,
       Storages storages,
       GuestLocks allocationLocks,
-      PendingAllocations allocations,
+      Journal journal,
       GuestDisks guestDisks,
       StrandedDisks strandedDisks) {
     /** Disks for a guest that is there. */

@@ -27,6 +27,7 @@ import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
@@ -248,7 +249,7 @@ class BackupsTest {
                 Map.of("driver", "file", "filename", disk.toString())));
     List<String> write = List.of("qemu-io", "-f", "qcow2", "-c", "write 0 512", disk.toString());
     assertThat(Program.run(write, Duration.ofSeconds(20)).errors()).contains("lock");
-    node.guests.adopt((vmid, what) -> {});
+    NextDaemon.start(node.guests);
     io(disk, "qcow2", "write 0 512");
     assertThat(node.wiring().runtime.settings.run()).isEmptyDirectory();
   }

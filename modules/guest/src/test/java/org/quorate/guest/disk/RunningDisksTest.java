@@ -164,7 +164,7 @@ class RunningDisksTest {
             .create(VM, drive, Progress.SILENT)
             .copy(old, new StorageId("other"), Optional.empty(), 0, made);
       }
-      node.wiring().volumes.diskMoveFactory.endLeftOver(VM, told -> {});
+      node.wiring().volumes.diskMoveFactory.resolveInterrupted(VM, told -> {});
     }
 
     assertThat(node.guests.machines().monitor(VM, "info status")).contains("running");
@@ -281,7 +281,7 @@ class RunningDisksTest {
         node.wiring().runtime.store.write(VM, config.with("scsi0", value));
       }
       List<String> told = new ArrayList<>();
-      node.wiring().volumes.diskMoveFactory.endLeftOver(VM, told::add);
+      node.wiring().volumes.diskMoveFactory.resolveInterrupted(VM, told::add);
       assertThat(told).singleElement().asString().endsWith(named ? "is done" : "is given up");
       assertThat(node.wiring().runtime.storages.find(copy.id()).isPresent()).isEqualTo(named);
       write("scsi0", "-P 7 4M 1M");
@@ -344,7 +344,8 @@ class RunningDisksTest {
 
     await()
         .ignoreExceptions()
-        .untilAsserted(() -> node.wiring().volumes.diskMoveFactory.endLeftOver(VM, told -> {}));
+        .untilAsserted(
+            () -> node.wiring().volumes.diskMoveFactory.resolveInterrupted(VM, told -> {}));
 
     assertThat(node.guests.config(VM).text()).isEqualTo(config.text());
     assertThat(dir.resolve("other/images")).isEmptyDirectory();

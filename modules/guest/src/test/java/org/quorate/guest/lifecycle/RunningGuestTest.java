@@ -31,6 +31,7 @@ import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.agent.AgentChannel;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
@@ -194,7 +195,7 @@ class RunningGuestTest {
         .hasMessage("VM 100 is running: stop it before destroying it");
 
     Guests afterRestart = node();
-    afterRestart.adopt((vmid, what) -> {});
+    NextDaemon.start(afterRestart);
     assertThat(afterRestart.driver().status(VM).run().orElseThrow().pid()).isEqualTo(run.pid());
     Files.delete(dir.resolve("run/qemu-server/100.pid"));
     assertThatThrownBy(() -> afterRestart.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))

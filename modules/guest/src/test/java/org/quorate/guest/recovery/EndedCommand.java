@@ -16,8 +16,6 @@ import java.util.stream.Stream;
 import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.snapshot.Snapshots;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.volume.GuestDisks;
@@ -181,47 +179,13 @@ record EndedCommand(String name, Work before, Work work) {
     /** Does what a daemon does that begins. */
     void begin(RecoveryListener findings) throws Exception {
       GuestWiring wiring = node.wiring();
-      new OrphanedAllocations(
-              wiring.runtime.settings,
-              wiring.runtime.store,
-              wiring.runtime.storages,
-              wiring.runtime.locks,
-              wiring.runtime.processes,
-              wiring.runtime.allocationLocks,
-              wiring.runtime.allocations,
-              wiring.volumes.reassignment,
-              wiring.volumes.diskMoveFactory,
-              Cluster.ALONE,
-              findings)
-          .look();
-      Snapshots snapshots =
-          new Snapshots(
-              wiring.runtime.store,
-              wiring.runtime.storages,
-              wiring.runtime.locker,
-              wiring.runtime.processes,
-              wiring.lifecycle.hibernation,
-              wiring.volumes.diskSnapshots,
-              wiring.volumes.newDisksFactory,
-              wiring.lifecycle.guestStop);
-      InterruptedChanges begun =
-          new InterruptedChanges(
-              wiring.runtime.store,
-              wiring.runtime.locks,
-              Cluster.ALONE,
-              snapshots,
-              wiring.copies.clones,
-              findings);
-      for (VmId vmid : node.guests.configs().everywhere().keySet()) {
-        begun.find(vmid, node.guests.config(vmid));
-      }
-      begun.look();
+      NextDaemon.recoverOnce(wiring.recovery, findings);
       requireTidy(command + ", " + place.getFileName());
       assertThat(node.guests.configs().everywhere()).containsKey(VM);
       for (VmId vmid : node.guests.configs().everywhere().keySet()) {
         assertThat(node.guests.config(vmid).get("smbios1")).as(place + ", " + vmid).isPresent();
       }
-      assertThat(node.wiring().runtime.allocations.all()).isEmpty();
+      assertThat(wiring.runtime.journal.pending()).isEmpty();
     }
 
     /** Gives the command; why it failed. */

@@ -13,11 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.files.PendingAllocations.Making;
-import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.vm.GuestWiring;
+import org.quorate.guest.volume.Allocation;
 import org.quorate.guest.volume.NewDisks;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Operation;
 import org.quorate.storage.VolumeId;
 
 /** What looks unfinished and is somebody's stays. */
@@ -38,23 +39,25 @@ class OrphanedAllocationsTest {
     wiring = node.wiring();
     node.create(VM, Map.of("scsi0", "store:0.01"));
     node.create(NEW, Map.of("scsi0", "store:0.01"));
-    wiring.runtime.allocations.write("one", new Making(true, NEW, VM, List.of(DISK)));
+    wiring.runtime.journal.write(new Allocation(true, NEW, VM, List.of(DISK)).toOperation("one"));
   }
 
   private void look() throws Exception {
-    new OrphanedAllocations(
-            wiring.runtime.settings,
-            wiring.runtime.store,
-            wiring.runtime.storages,
-            wiring.runtime.locks,
-            wiring.runtime.processes,
-            wiring.runtime.allocationLocks,
-            wiring.runtime.allocations,
-            wiring.volumes.reassignment,
-            wiring.volumes.diskMoveFactory,
-            Cluster.ALONE,
-            (vmid, what) -> told.add(what))
-        .look();
+    Progress log =
+        new Progress() {
+          @Override
+          public void line(String text) {
+            told.add(text);
+          }
+
+          @Override
+          public void warn(String text) {
+            told.add(text);
+          }
+        };
+    for (Operation operation : wiring.runtime.journal.list(Allocation.KIND)) {
+      var unused = wiring.recovery.allocations().recover(operation, log);
+    }
   }
 
   private boolean isThere() {
@@ -68,7 +71,7 @@ class OrphanedAllocationsTest {
     assertThat(node.guests.config(NEW).text()).isEqualTo(before.text());
     assertThat(isThere()).isTrue();
     assertThat(told).isEmpty();
-    assertThat(wiring.runtime.allocations.all()).isEmpty();
+    assertThat(wiring.runtime.journal.list(Allocation.KIND)).isEmpty();
   }
 
   @Test
@@ -84,7 +87,7 @@ class OrphanedAllocationsTest {
   @Test
   void whatSomebodyIsMakingIsLeftAlone() throws Exception {
     wiring.runtime.store.delete(NEW);
-    wiring.runtime.allocations.remove("one");
+    wiring.runtime.journal.remove(Allocation.KIND, "one");
     NewDisks made = wiring.volumes.newDisksFactory.ofNew(NEW, "clone", VM);
     made.add(DISK);
     Thread other = Thread.ofPlatform().start(this::lookQuietly);
@@ -94,7 +97,7 @@ class OrphanedAllocationsTest {
     made.undo();
     assertThat(isThere()).isFalse();
     assertThat(node.guests.configs().everywhere()).containsOnlyKeys(VM);
-    assertThat(wiring.runtime.allocations.all()).isEmpty();
+    assertThat(wiring.runtime.journal.list(Allocation.KIND)).isEmpty();
   }
 
   private void lookQuietly() {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -21,9 +22,12 @@ import org.quorate.guest.BackupLog;
 import org.quorate.guest.ScriptedAgent;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.recovery.NextDaemon;
+import org.quorate.guest.vm.RuntimeWiring;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.operations.schedule.Scheduler;
 import org.quorate.testing.Suite;
 
 /** A guest that was frozen for a copy is thawed, whatever goes wrong. */
@@ -39,6 +43,7 @@ class GuestFreezeTest {
   private StoppedGuests node;
   private ScriptedAgent agent;
   private Path marker;
+  private final Scheduler scheduler = new Scheduler(InstantSource.system());
 
   @BeforeEach
   void aRunningGuestWithAnAgent() throws Exception {
@@ -46,23 +51,25 @@ class GuestFreezeTest {
     node.create(VM, Map.of("memory", "16", "agent", "1", "vmstatestorage", "store"));
     node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     agent = new ScriptedAgent(Path.of(node.wiring().runtime.runFiles.agent(VM)));
-    marker = Path.of(node.wiring().runtime.runFiles.frozen(VM));
+    marker = dir.resolve("run/quorate/operations/fs-freeze." + VM + ".json");
   }
 
   @AfterEach
   void stop() throws Exception {
+    scheduler.close();
     agent.close();
     node.guests.driver().stop(VM, true, Progress.SILENT);
   }
 
   private void frozenFor(Duration timeout, Uninterruptible.Action work) throws Exception {
     var timeouts = new GuestFreeze.Timeouts(PATIENCE, timeout, Duration.ofMillis(50));
-    new GuestFreeze(
-            node.wiring().runtime.settings,
-            node.wiring().runtime.runFiles,
-            node.wiring().runtime.processes,
-            timeouts)
-        .during(VM, node.guests.config(VM), log, work);
+    RuntimeWiring runtime = node.wiring().runtime;
+    GuestFreeze freeze =
+        new GuestFreeze(
+            runtime.settings, runtime.runFiles, runtime.processes, runtime.journal, timeouts);
+    runtime.journal.register(GuestFreeze.KIND, freeze::recover);
+    runtime.journal.start(scheduler);
+    freeze.during(VM, node.guests.config(VM), log, work);
   }
 
   private void awaitThawed() {
@@ -137,7 +144,7 @@ class GuestFreezeTest {
   void aPendingThawIsDoneOrReportedBeforeMemoryIsSaved() throws Exception {
     agent.frozen = true;
     agent.refusesThaw = true;
-    Files.createFile(marker);
+    node.wiring().runtime.journal.write(GuestFreeze.KIND.of(VM.toString()));
     node.guests.snapshots().take(VM, "frozen", "", true, log);
     assertThat(log.warnings).singleElement().asString().contains("fsfreeze-thaw");
 
@@ -158,8 +165,8 @@ class GuestFreezeTest {
   @Test
   void aRestartedDaemonThaws() throws Exception {
     agent.frozen = true;
-    Files.createFile(marker);
-    node.guests.adopt((vmid, what) -> {});
+    node.wiring().runtime.journal.write(GuestFreeze.KIND.of(VM.toString()));
+    NextDaemon.start(node.guests);
     awaitThawed();
   }
 
@@ -167,7 +174,7 @@ class GuestFreezeTest {
   void aBackupInterruptedBeforeAnUpgradeIsThawedWithoutAMarker() throws Exception {
     agent.frozen = true;
     node.wiring().runtime.store.write(VM, node.guests.config(VM).with("lock", "backup"));
-    node.guests.adopt((vmid, what) -> {});
+    NextDaemon.start(node.guests);
     awaitThawed();
   }
 }

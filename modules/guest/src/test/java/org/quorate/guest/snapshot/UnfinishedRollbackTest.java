@@ -21,8 +21,7 @@ import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.recovery.InterruptedChanges;
+import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -108,16 +107,8 @@ class UnfinishedRollbackTest {
   }
 
   private void nextDaemon() throws Exception {
-    InterruptedChanges begun =
-        new InterruptedChanges(
-            node.wiring().runtime.store,
-            node.wiring().runtime.locks,
-            Cluster.ALONE,
-            node.guests.snapshots(),
-            node.guests.clones(),
-            (v, t) -> {});
-    assertThat(begun.find(VM, config())).isTrue();
-    begun.look();
+    assertThat(config().get("lock")).isPresent();
+    NextDaemon.recoverOnce(node.wiring().recovery, (vmid, what) -> {});
   }
 
   /** A directory in the place of its temporary file fails every rollback of the second disk. */

@@ -22,9 +22,8 @@ import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.edit.GuestEdit;
-import org.quorate.guest.files.PendingAllocations.Making;
-import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.recovery.OrphanedAllocations;
+import org.quorate.guest.recovery.NextDaemon;
+import org.quorate.guest.vm.GuestWiring;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -171,24 +170,11 @@ class VolumeGuardTest {
       }
       default -> {
         Files.writeString(node.file(VM), "memory: 16\n");
-        node.wiring()
-            .runtime
-            .allocations
-            .write("100.x", new Making(false, VM, VM, List.of(VolumeId.parse(DISK))));
-        new OrphanedAllocations(
-                node.wiring().runtime.settings,
-                node.wiring().runtime.store,
-                node.wiring().runtime.storages,
-                node.wiring().runtime.locks,
-                node.wiring().runtime.processes,
-                node.wiring().runtime.allocationLocks,
-                node.wiring().runtime.allocations,
-                node.wiring().volumes.reassignment,
-                node.wiring().volumes.diskMoveFactory,
-                Cluster.ALONE,
-                (vmid, what) -> {})
-            .look();
-        assertThat(node.wiring().runtime.allocations.all()).isEmpty();
+        GuestWiring wiring = node.wiring();
+        wiring.runtime.journal.write(
+            new Allocation(false, VM, VM, List.of(VolumeId.parse(DISK))).toOperation("100.x"));
+        NextDaemon.recoverOnce(wiring.recovery, (vmid, what) -> {});
+        assertThat(wiring.runtime.journal.list(Allocation.KIND)).isEmpty();
       }
     }
     assertThat(disk).exists();

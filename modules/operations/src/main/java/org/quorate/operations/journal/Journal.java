@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * and removes it after its last; the {@link Recovery} of its kind handles a record that remains.
  * See docs/internals/design/0016-operation-journal.md.
  *
- * <p>Every write is on disk when it returns, even if the thread is interrupted.
+ * <p>Every write of a persistent record is on disk when it returns, even if the thread is
+ * interrupted.
  */
 public final class Journal implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
@@ -40,6 +41,16 @@ public final class Journal implements AutoCloseable {
   public Journal(Path persistent, Path untilReboot, BiConsumer<Upid, String> taskLogs) {
     this.files = new RecordFiles(persistent, untilReboot);
     this.loop = new RecoveryLoop(files, claims, taskLogs);
+  }
+
+  /**
+   * The journal of a node.
+   *
+   * @param state normally {@code /var/lib/quorate}
+   * @param run normally {@code /run}
+   */
+  public static Journal ofNode(Path state, Path run, BiConsumer<Upid, String> taskLogs) {
+    return new Journal(state.resolve("operations"), run.resolve("quorate/operations"), taskLogs);
   }
 
   /** A journal in two subdirectories of {@code directory} that reports to no task. */

@@ -2,6 +2,7 @@ package org.quorate.operations.journal;
 
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -72,16 +73,24 @@ final class RecordFiles {
     fields.put("details", new TreeMap<>(operation.details()));
     String text = JSON.writeValueAsString(fields) + "\n";
     Path directory = directory(operation.kind());
+    Path file = directory.resolve(name(operation.kind(), operation.subject()));
+    switch (operation.kind().lifetime()) {
+      case PERSISTENT -> writeDurably(directory, file, text);
+      case UNTIL_REBOOT -> DurableFile.writeUnsynced(file, text);
+    }
+    held.remove(operation.id());
+    deleteMarker(operation.id());
+  }
+
+  private static void writeDurably(Path directory, Path file, String text) throws IOException {
     boolean first = !Files.isDirectory(directory);
     uninterruptibly(
         () -> {
-          DurableFile.write(directory, name(operation.kind(), operation.subject()), text);
+          DurableFile.write(file, text.getBytes(StandardCharsets.UTF_8));
           if (first) {
             DurableFile.sync(directory.resolve(".."));
           }
         });
-    held.remove(operation.id());
-    deleteMarker(operation.id());
   }
 
   /** Adds a record in memory. A record with a file takes precedence. */

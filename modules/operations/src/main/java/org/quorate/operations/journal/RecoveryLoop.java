@@ -1,6 +1,7 @@
 package org.quorate.operations.journal;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,10 +26,18 @@ import org.slf4j.LoggerFactory;
 final class RecoveryLoop {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryLoop.class);
 
+  /** Limits the load when a node starts with hundreds of records of one kind. */
+  private static final int PARALLEL_PER_KIND = 8;
+
+  /** An attempt that takes longer may hang, and no longer counts towards the limit. */
+  private static final Duration SLOW = Duration.ofSeconds(1);
+
   private record Registration(OperationKind kind, Recovery recovery) {}
 
   /** The last attempt to recover a record. */
   private record Attempt(long endNanos, Optional<String> error) {}
+
+  private record Started(OperationKind kind, long startNanos) {}
 
   private final RecordFiles files;
   private final Claims claims;
@@ -38,8 +47,11 @@ final class RecoveryLoop {
   /** By record ID; an entry is dropped when its record is gone. */
   private final Map<String, Attempt> attempts = new ConcurrentHashMap<>();
 
-  /** The threads of the attempts in progress. */
-  private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+  /** The attempts in progress, by their threads. */
+  private final Map<Thread, Started> threads = new ConcurrentHashMap<>();
+
+  /** Set while a due record waits for the limit, so that the end of an attempt wakes the loop. */
+  private volatile boolean backlog;
 
   /** The job that calls {@link #startDue}; null until the journal is started. */
   private volatile @Nullable Job job;
@@ -90,11 +102,15 @@ final class RecoveryLoop {
   void startDue() throws IOException {
     Set<String> existing = new HashSet<>();
     IOException unreadable = null;
+    backlog = false;
     for (Registration registration : registrations.values()) {
       try {
         for (Operation operation : files.list(registration.kind())) {
           existing.add(operation.id());
-          if (!closed && isDue(operation) && claims.claim(operation.id(), State.RECOVERING)) {
+          if (!closed
+              && isDue(operation)
+              && admits(operation)
+              && claims.claim(operation.id(), State.RECOVERING)) {
             start(operation, registration.recovery());
           }
         }
@@ -114,6 +130,20 @@ final class RecoveryLoop {
         || System.nanoTime() - last.endNanos() >= operation.kind().retryInterval().toNanos();
   }
 
+  private boolean admits(Operation operation) {
+    long now = System.nanoTime();
+    long recent =
+        threads.values().stream()
+            .filter(started -> started.kind().equals(operation.kind()))
+            .filter(started -> now - started.startNanos() < SLOW.toNanos())
+            .count();
+    if (recent < PARALLEL_PER_KIND) {
+      return true;
+    }
+    backlog = true;
+    return false;
+  }
+
   private void start(Operation operation, Recovery recovery) {
     Runnable attempt =
         () -> {
@@ -123,12 +153,15 @@ final class RecoveryLoop {
             LOG.debug("the recovery of {} was stopped", operation.id());
           } finally {
             threads.remove(Thread.currentThread());
+            if (backlog) {
+              wake();
+            }
           }
         };
     // A call into a hung storage would occupy the carrier of a virtual thread.
     Thread thread =
         Thread.ofPlatform().daemon().name("recover-" + operation.id()).unstarted(attempt);
-    threads.add(thread);
+    threads.put(thread, new Started(operation.kind(), System.nanoTime()));
     thread.start();
   }
 
@@ -207,6 +240,6 @@ final class RecoveryLoop {
     if (scheduled != null) {
       scheduled.close();
     }
-    threads.forEach(Thread::interrupt);
+    threads.keySet().forEach(Thread::interrupt);
   }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
@@ -72,6 +73,32 @@ public final class Scheduler implements AutoCloseable {
     }
     job.start();
     return job;
+  }
+
+  /** One attempt of a job that ends when it has succeeded. */
+  @FunctionalInterface
+  public interface Attempt {
+    /** Returns the delay before the next attempt; empty on success. */
+    Optional<Duration> run() throws Exception;
+  }
+
+  /**
+   * Makes attempts, the first one now, until one succeeds.
+   *
+   * @param interval the delay after an attempt that throws an exception
+   */
+  public void until(String name, Duration interval, Attempt attempt) {
+    paced(
+        name,
+        Duration.ZERO,
+        interval,
+        () -> {
+          Optional<Duration> next = attempt.run();
+          if (next.isEmpty()) {
+            Optional.ofNullable(jobs.get(name)).ifPresent(Job::close);
+          }
+          return next.orElse(interval);
+        });
   }
 
   /** The state of all jobs, sorted by name. */

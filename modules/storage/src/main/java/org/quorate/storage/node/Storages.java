@@ -412,17 +412,27 @@ public final class Storages {
             .toList());
   }
 
-  /** Removes partial uploads of a daemon that died, and resumes its unfinished LVM work. */
-  public void sweep() throws IOException {
-    for (StorageDefinition definition : config().storages()) {
-      if (definition.refusal(node).isEmpty() && definition.type().equals("lvm")) {
-        StorageRecovery.start(definition.id(), () -> storage(definition.id()));
-      }
-    }
-    for (StorageDefinition definition : config().storages()) {
-      if (definition.refusal(node).isEmpty() && definition.isDirectory()) {
-        new DirectoryFiles(definition, guard()::requireNoDisk).sweep();
-      }
+  /** The storages of this node that {@link #recover} has work on after a crash. */
+  public List<StorageId> recoverable() throws IOException {
+    return config().storages().stream()
+        .filter(one -> one.refusal(node).isEmpty())
+        .filter(one -> one.isDirectory() || one.type().equals("lvm"))
+        .map(StorageDefinition::id)
+        .toList();
+  }
+
+  /**
+   * Removes the partial uploads of a daemon that crashed, or resumes its unfinished LVM work.
+   *
+   * @throws IOException if it has to be repeated later
+   * @throws InvalidInput if the storage was removed or cannot be used on this node
+   */
+  public void recover(StorageId id) throws IOException, InterruptedException {
+    StorageDefinition definition = definition(id);
+    if (!definition.isDirectory()) {
+      storage(id).recover();
+    } else if (definition.refusal(node).isEmpty()) {
+      new DirectoryFiles(definition, guard()::requireNoDisk).sweep();
     }
   }
 

@@ -256,7 +256,9 @@ class SharedLvmTest {
     on(
         2,
         () -> {
-          storages.sweep();
+          for (StorageId storage : storages.recoverable()) {
+            storages.recover(storage);
+          }
           await()
               .atMost(Duration.ofMinutes(3))
               .pollInterval(Duration.ofSeconds(5))

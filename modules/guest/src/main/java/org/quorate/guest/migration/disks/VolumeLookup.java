@@ -10,8 +10,8 @@ import org.quorate.guest.GuestSettings;
 import org.quorate.guest.migration.files.MigrationDiskRecords;
 import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.migration.offline.MigrationToDisks;
-import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.files.ReplicaNames;
+import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.Refused;
@@ -29,7 +29,10 @@ public final class VolumeLookup {
   private final MigrationDiskRecords movedDisks;
 
   public VolumeLookup(
-      GuestSettings settings, ConfigStore store, Storages nodeStorages, MigrationDiskRecords movedDisks) {
+      GuestSettings settings,
+      ConfigStore store,
+      Storages nodeStorages,
+      MigrationDiskRecords movedDisks) {
     this.settings = settings;
     this.store = store;
     this.nodeStorages = nodeStorages;

@@ -1,45 +1,46 @@
 package org.quorate.guest.migration.files;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.quorate.guest.migration.MigrationId;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
-import org.quorate.model.io.DurableFile;
-import org.quorate.model.io.ReadLimit;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
 import org.quorate.storage.VolumeId;
 
 /**
- * Volumes that moves of guests make on this node, and those that they leave on it, so that none is
- * forgotten when a daemon or the node is lost on the way. A file for each guest and side, {@code
- * 100.arriving}, which a crash leaves whole:
- *
- * <pre>
- * node1 0123456789abcdef
- * scsi0 fast:vm-100-arriving-scsi0-01234567 fast:vm-100-disk-0
- * </pre>
+ * The journal records of the volumes that a migration allocates on its target or leaves on its
+ * source. They outlive a reboot, so that no such volume is orphaned.
  */
 public final class MigrationDiskRecords {
-  private static final int MAX_BYTES = 1 << 16;
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
-  private final Path directory;
+  /** The subject is the VM ID. */
+  public static final OperationKind TARGET_DISKS =
+      OperationKind.persistent("migration-target-disks", "allocated").retriedEvery(RETRY_INTERVAL);
 
-  /** Which way the disks go. */
+  /** The subject is the VM ID. */
+  public static final OperationKind SOURCE_DISKS =
+      OperationKind.persistent("migration-source-disks", "copied").retriedEvery(RETRY_INTERVAL);
+
+  private final Journal journal;
+
+  /** The direction of the migration, seen from this node. */
   public enum Side {
     ARRIVING,
     LEAVING;
 
-    private String ending() {
-      return "." + name().toLowerCase(Locale.ROOT);
+    public OperationKind kind() {
+      return switch (this) {
+        case ARRIVING -> TARGET_DISKS;
+        case LEAVING -> SOURCE_DISKS;
+      };
     }
   }
 
@@ -47,13 +48,26 @@ public final class MigrationDiskRecords {
    * One disk.
    *
    * @param key its option
-   * @param volume as it is called on the way
-   * @param end as it is called when its guest has moved; the same for one that is left
+   * @param volume its name during the migration
+   * @param end its name after the migration; the same on the source
    */
-  public record Disk(String key, VolumeId volume, VolumeId end) {}
+  public record Disk(String key, VolumeId volume, VolumeId end) {
+    /** Parses {@code KEY VOLUME END}. */
+    public static Disk parse(String line) {
+      String[] words = line.split(" ", -1);
+      if (words.length < 3) {
+        throw new InvalidInput("invalid disk in a migration record: " + line);
+      }
+      return new Disk(words[0], VolumeId.parse(words[1]), VolumeId.parse(words[2]));
+    }
+
+    private String line() {
+      return key + " " + volume + " " + end;
+    }
+  }
 
   /**
-   * The disks of one move.
+   * The disks of one migration.
    *
    * @param other the node on the other side
    */
@@ -61,71 +75,44 @@ public final class MigrationDiskRecords {
     public Move {
       disks = List.copyOf(disks);
     }
+
+    private static Move of(Operation operation) {
+      return new Move(
+          new NodeName(operation.detail("node")),
+          new MigrationId(operation.detail("id")),
+          operation.detail("disks").lines().map(Disk::parse).toList());
+    }
+
+    public Operation toOperation(Side side, VmId vmid) {
+      return side.kind()
+          .of(vmid.toString())
+          .with("node", other)
+          .with("id", id)
+          .with("disks", disks.stream().map(Disk::line).collect(Collectors.joining("\n")))
+          .withAllocated(disks.stream().map(Disk::volume).toList());
+    }
   }
 
-  /**
-   * @param directory outlives a reboot; it is made with the first file
-   */
-  public MigrationDiskRecords(Path directory) {
-    this.directory = directory;
+  public MigrationDiskRecords(Journal journal) {
+    this.journal = journal;
   }
 
-  private Path file(Side side, VmId vmid) {
-    return directory.resolve(vmid + side.ending());
-  }
-
-  /** Empty when there is none, or a file that says nothing. */
   public Optional<Move> read(Side side, VmId vmid) throws IOException {
-    Path file = file(side, vmid);
-    try {
-      return Files.size(file) > MAX_BYTES
-          ? Optional.empty()
-          : Optional.of(parse(ReadLimit.DEFAULT.readLines(file)));
-    } catch (NoSuchFileException none) {
-      return Optional.empty();
-    } catch (IllegalArgumentException | IndexOutOfBoundsException damaged) {
-      return Optional.empty();
-    }
+    return journal.find(side.kind(), vmid.toString()).map(Move::of);
   }
 
-  private static Move parse(List<String> lines) {
-    String[] who = lines.getFirst().split(" ", -1);
-    List<Disk> disks = new ArrayList<>();
-    for (String line : lines.subList(1, lines.size())) {
-      String[] words = line.split(" ", -1);
-      disks.add(new Disk(words[0], VolumeId.parse(words[1]), VolumeId.parse(words[2])));
-    }
-    return new Move(new NodeName(who[0]), new MigrationId(who[1]), disks);
-  }
-
-  /** It is on the disk when this returns. */
+  /** Writes durably. A record of the same migration keeps its task. */
   public void write(Side side, VmId vmid, Move move) throws IOException {
-    StringBuilder text = new StringBuilder(move.other() + " " + move.id() + "\n");
-    for (Disk disk : move.disks()) {
-      text.append(disk.key() + " " + disk.volume() + " " + disk.end() + "\n");
-    }
-    DurableFile.write(directory, vmid + side.ending(), text.toString());
+    Operation operation = move.toOperation(side, vmid);
+    journal.write(
+        journal
+            .find(side.kind(), vmid.toString())
+            .filter(earlier -> move.id().toString().equals(earlier.details().get("id")))
+            .map(earlier -> operation.withTask(earlier.task()))
+            .orElse(operation));
   }
 
   public void remove(Side side, VmId vmid) throws IOException {
-    Files.deleteIfExists(file(side, vmid));
-  }
-
-  /** Every move that left something to remember. */
-  public SortedMap<VmId, Move> all(Side side) throws IOException {
-    SortedMap<VmId, Move> moves = new TreeMap<>();
-    if (Files.isDirectory(directory)) {
-      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + side.ending())) {
-        for (Path file : files) {
-          String name = String.valueOf(file.getFileName());
-          String id = name.substring(0, name.length() - side.ending().length());
-          if (id.matches("[1-9][0-9]{2,8}")) {
-            VmId vmid = VmId.parse(id);
-            read(side, vmid).ifPresent(move -> moves.put(vmid, move));
-          }
-        }
-      }
-    }
-    return moves;
+    journal.remove(side.kind(), vmid.toString());
   }
 }

@@ -1,144 +1,131 @@
 package org.quorate.guest.migration.files;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
-import org.quorate.model.io.ReadLimit;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.RunningOperation;
 
 /**
- * Which guests are on their way, beside their pid files: gone after a reboot, like the guests. A
- * mark holds the other node's name and the migration's id. While {@code ID.incoming} is there the
- * guest's QEMU waits for a stream and does not count as running.
+ * The journal records of live migrations. Like the QEMU processes, they are gone after a reboot. A
+ * guest with an incoming record does not count as running. Because quorate-ha does not read the
+ * journal, the empty file {@link RunFiles#incoming} exists along with that record.
  */
 public final class MigrationRecords {
-  private static final int MAX_BYTES = 256;
+  /** Shorter than the tick of the recovery loop, so that each migration is checked every second. */
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
+  /** The subject is the VM ID. */
+  public static final OperationKind INCOMING =
+      OperationKind.untilReboot("migration-incoming", "waiting", "tried", "returned")
+          .retriedEvery(CHECK_INTERVAL);
+
+  /** The subject is the VM ID. QEMU and the configuration's location tell how far it came. */
+  public static final OperationKind OUTGOING =
+      OperationKind.untilReboot("migration-outgoing", "waiting").retriedEvery(CHECK_INTERVAL);
+
+  private final Journal journal;
   private final RunFiles files;
 
-  /** How far it came. */
+  /** How far an incoming migration came. */
   public enum Phase {
-    /** The guest surely has not run on the target. */
+    /** The guest has certainly not run on the target. */
     WAITING,
     /** It may have. */
     TRIED,
-    /** It has not, and its file is being given back. */
+    /** It has not, and its configuration is being returned to the source. */
     RETURNED
   }
 
-  /** The migration that a mark belongs to. */
+  /**
+   * One side of a migration.
+   *
+   * @param other the node on the other side
+   */
   public record Mark(NodeName other, MigrationId id, Phase phase) {
     public Mark(NodeName other, MigrationId id) {
       this(other, id, Phase.WAITING);
+    }
+
+    public static Mark of(Operation operation) {
+      return new Mark(
+          new NodeName(operation.detail("node")),
+          new MigrationId(operation.detail("id")),
+          Phase.valueOf(operation.phase().toUpperCase(Locale.ROOT)));
     }
 
     public Mark in(Phase now) {
       return new Mark(other, id, now);
     }
 
-    String text() {
-      return other + " " + id + " " + phase + "\n";
-    }
-
-    /** Reads a mark; empty when it is something else. */
-    static Optional<Mark> parse(String text) {
-      String[] words = text.strip().split(" ", -1);
-      try {
-        return words.length == 3
-            ? Optional.of(
-                new Mark(
-                    new NodeName(words[0]), new MigrationId(words[1]), Phase.valueOf(words[2])))
-            : Optional.empty();
-      } catch (IllegalArgumentException broken) {
-        return Optional.empty();
-      }
+    public Operation toOperation(OperationKind kind, VmId vmid) {
+      return kind.of(vmid.toString())
+          .inPhase(phase.name().toLowerCase(Locale.ROOT))
+          .with("node", other)
+          .with("id", id);
     }
   }
 
-  public MigrationRecords(RunFiles files) {
+  public MigrationRecords(Journal journal, RunFiles files) {
+    this.journal = journal;
     this.files = files;
   }
 
-  /** Whether a migration of the guest, from or to here, is not over. */
+  /** Whether the guest has an unfinished migration from or to this node. */
   public boolean has(VmId vmid) throws IOException {
     return incoming(vmid).isPresent() || outgoing(vmid).isPresent();
   }
 
   public Optional<Mark> incoming(VmId vmid) throws IOException {
-    return read(Path.of(files.incoming(vmid)));
+    return journal.find(INCOMING, vmid.toString()).map(Mark::of);
   }
 
   public Optional<Mark> outgoing(VmId vmid) throws IOException {
-    return read(Path.of(files.outgoing(vmid)));
+    return journal.find(OUTGOING, vmid.toString()).map(Mark::of);
   }
 
+  /** Writes the record before the file: only the record's recovery would remove a stale file. */
   public void writeIncoming(VmId vmid, Mark mark) throws IOException {
-    write(Path.of(files.incoming(vmid)), mark);
+    journal.write(mark.toOperation(INCOMING, vmid));
+    Files.createDirectories(Path.of(files.directory()));
+    Files.write(Path.of(files.incoming(vmid)), new byte[0]);
   }
 
-  public void writeOutgoing(VmId vmid, Mark mark) throws IOException {
-    write(Path.of(files.outgoing(vmid)), mark);
+  /**
+   * Writes the source's record. If it still exists when the result is closed, it is recovered.
+   *
+   * @throws Refused if an earlier migration of the guest awaits recovery
+   */
+  public RunningOperation beginOutgoing(VmId vmid, Mark mark) throws IOException {
+    return journal.begin(mark.toOperation(OUTGOING, vmid));
   }
 
   public void removeIncoming(VmId vmid) throws IOException {
     Files.deleteIfExists(Path.of(files.incoming(vmid)));
+    journal.remove(INCOMING, vmid.toString());
   }
 
   public void removeOutgoing(VmId vmid) throws IOException {
-    Files.deleteIfExists(Path.of(files.outgoing(vmid)));
+    journal.remove(OUTGOING, vmid.toString());
   }
 
   public SortedMap<VmId, Mark> allIncoming() throws IOException {
-    return all("incoming");
-  }
-
-  public SortedMap<VmId, Mark> allOutgoing() throws IOException {
-    return all("outgoing");
-  }
-
-  private SortedMap<VmId, Mark> all(String kind) throws IOException {
-    SortedMap<VmId, Mark> marks = new TreeMap<>();
-    Path directory = Path.of(files.directory());
-    if (!Files.isDirectory(directory)) {
-      return marks;
+    SortedMap<VmId, Mark> all = new TreeMap<>();
+    for (Operation operation : journal.list(INCOMING)) {
+      all.put(VmId.parse(operation.subject()), Mark.of(operation));
     }
-    Pattern form = Pattern.compile("([1-9][0-9]{2,8})\\." + kind);
-    try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, "*." + kind)) {
-      for (Path file : found) {
-        Matcher name = form.matcher(String.valueOf(file.getFileName()));
-        Optional<Mark> mark = read(file);
-        if (name.matches() && mark.isPresent()) {
-          marks.put(VmId.parse(name.group(1)), mark.get());
-        }
-      }
-    }
-    return marks;
-  }
-
-  private static Optional<Mark> read(Path file) throws IOException {
-    try {
-      return Files.size(file) > MAX_BYTES
-          ? Optional.empty()
-          : Mark.parse(ReadLimit.DEFAULT.readString(file));
-    } catch (NoSuchFileException none) {
-      return Optional.empty();
-    }
-  }
-
-  private static void write(Path file, Mark mark) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".tmp");
-    Files.createDirectories(file.toAbsolutePath().getParent());
-    Files.writeString(fresh, mark.text());
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    return all;
   }
 }

@@ -28,6 +28,8 @@ import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.OperationKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +43,8 @@ public final class IncomingQemu {
   /** QEMU tells of its stream's end; this is for a word that was missed. */
   private static final Duration POLL = Duration.ofMillis(20);
 
-  private static final Duration UNLOCK_RETRY = Duration.ofSeconds(5);
-  private static final int UNLOCK_TRIES = 60;
+  /** The subject is the VM ID. The state is the configuration's lock. */
+  public static final OperationKind UNLOCK = OperationKind.persistent("migration-unlock", "locked");
 
   private final ConfigStore store;
   private final LocalReplicas replicas;
@@ -50,6 +52,7 @@ public final class IncomingQemu {
   private final QemuProcesses processes;
   private final RuntimeCleanup cleanup;
   private final MigrationRecords marks;
+  private final Journal journal;
   private final IncomingDisks disks;
   private final BiConsumer<VmId, QemuProcess> arrived;
 
@@ -66,6 +69,7 @@ public final class IncomingQemu {
       QemuProcesses processes,
       RuntimeCleanup cleanup,
       MigrationRecords marks,
+      Journal journal,
       IncomingDisks disks,
       BiConsumer<VmId, QemuProcess> arrived) {
     this.store = store;
@@ -75,6 +79,7 @@ public final class IncomingQemu {
     this.cleanup = cleanup;
     this.marks = marks;
 
+    this.journal = journal;
     this.disks = disks;
     this.arrived = arrived;
   }
@@ -231,19 +236,13 @@ public final class IncomingQemu {
 
   /** The lock that came with the configuration has done its work. */
   void unlock(VmId vmid) {
-    for (int tries = 0; tries < UNLOCK_TRIES; tries++) {
-      try {
-        try (GuestLocks.Held held = locker.lock(vmid)) {
-          unlockNow(vmid);
-          return;
-        } catch (IOException | Refused again) {
-          log.warn("VM {} stays locked: {}", vmid, again.getMessage());
-        }
-        Thread.sleep(UNLOCK_RETRY);
-      } catch (InterruptedException ending) {
-        Thread.currentThread().interrupt();
-        return;
-      }
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      unlockNow(vmid);
+    } catch (IOException | Refused again) {
+      log.warn("VM {} stays locked: {}", vmid, again.getMessage());
+      journal.detected(UNLOCK.of(vmid.toString()));
+    } catch (InterruptedException ending) {
+      Thread.currentThread().interrupt();
     }
   }
 

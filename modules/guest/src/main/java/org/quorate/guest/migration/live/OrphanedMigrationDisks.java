@@ -2,38 +2,35 @@ package org.quorate.guest.migration.live;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.LoggedProgress;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.diskmove.Leftover;
 import org.quorate.guest.diskmove.Leftover.Whereabouts;
 import org.quorate.guest.migration.disks.IncomingDisks;
 import org.quorate.guest.migration.disks.SourceDiskCleanup;
-import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.files.MigrationDiskRecords;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Disk;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Move;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
+import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.GuestDisks;
-import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Disks of moves that nobody ends any more: carries out what {@link Leftover} decides. */
 public final class OrphanedMigrationDisks {
-  private static final Logger log = LoggerFactory.getLogger(OrphanedMigrationDisks.class);
 
   /** Whoever works on the guest goes first. */
   private static final Duration NO_WAIT = Duration.ZERO;
@@ -76,30 +73,25 @@ public final class OrphanedMigrationDisks {
     this.awaited = awaited;
   }
 
-  /** Looks once; without quorum nobody can say where a guest is. */
-  void look() throws IOException, InterruptedException {
+  /** Recovers the record of one side. Without quorum the guest's node is unknown. */
+  public Outcome recover(Side side, Operation operation, Progress progress)
+      throws IOException, InterruptedException {
     if (!cluster.quorate()) {
-      return;
+      return Outcome.RETRY;
     }
-    for (VmId vmid : movedDisks.all(Side.ARRIVING).keySet()) {
-      alone(vmid, () -> arriving(vmid));
-    }
-    for (Map.Entry<VmId, Move> left : movedDisks.all(Side.LEAVING).entrySet()) {
-      alone(left.getKey(), () -> left(left.getKey(), left.getValue()));
-    }
-  }
-
-  private interface Care {
-    void run() throws IOException;
-  }
-
-  private void alone(VmId vmid, Care care) throws InterruptedException {
+    VmId vmid = VmId.parse(operation.subject());
     try (GuestLocks.Held held = locks.take(vmid, NO_WAIT)) {
-      if (held != null && !marks.has(vmid) && processes.find(vmid).isEmpty()) {
-        care.run();
+      if (held == null || marks.has(vmid) || processes.find(vmid).isPresent()) {
+        return Outcome.RETRY;
       }
-    } catch (IOException | InvalidInput later) {
-      log.warn("VM {} moved, and a disk is left: {}", vmid, later.getMessage());
+      Optional<Move> move = movedDisks.read(side, vmid);
+      if (move.isPresent()) {
+        switch (side) {
+          case ARRIVING -> arriving(vmid);
+          case LEAVING -> left(vmid, move.get(), progress);
+        }
+      }
+      return movedDisks.read(side, vmid).isPresent() ? Outcome.RETRY : Outcome.DONE;
     }
   }
 
@@ -112,12 +104,12 @@ public final class OrphanedMigrationDisks {
     }
   }
 
-  private void left(VmId vmid, Move move) throws IOException {
+  private void left(VmId vmid, Move move, Progress progress) throws IOException {
     Whereabouts guest = whereabouts(vmid);
     boolean copied = guest == Whereabouts.AWAY && hasCopies(vmid, move);
     switch (Leftover.left(copied ? Whereabouts.AWAY_WITH_COPY : guest)) {
       case NAME, FORGET -> sourceDiskCleanup.keep(vmid);
-      case FREE -> sourceDiskCleanup.free(vmid, new LoggedProgress(vmid));
+      case FREE -> sourceDiskCleanup.free(vmid, progress);
       case WAIT -> {}
     }
   }

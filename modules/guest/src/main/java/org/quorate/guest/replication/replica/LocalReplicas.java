@@ -1,6 +1,7 @@
 package org.quorate.guest.replication.replica;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +22,8 @@ import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.Replica.Input;
 import org.quorate.guest.replication.Replica.Phase;
-import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.files.ReplicaReceiver;
+import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.files.Replicas;
 import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.guest.replication.files.StillDisks;
@@ -31,9 +32,13 @@ import org.quorate.guest.replication.nodes.CopiedDisk;
 import org.quorate.guest.replication.nodes.Holding;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.replication.ReplicaCatalog;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
@@ -45,6 +50,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class LocalReplicas {
   private static final Logger log = LoggerFactory.getLogger(LocalReplicas.class);
+
+  /** The subject is the VM ID. The state is the phase in the replica's own record. */
+  public static final OperationKind KIND =
+      OperationKind.persistent("replica-update", "writing", "complete")
+          .retriedEvery(Duration.ofSeconds(1));
 
   private final GuestSettings settings;
   private final ConfigStore store;
@@ -503,15 +513,42 @@ public final class LocalReplicas {
     return holdings.has(guest);
   }
 
-  /** What a daemon that died left. Call when its programs have ended. */
-  public void restart() throws IOException, InterruptedException {
+  /** The replicas that were being updated. Call when the daemon starts. */
+  public List<Operation> detect() throws IOException {
+    List<Operation> updates = new ArrayList<>();
     for (VmId guest : holdings.all()) {
-      Holding kept = holdings.read(guest);
-      if (kept.replica().phase() == Phase.WRITING) {
-        drop(guest);
-      } else if (kept.replica().phase() == Phase.COMPLETE) {
-        apply(guest, Optional.empty());
+      switch (holdings.read(guest).replica().phase()) {
+        case WRITING -> updates.add(KIND.of(guest.toString()));
+        case COMPLETE -> updates.add(KIND.of(guest.toString()).inPhase("complete"));
+        case NOTHING, RESTING -> {}
       }
+    }
+    return updates;
+  }
+
+  /**
+   * Recovers {@link #KIND}: discards an incomplete sync and applies a complete one. Call when the
+   * QEMU tools of the previous daemon have ended.
+   */
+  public Outcome recover(Operation operation, Progress progress)
+      throws IOException, InterruptedException {
+    VmId guest = VmId.parse(operation.subject());
+    ReentrantLock turn = turn(guest);
+    try {
+      Phase phase = holdings.read(guest).replica().phase();
+      if (phase == Phase.WRITING && !open.containsKey(guest)) { // else a new sync has begun
+        drop(guest);
+      } else if (phase == Phase.COMPLETE) {
+        try {
+          applyNow(guest, Optional.empty());
+        } catch (IOException | RuntimeException failed) { // repeated when its source asks
+          losses.put(guest, String.valueOf(failed.getMessage()));
+          progress.warn("cannot update the replica: " + failed.getMessage());
+        }
+      }
+      return Outcome.DONE;
+    } finally {
+      turn.unlock();
     }
   }
 }

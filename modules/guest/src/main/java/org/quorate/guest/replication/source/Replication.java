@@ -229,7 +229,7 @@ public final class Replication {
   }
 
   /** Ends a copy of a running guest's disks that a daemon began which died. */
-  public static void endLeftOver(QemuProcesses processes, VmId vmid)
+  public static void releaseInterruptedSync(QemuProcesses processes, VmId vmid)
       throws IOException, InterruptedException {
     Blocks blocks = processes.blocks(vmid);
     SentDisk.release(blocks);

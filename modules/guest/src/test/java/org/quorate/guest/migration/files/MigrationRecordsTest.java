@@ -13,8 +13,7 @@ import org.quorate.guest.migration.files.MigrationRecords.Mark;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
-import org.quorate.testing.property.ForAll;
-import org.quorate.testing.property.Property;
+import org.quorate.operations.journal.Journal;
 
 /** What a daemon leaves for the one that comes after it. */
 class MigrationRecordsTest {
@@ -25,21 +24,18 @@ class MigrationRecordsTest {
 
   @Test
   void aMarkIsFoundAgainAndRemoved() throws IOException {
-    MigrationRecords marks = new MigrationRecords(new RunFiles(dir.resolve("run").toString()));
+    MigrationRecords marks =
+        new MigrationRecords(Journal.in(dir), new RunFiles(dir.resolve("run").toString()));
     assertThat(marks.allIncoming()).isEmpty();
     marks.writeIncoming(VM, MARK);
     assertThat(marks.incoming(VM)).contains(MARK);
     assertThat(marks.outgoing(VM)).isEmpty();
-    Files.writeString(dir.resolve("run/x.incoming"), MARK.text());
+    assertThat(dir.resolve("run/100.incoming")).as("for quorate-ha").isEmptyFile();
+    Files.writeString(dir.resolve("run-operations/migration-incoming.102.json"), "what is this");
     Files.writeString(dir.resolve("run/101.incoming"), "what is this");
     assertThat(marks.allIncoming()).isEqualTo(Map.of(VM, MARK));
     marks.removeIncoming(VM);
     assertThat(marks.incoming(VM)).isEmpty();
-  }
-
-  @Property
-  void anyTextIsAMarkOrNone(@ForAll String text) {
-    Mark.parse(text).ifPresent(mark -> assertThat(Mark.parse(mark.text())).contains(mark));
-    assertThat(Mark.parse(MARK.text())).contains(MARK);
+    assertThat(dir.resolve("run/100.incoming")).doesNotExist();
   }
 }

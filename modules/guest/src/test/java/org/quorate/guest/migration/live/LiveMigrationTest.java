@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.GuestSettings;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.TwoNodes;
@@ -27,11 +28,15 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.StreamOptions;
+import org.quorate.guest.migration.files.MigrationRecords;
+import org.quorate.guest.migration.files.MigrationRecords.Mark;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.Target;
 import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -357,19 +362,17 @@ class LiveMigrationTest extends TwoNodes {
   @Test
   void aGuestThatEndsWhileNothingCanBeWrittenIsUnlockedLater() throws Exception {
     Path directory = dir.resolve("run1/qemu-server");
-    Files.writeString(directory.resolve("100.outgoing"), "node2 0000000000000001 WAITING\n");
+    records("run1").beginOutgoing(VM, new Mark(NODE2, MigrationId.of(1))).close();
+    Path outgoing = dir.resolve("run1/quorate/operations/migration-outgoing.100.json");
     ProcessHandle qemu = qemu("run1");
     qemu.destroyForcibly();
     await().atMost(LIMIT).until(() -> !qemu.isAlive());
-    await()
-        .during(Duration.ofSeconds(7))
-        .atMost(LIMIT)
-        .until(() -> Files.exists(directory.resolve("100.outgoing")));
+    await().during(Duration.ofSeconds(7)).atMost(LIMIT).until(() -> Files.exists(outgoing));
     Path config = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
     Files.writeString(config, Files.readString(config) + "lock: migrate\n");
-    source.adopt((vmid, what) -> {});
+    NextDaemon.start(source);
     await().atMost(LIMIT).until(() -> source.config(VM).get("lock").isEmpty());
-    await().atMost(LIMIT).until(() -> !Files.exists(directory.resolve("100.outgoing")));
+    await().atMost(LIMIT).until(() -> !Files.exists(outgoing));
     assertThat(directory).isEmptyDirectory();
   }
 
@@ -378,19 +381,20 @@ class LiveMigrationTest extends TwoNodes {
     Path config = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
     source.driver().stop(VM, true, Progress.SILENT);
     Path mark = dir.resolve("run2/qemu-server/100.incoming");
-    Files.createDirectories(mark.getParent());
-    Files.writeString(mark, "node1 0000000000000001 WAITING\n");
+
+    records("run2").writeIncoming(VM, new Mark(NODE1, MigrationId.of(1)));
     Files.writeString(config, Files.readString(config) + "lock: migrate\n");
     Files.move(config, dir.resolve("pve/nodes/node2/qemu-server/100.conf"));
     assertThat(destination.liveMigration().resume(VM, MigrationId.of(1), true))
         .as("it never ran here")
         .isEqualTo(Target.Resumption.RETURNED);
     assertThat(config).exists();
-    Files.writeString(mark, "node1 0000000000000001 WAITING\n");
+    records("run2").writeIncoming(VM, new Mark(NODE1, MigrationId.of(1)));
     Files.move(config, dir.resolve("pve/nodes/node2/qemu-server/100.conf"));
     destination.driver().start(VM, StartOptions.DEFAULT.withIgnoreLock(true), Progress.SILENT);
     assertThat(destination.driver().running(VM)).isTrue();
     assertThat(mark).doesNotExist();
+    assertThat(records("run2").incoming(VM)).isEmpty();
   }
 
   @Test
@@ -402,7 +406,7 @@ class LiveMigrationTest extends TwoNodes {
     Migration migration = new Migration(VM, MigrationId.of(1), NODE1);
     var unused = destination.liveMigration().prepare(migration, hardware, StreamOptions.USUAL);
     ProcessHandle waiting = qemu("run2");
-    destination.adopt((vmid, what) -> {});
+    NextDaemon.start(destination);
     await().atMost(Incoming.SILENCE_MAX.plus(LIMIT)).until(() -> !waiting.isAlive());
     Files.move(config, dir.resolve("pve/nodes/node2/qemu-server/100.conf"));
     assertThat(destination.liveMigration().resume(VM, migration.id(), true))
@@ -410,6 +414,7 @@ class LiveMigrationTest extends TwoNodes {
     assertThat(config).exists();
     assertThat(destination.liveMigration().drop(VM, migration.id())).isTrue();
     assertThat(dir.resolve("run2/qemu-server")).isEmptyDirectory();
+    assertThat(records("run2").has(VM)).isFalse();
   }
 
   @Test
@@ -419,5 +424,10 @@ class LiveMigrationTest extends TwoNodes {
     assertThatThrownBy(() -> source.migrationConditions().check(VM, new NodeName("node9"), false))
         .isInstanceOf(Refused.class)
         .hasMessageContaining("node9");
+  }
+
+  private MigrationRecords records(String run) {
+    GuestSettings settings = TestedQemu.settings(NODE1, dir.resolve("pve"), dir.resolve(run));
+    return new MigrationRecords(settings.openJournal(), new RunFiles(settings.run().toString()));
   }
 }

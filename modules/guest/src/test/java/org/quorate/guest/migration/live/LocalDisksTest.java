@@ -109,10 +109,10 @@ class LocalDisksTest extends TwoNodes {
           .satisfiesAnyOf(list -> assertThat(list).isNull(), list -> assertThat(list).isEmpty());
     }
     for (String run : List.of("run1", "run2")) {
-      assertThat(dir.resolve(run + "/quorate/moves"))
+      assertThat(dir.resolve(run + "/quorate/operations"))
           .satisfiesAnyOf(
-              moves -> assertThat(moves).doesNotExist(),
-              moves -> assertThat(moves).isEmptyDirectory());
+              records -> assertThat(records).doesNotExist(),
+              records -> assertThat(records).isEmptyDirectory());
     }
   }
 

@@ -46,7 +46,6 @@ class OrphanedMigrationDisksTest {
   @TempDir Path dir;
   private GuestWiring wiring;
   private IncomingDisks disks;
-  private OrphanedMigrationDisks remains;
 
   /** What the other node says that it lacks for the guest. */
   private List<String> lacking = List.of();
@@ -100,7 +99,7 @@ class OrphanedMigrationDisksTest {
             Cluster.ALONE,
             Quorum.of(Cluster.ALONE::quorate));
     disks = wiring.migration.incomingDisks;
-    remains =
+    OrphanedMigrationDisks remains =
         new OrphanedMigrationDisks(
             wiring.runtime.settings,
             wiring.runtime.store,
@@ -119,12 +118,23 @@ class OrphanedMigrationDisksTest {
                 wiring.runtime.processes,
                 wiring.runtime.cleanup,
                 wiring.runtime.marks,
+                wiring.runtime.journal,
                 disks,
                 (vm, runs) -> {}));
+    for (Side side : Side.values()) {
+      wiring.runtime.journal.register(
+          side.kind(), (operation, log) -> remains.recover(side, operation, log));
+    }
     write(THERE, LOCKED);
     DiskRequest room = new DiskRequest(1 << 20, Optional.of(new StorageId("own")));
     disks.makeRoom(
         MIGRATION, VmConfig.parse(LOCKED.getBytes(UTF_8)), new TreeMap<>(Map.of("scsi0", room)));
+  }
+
+  private void recover() throws Exception {
+    for (Side side : Side.values()) {
+      wiring.runtime.journal.recoverNow(side.kind());
+    }
   }
 
   private Path config(NodeName node) {
@@ -142,18 +152,18 @@ class OrphanedMigrationDisksTest {
 
   @Test
   void aDiskArrivesAsLongAsItsGuestIsLockedElsewhere() throws Exception {
-    remains.look();
+    recover();
     assertThat(files()).containsExactly("vm-100-arriving-scsi0-00000000.raw");
     write(THERE, CONFIG);
-    remains.look();
+    recover();
     assertThat(files()).isEmpty();
-    assertThat(wiring.runtime.movedDisks.all(Side.ARRIVING)).isEmpty();
+    assertThat(wiring.runtime.journal.list(Side.ARRIVING.kind())).isEmpty();
   }
 
   @Test
   void aGuestThatWasGivenHereHasItsDisk() throws Exception {
     Files.move(config(THERE), config(HERE));
-    remains.look();
+    recover();
     assertThat(files()).containsExactly("vm-100-disk-0.raw");
     assertThat(Files.readString(config(HERE)))
         .contains("scsi0: own:100/vm-100-disk-0.raw,size=1M")
@@ -164,7 +174,7 @@ class OrphanedMigrationDisksTest {
   void aCopyIsNotTakenForTheDiskOfAGuestThatWasBroughtHere() throws Exception {
     Files.delete(config(THERE));
     write(HERE, CONFIG);
-    remains.look();
+    recover();
     assertThat(files()).containsExactly("vm-100-arriving-scsi0-00000000.raw");
     assertThat(Files.readString(config(HERE))).isEqualTo(CONFIG);
   }
@@ -180,15 +190,15 @@ class OrphanedMigrationDisksTest {
             new StorageId("own"), VM, "vm-100-disk-0", DiskFormat.RAW, new DiskSize(1 << 20));
     wiring.migration.sourceDiskCleanup.note(MIGRATION, THERE, before, Set.of("scsi0"));
     write(THERE, LOCKED);
-    remains.look();
+    recover();
     assertThat(files()).as("the guest is not settled there").hasSize(1);
     write(THERE, CONFIG);
     lacking = List.of("scsi0: volume 'own:100/vm-100-disk-0.raw' does not exist");
-    remains.look();
+    recover();
     assertThat(files()).as("somebody brought it there without its disk").hasSize(1);
 
     lacking = List.of();
-    remains.look();
+    recover();
     assertThat(files()).isEmpty();
     assertThat(made.size().bytes()).isPositive();
   }

@@ -19,6 +19,11 @@ import org.quorate.guest.GuestSettings;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.TwoNodes;
+import org.quorate.guest.migration.MigrationId;
+import org.quorate.guest.migration.files.MigrationDiskRecords;
+import org.quorate.guest.migration.files.MigrationDiskRecords.Disk;
+import org.quorate.guest.migration.files.MigrationDiskRecords.Move;
+import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
@@ -162,9 +167,9 @@ class MigrationToDisksTest extends TwoNodes {
 
   @Test
   void aLeftoverOfAMigrationIsRefused() throws Exception {
-    Files.writeString(
-        Files.createDirectories(node1().moves()).resolve("306.leaving"),
-        "node2 0123456789abcdef\nvirtio0 " + disk() + " " + disk() + "\n");
+    Disk left = Disk.parse("virtio0 " + disk() + " " + disk());
+    new MigrationDiskRecords(node1().openJournal())
+        .write(Side.LEAVING, LOST, new Move(NODE2, MigrationId.of(1), List.of(left)));
     assertRefused("is a leftover of a migration");
   }
 

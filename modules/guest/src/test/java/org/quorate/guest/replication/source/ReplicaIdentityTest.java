@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.disk.Reassignment;
+import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.nodes.Arrival;
@@ -56,7 +57,7 @@ class ReplicaIdentityTest extends ReplicaScenario {
   void aRestartedDaemonRemovesTheTokenOfAnInterruptedSync() throws Exception {
     replicated();
     Path token = Files.createFile(file(NODE1, ".source-node1"));
-    source.adopt((vmid, what) -> {});
+    NextDaemon.start(source);
     assertThat(token).doesNotExist();
   }
 

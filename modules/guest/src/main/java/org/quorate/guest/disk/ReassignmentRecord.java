@@ -1,0 +1,48 @@
+package org.quorate.guest.disk;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import org.quorate.model.VmId;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.storage.VolumeId;
+
+/**
+ * The journal record of a {@link Reassignment}, during which no configuration names the disk.
+ *
+ * @param from the giver's option
+ * @param to the taker's option
+ * @param value of the giver's option
+ * @param others the volumes that the taker had on the storage before; any other one is the disk
+ */
+public record ReassignmentRecord(
+    VmId giver, String from, VmId taker, String to, String value, List<VolumeId> others) {
+  /** The subject is {@code GIVER.OPTION}. */
+  public static final OperationKind KIND = OperationKind.persistent("disk-reassign", "renaming");
+
+  public ReassignmentRecord {
+    others = List.copyOf(others);
+  }
+
+  static ReassignmentRecord of(Operation operation) {
+    return new ReassignmentRecord(
+        VmId.parse(operation.detail("vmid")),
+        operation.detail("disk"),
+        VmId.parse(operation.detail("target-vmid")),
+        operation.detail("target-disk"),
+        operation.detail("value"),
+        operation.detail("target-volumes").lines().map(VolumeId::parse).toList());
+  }
+
+  public Operation toOperation() {
+    return KIND.of(giver + "." + from)
+        .with("vmid", giver)
+        .with("disk", from)
+        .with("target-vmid", taker)
+        .with("target-disk", to)
+        .with("value", value)
+        .with(
+            "target-volumes",
+            others.stream().map(VolumeId::toString).collect(Collectors.joining("\n")));
+  }
+}

@@ -1,0 +1,104 @@
+package org.quorate.guest.migration.live;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.quorate.guest.GuestLocker;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestSettings;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.Outgoing;
+import org.quorate.guest.migration.Sending;
+import org.quorate.guest.migration.Transfer;
+import org.quorate.guest.migration.files.MigrationRecords;
+import org.quorate.guest.migration.files.MigrationRecords.Mark;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.qmp.SendingQemu;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.Recovery.Outcome;
+
+/**
+ * Completes or aborts the live migrations that no task drives.
+ *
+ * @param running receives each guest that runs here after a migration
+ */
+public record MigrationRecovery(
+    GuestSettings settings,
+    GuestLocker locker,
+    QemuProcesses processes,
+    MigrationRecords records,
+    MigrationTarget target,
+    IncomingQemu incomingQemu,
+    MigrationSource.Factory sources,
+    Cluster cluster,
+    BiConsumer<VmId, QemuProcess> running) {
+
+  /**
+   * Recovers {@link MigrationRecords#INCOMING}. The target has no task, so this supervises every
+   * incoming migration, whether or not the daemon was restarted.
+   */
+  public Outcome recoverIncoming(Operation operation) throws IOException, InterruptedException {
+    VmId vmid = VmId.parse(operation.subject());
+    target.look(vmid, Mark.of(operation));
+    return records.incoming(vmid).isPresent() ? Outcome.RETRY : Outcome.DONE;
+  }
+
+  /** Recovers {@link MigrationRecords#OUTGOING}: continues from the state that QEMU reports. */
+  public Outcome recoverOutgoing(Operation operation, Progress progress)
+      throws IOException, InterruptedException {
+    VmId vmid = VmId.parse(operation.subject());
+    // Without both, nothing can come up here and nothing can be changed.
+    if (!cluster.quorate() && processes.find(vmid).isEmpty()) {
+      return Outcome.RETRY;
+    }
+    Mark mark = Mark.of(operation);
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      if (records.outgoing(vmid).equals(Optional.of(mark))) {
+        takeOver(vmid, mark, progress);
+      }
+      return records.outgoing(vmid).isPresent() ? Outcome.RETRY : Outcome.DONE;
+    }
+  }
+
+  /** Recovers {@link IncomingQemu#UNLOCK}: removes the lock of a migration that has ended. */
+  public Outcome recoverLock(Operation operation) throws IOException, InterruptedException {
+    VmId vmid = VmId.parse(operation.subject());
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      incomingQemu.unlockNow(vmid);
+      return Outcome.DONE;
+    }
+  }
+
+  private void takeOver(VmId vmid, Mark mark, Progress progress)
+      throws IOException, InterruptedException {
+    Migration migration = new Migration(vmid, mark.id(), settings.node());
+    Optional<Transfer> transfer = transfer(vmid);
+    MigrationOptions usual =
+        new MigrationOptions(0, MigrationOptions.DOWNTIME_MS, Optional.empty());
+    MigrationOptions options =
+        transfer.filter(Transfer::isPostCopy).isPresent() ? usual.withPostCopy() : usual;
+    Sending sending = transfer.map(Transfer::sending).orElse(Sending.ENDED);
+    progress.line("a migration to " + mark.other() + " was left: QEMU says " + sending);
+    MigrationSource source =
+        sources.create(migration, Optional.empty(), mark.other(), options, progress);
+    Outgoing end = source.run(Outgoing.takenOver(sending, System.nanoTime() / 1_000_000));
+    progress.line("it ended: " + end.stage());
+    processes.find(vmid).ifPresent(process -> running.accept(vmid, process));
+  }
+
+  /** Empty without a QEMU. */
+  private Optional<Transfer> transfer(VmId vmid) throws IOException, InterruptedException {
+    if (processes.find(vmid).isEmpty()) {
+      return Optional.empty();
+    }
+    try (QmpClient qmp = processes.qmp(vmid)) {
+      return Optional.of(new SendingQemu(qmp).transfer());
+    }
+  }
+}

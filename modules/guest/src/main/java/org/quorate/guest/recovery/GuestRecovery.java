@@ -1,0 +1,108 @@
+package org.quorate.guest.recovery;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.quorate.guest.RecoveryListener;
+import org.quorate.guest.backup.Backups;
+import org.quorate.guest.blocks.StorageDaemon;
+import org.quorate.guest.clone.Clones;
+import org.quorate.guest.disk.Reassignment;
+import org.quorate.guest.disk.ReassignmentRecord;
+import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
+import org.quorate.guest.migration.files.MigrationRecords;
+import org.quorate.guest.migration.live.IncomingQemu;
+import org.quorate.guest.migration.live.MigrationRecovery;
+import org.quorate.guest.migration.live.OrphanedMigrationDisks;
+import org.quorate.guest.replication.replica.LocalReplicas;
+import org.quorate.guest.runtime.GuestFreeze;
+import org.quorate.guest.snapshot.Snapshots;
+import org.quorate.guest.volume.Allocation;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.Recovery.Outcome;
+import org.quorate.operations.schedule.Scheduler;
+
+/**
+ * Registers the recovery of each kind of operation on guests and storages with the journal. See
+ * docs/internals/design/0016-operation-journal.md.
+ *
+ * @param run the directory of the guests' sockets and of QEMU's tools
+ */
+public record GuestRecovery(
+    Journal journal,
+    Path run,
+    Reattach reattach,
+    OrphanedAllocations allocations,
+    Reassignment reassignment,
+    InterruptedChanges changes,
+    Backups backups,
+    GuestFreeze freeze,
+    MigrationRecovery migrations,
+    OrphanedMigrationDisks migrationDisks,
+    LocalReplicas replicas,
+    StorageRecovery storages) {
+  private static final Duration UNMOUNT_INTERVAL = Duration.ofSeconds(10);
+
+  /**
+   * Detects the interrupted operations that have no record, and lets the journal's loop recover
+   * all. It does not wait for them. Call it once, when /etc/pve is mounted; after an exception it
+   * can be repeated.
+   *
+   * @param findings receives the reports of the operations whose task is unknown
+   */
+  public void start(Scheduler scheduler, RecoveryListener findings) throws IOException {
+    List<Operation> guests = reattach.detect();
+    List<Operation> detected = new ArrayList<>(guests);
+    detected.addAll(StorageDaemon.detect(run));
+    detected.addAll(replicas.detect());
+    detected.addAll(storages.detect());
+    detected.forEach(journal::detected);
+    register(new ReattachBarrier(guests), new Reports(findings));
+    scheduler.every("storage-unmount", UNMOUNT_INTERVAL, storages::unmountRemoved);
+  }
+
+  private void register(ReattachBarrier barrier, Reports reports) {
+    journal.register(Reattach.KIND, (operation, log) -> reattach(operation, barrier, reports));
+    journal.register(Allocation.KIND, barrier.before(reports.of(allocations::recover)));
+    journal.register(ReassignmentRecord.KIND, barrier.before(reports.of(reassignment::recover)));
+    journal.register(Snapshots.KIND, barrier.before(reports.of(changes::recover)));
+    journal.register(Clones.TEMPLATE_CONVERSION, barrier.before(reports.of(changes::recover)));
+    journal.register(Backups.KIND, barrier.before(reports.of(backups::recover)));
+    journal.register(GuestFreeze.KIND, freeze::recover);
+    journal.register(
+        MigrationRecords.INCOMING, (operation, log) -> migrations.recoverIncoming(operation));
+    journal.register(MigrationRecords.OUTGOING, migrations::recoverOutgoing);
+    journal.register(IncomingQemu.UNLOCK, (operation, log) -> migrations.recoverLock(operation));
+    for (Side side : Side.values()) {
+      journal.register(
+          side.kind(), (operation, log) -> migrationDisks.recover(side, operation, log));
+    }
+    journal.register(StorageDaemon.KIND, (operation, log) -> StorageDaemon.recover(run, operation));
+    journal.register(LocalReplicas.KIND, this::recoverReplica);
+    journal.register(StorageRecovery.KIND, storages::recover);
+  }
+
+  private Outcome reattach(Operation operation, ReattachBarrier barrier, Reports reports)
+      throws IOException, InterruptedException {
+    VmId vmid = VmId.parse(operation.subject());
+    try {
+      reattach.recover(vmid, reports.toInterruptedTasks(vmid)).ifPresent(journal::detected);
+      return Outcome.DONE;
+    } finally {
+      barrier.open(vmid);
+    }
+  }
+
+  /** A QEMU tool of the previous daemon may still write to the replica's files. */
+  private Outcome recoverReplica(Operation operation, Progress log)
+      throws IOException, InterruptedException {
+    return journal.list(StorageDaemon.KIND).isEmpty()
+        ? replicas.recover(operation, log)
+        : Outcome.RETRY;
+  }
+}

@@ -1,0 +1,50 @@
+package org.quorate.guest.recovery;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.Recovery.Outcome;
+import org.quorate.storage.node.Storages;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Cleans up each storage once after the daemon starts, and unmounts those that were removed. */
+public record StorageRecovery(Storages storages, Cluster cluster) {
+  /** The subject is the storage's ID. After a boot, quorum and a SAN can take a while. */
+  public static final OperationKind KIND =
+      OperationKind.persistent("storage-cleanup", "pending").retriedEvery(Duration.ofSeconds(30));
+
+  private static final Logger log = LoggerFactory.getLogger(StorageRecovery.class);
+
+  /** An unreadable storage.cfg must not delay the recovery of guests. */
+  List<Operation> detect() {
+    try {
+      return storages.recoverable().stream().map(id -> KIND.of(id.toString())).toList();
+    } catch (IOException | InvalidInput unreadable) {
+      log.warn("cannot check the storages for unfinished work: {}", unreadable.getMessage());
+      return List.of();
+    }
+  }
+
+  Outcome recover(Operation operation, Progress progress) throws IOException, InterruptedException {
+    try {
+      storages.recover(new StorageId(operation.subject()));
+    } catch (InvalidInput unusable) {
+      progress.warn("cannot check the storage for unfinished work: " + unusable.getMessage());
+    }
+    return Outcome.DONE;
+  }
+
+  /** Without quorum, storage.cfg may be outdated. */
+  void unmountRemoved() throws IOException {
+    if (cluster.quorate()) {
+      storages.release();
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package org.quorate.guest.vm;
+
+import org.quorate.guest.migration.live.MigrationRecovery;
+import org.quorate.guest.recovery.GuestRecovery;
+import org.quorate.guest.recovery.InterruptedChanges;
+import org.quorate.guest.recovery.OrphanedAllocations;
+import org.quorate.guest.recovery.Reattach;
+import org.quorate.guest.recovery.StorageRecovery;
+
+/** Builds the recovery of interrupted operations. */
+final class RecoveryWiring {
+  private RecoveryWiring() {}
+
+  static GuestRecovery build(
+      RuntimeWiring runtime, VolumeWiring volumes, CopyWiring copies, MigrationWiring migration) {
+    OrphanedAllocations allocations =
+        new OrphanedAllocations(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.locks,
+            runtime.processes,
+            runtime.allocationLocks,
+            runtime.journal,
+            volumes.diskMoveFactory,
+            runtime.cluster);
+    Reattach reattach =
+        new Reattach(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.locker,
+            runtime.processes,
+            runtime.cleanup,
+            runtime.marks,
+            runtime.guestFreeze,
+            volumes.diskSnapshots,
+            volumes.diskMoveFactory,
+            runtime.exitWatcher,
+            allocations);
+    MigrationRecovery migrations =
+        new MigrationRecovery(
+            runtime.settings,
+            runtime.locker,
+            runtime.processes,
+            runtime.marks,
+            migration.migrationTarget,
+            migration.incomingQemu,
+            migration.migrationSourceFactory,
+            runtime.cluster,
+            runtime.exitWatcher::expect);
+    return new GuestRecovery(
+        runtime.journal,
+        runtime.settings.run(),
+        reattach,
+        allocations,
+        volumes.reassignment,
+        new InterruptedChanges(
+            runtime.store, runtime.locks, runtime.cluster, copies.snapshots, copies.clones),
+        copies.backups,
+        runtime.guestFreeze,
+        migrations,
+        migration.orphanedMigrationDisks,
+        runtime.replicas,
+        new StorageRecovery(runtime.storages, runtime.cluster));
+  }
+}

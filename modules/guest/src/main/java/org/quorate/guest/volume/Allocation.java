@@ -1,0 +1,45 @@
+package org.quorate.guest.volume;
+
+import java.util.List;
+import org.quorate.model.VmId;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.storage.VolumeId;
+
+/**
+ * The journal record of {@link NewDisks}: the volumes that an operation has allocated or is about
+ * to free, and that no configuration may name.
+ *
+ * @param newGuest whether the guest itself is being created, not only its disks
+ * @param vmid the guest that gets the disks
+ * @param taskGuest the guest that the operation's task is about: a clone's source
+ */
+public record Allocation(boolean newGuest, VmId vmid, VmId taskGuest, List<VolumeId> disks) {
+  private static final String DISKS = "disks";
+  private static final String GUEST = "guest";
+  private static final String TASK_GUEST = "task-vmid";
+
+  /** The subject is {@code VMID.UNIQUE}. The phase says what a rollback removes. */
+  public static final OperationKind KIND =
+      OperationKind.persistent("disk-allocation", DISKS, GUEST);
+
+  public Allocation {
+    disks = List.copyOf(disks);
+  }
+
+  public static Allocation of(Operation operation) {
+    return new Allocation(
+        operation.phase().equals(GUEST),
+        VmId.parse(operation.detail("vmid")),
+        VmId.parse(operation.detail(TASK_GUEST)),
+        operation.allocated().stream().map(VolumeId::parse).toList());
+  }
+
+  public Operation toOperation(String subject) {
+    return KIND.of(subject)
+        .inPhase(newGuest ? GUEST : DISKS)
+        .with("vmid", vmid)
+        .with(TASK_GUEST, taskGuest)
+        .withAllocated(disks);
+  }
+}
