@@ -82,7 +82,7 @@ public final class BackupJobMethods implements MethodSet {
   }
 
   private static Parameters.Builder options(Parameters.Builder to) {
-    return BackupOptions.declare(to)
+    return BackupParameters.declare(to)
         .optional("schedule", Type.text(128), "When it runs, as 'mon..fri 02:00'")
         .optional("dow", Type.text(64), "Days, with starttime, as older jobs have them")
         .optional("starttime", Type.matching("[0-9]{1,2}:[0-9]{1,2}"), "With dow")

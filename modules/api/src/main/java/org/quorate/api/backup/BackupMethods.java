@@ -47,7 +47,7 @@ public final class BackupMethods implements MethodSet {
             Verb.POST,
             VZDUMP,
             "Save guests of this node with their disks, also while they run.",
-            BackupOptions.declare(
+            BackupParameters.declare(
                     Parameters.builder()
                         .optional("job-id", Type.text(100), "Whose run it is")
                         .notHere("a backup goes to a storage, and is copied from there", "stdout"))

@@ -1,3 +1,3 @@
-/** Backups: made at once or by jobs, and which of them stay. */
+/** The API methods for backups and backup jobs. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.api.backup;

@@ -1,3 +1,6 @@
-/** Starting and shutting down all guests of a node: by REST, as the host boots, and as it ends. */
+/**
+ * The API methods for bulk actions and the cluster shutdown, and their requests to HA and other
+ * nodes.
+ */
 @org.jspecify.annotations.NullMarked
 package org.quorate.api.bulk;

@@ -73,7 +73,7 @@ import org.quorate.api.options.OptionMethods;
 import org.quorate.api.options.WakeMethods;
 import org.quorate.api.overview.ChangeMethods;
 import org.quorate.api.overview.ClusterMethods;
-import org.quorate.api.overview.ConfigNotices;
+import org.quorate.api.overview.NoticeMethods;
 import org.quorate.api.overview.ResourceVisibility;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.api.qemu.CapabilityMethods;
@@ -218,7 +218,7 @@ public final class ApiDaemon implements AutoCloseable {
     history =
         MetricStore.open(
             settings.state().resolve("rrd"), () -> living(guests, settings.etcPve()), clock);
-    LocalGuests localGuests = new LocalGuests(guests, history, tasks::found);
+    LocalGuests localGuests = new LocalGuests(guests, tasks::found);
     Tree tree = new Tree(settings.etcPve(), Tree.LIMIT);
     FileLocks fileLocks =
         new FileLocks(tree, settings.run().resolve("quorate"), clusterFs, cluster);
@@ -340,7 +340,7 @@ public final class ApiDaemon implements AutoCloseable {
             settings, clusterFs, cluster, new MigrationObstacles(guests.migrationConditions()));
     methods.add(new HistoryMethods(clusterFs, settings.node(), settings.etcPve()));
 
-    methods.add(new ConfigNotices(ha.files()));
+    methods.add(new NoticeMethods(ha.files()));
     CephNode ceph =
         new CephNode(
             settings.node(),
@@ -441,7 +441,8 @@ public final class ApiDaemon implements AutoCloseable {
         new StatusPublisher(
             scheduler,
             clusterFs,
-            new NodeState(host, storageMethods, tasks, history).with(localGuests));
+            new NodeState(host, storageMethods, tasks, history)
+                .with(new LocalGuestStates(guests.driver(), guests.misplaced(), history)));
     publishing.set(publisher);
     localGuests.recoverWhenMounted(scheduler, settings.etcPve());
     bootStart.schedule(scheduler, tasks);

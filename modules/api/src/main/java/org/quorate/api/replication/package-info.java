@@ -1,3 +1,3 @@
-/** Replication: its jobs, when they run and how they are doing. */
+/** The API methods for replication jobs, and the calls between source and target. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.api.replication;

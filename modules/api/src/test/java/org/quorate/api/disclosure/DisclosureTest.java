@@ -34,7 +34,7 @@ import org.quorate.api.host.ReportMethods;
 import org.quorate.api.host.network.NetworkMethods;
 import org.quorate.api.metrics.MetricMethods;
 import org.quorate.api.options.OptionMethods;
-import org.quorate.api.overview.ConfigNotices;
+import org.quorate.api.overview.NoticeMethods;
 import org.quorate.api.qemu.GuestTraces;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.storage.StorageMethods;
@@ -187,7 +187,7 @@ class DisclosureTest {
             new NetworkMethods(
                 new NetworkStatus(root, new NetworkFiles(root)), new NetworkFiles(root)),
             new OptionMethods(new OptionStore(tree, (file, edit) -> edit.call())),
-            new ConfigNotices(new HaFiles(tree)),
+            new NoticeMethods(new HaFiles(tree)),
             new StorageMethods(
                 storages, NODE, tree, (file, edit) -> edit.call(), volume -> Optional.empty()),
             new MetricMethods(new MetricServers(tree, (file, edit) -> edit.call())),

@@ -52,7 +52,6 @@ public final class BulkActions {
       Ownership ownership,
       HaControl ha,
       Supplier<String> datacenter) {
-
     this.driver = driver;
     this.migrations = migrations;
     this.ownership = ownership;

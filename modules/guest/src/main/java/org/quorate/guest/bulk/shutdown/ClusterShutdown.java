@@ -52,7 +52,6 @@ public final class ClusterShutdown {
   public ClusterShutdown(Inventory cluster, ShutdownNodes nodes, Progress log) {
     this.cluster = cluster;
     this.nodes = nodes;
-
     this.log = log;
   }
 

@@ -14,7 +14,7 @@ import org.quorate.model.config.FileNotice;
 import org.quorate.model.tree.Tree;
 
 /** What an administrator is told of files that are not read as they may think. */
-class ConfigNoticesTest {
+class NoticeMethodsTest {
   @TempDir private Path etcPve;
 
   private void write(String path, String latin1) throws IOException {
@@ -32,7 +32,7 @@ class ConfigNoticesTest {
     write("nodes/n1/qemu-server/100.conf", "#B\u00fcro\nmemory: 64\n");
     write("nodes/n1/lxc/101.conf", "hostname: a\nlxc.apparmor.profile: unconfined\n");
     try (Tree tree = new Tree(etcPve, Duration.ofSeconds(5))) {
-      assertThat(new ConfigNotices(new HaFiles(tree)).all())
+      assertThat(new NoticeMethods(new HaFiles(tree)).all())
           .extracting(FileNotice::toString)
           .satisfiesExactly(
               text -> assertThat(text).startsWith("corosync.conf line 2: cannot parse 'version 2'"),

@@ -30,7 +30,7 @@ import org.quorate.storage.StorageConfig;
  * {@code /cluster/quorate/notices}: what of the configuration in {@code /etc/pve} was skipped or
  * read with a guess, with file, line and reason.
  */
-public final class ConfigNotices implements MethodSet {
+public final class NoticeMethods implements MethodSet {
   private static final String COROSYNC = "corosync.conf";
 
   /** How {@link CorosyncConf} begins its refusals. */
@@ -39,7 +39,7 @@ public final class ConfigNotices implements MethodSet {
 
   private final HaFiles files;
 
-  public ConfigNotices(HaFiles files) {
+  public NoticeMethods(HaFiles files) {
     this.files = files;
   }
 
@@ -56,7 +56,7 @@ public final class ConfigNotices implements MethodSet {
             call ->
                 all().stream()
                     .flatMap(notice -> ClusterFileView.notice(call, notice).stream())
-                    .map(ConfigNotices::row)
+                    .map(NoticeMethods::row)
                     .toList()));
   }
 

@@ -5,8 +5,8 @@ import org.quorate.api.Type;
 import org.quorate.guest.backup.job.IgnoredOption;
 
 /** What vzdump and its jobs understand. */
-final class BackupOptions {
-  private BackupOptions() {}
+final class BackupParameters {
+  private BackupParameters() {}
 
   static Parameters.Builder declare(Parameters.Builder to) {
     to.optional("vmid", Type.LIST, "The guests' numbers")

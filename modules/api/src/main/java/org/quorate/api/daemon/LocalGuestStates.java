@@ -1,0 +1,81 @@
+package org.quorate.api.daemon;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.quorate.cluster.status.GuestStates;
+import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.guest.GuestDriver;
+import org.quorate.guest.GuestStatus;
+import org.quorate.guest.runtime.MisplacedGuests;
+import org.quorate.metrics.store.MetricStore;
+import org.quorate.model.VmId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the status of this node's guests for the publisher, and records it in their metrics. */
+record LocalGuestStates(GuestDriver driver, MisplacedGuests misplaced, MetricStore history)
+    implements GuestStates {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalGuestStates.class);
+
+  @Override
+  public Map<VmId, Map<String, Object>> now() {
+    Map<VmId, Map<String, Object>> out = new TreeMap<>();
+    try {
+      for (GuestStatus guest : driver.list()) {
+        if (guest.run().isEmpty() && guest.reason().isPresent()) {
+          out.put(
+              guest.vmid(),
+              Map.of("status", guest.word(), GuestState.REASON, guest.reason().get()));
+        }
+        guest
+            .run()
+            .ifPresent(
+                run -> {
+                  Map<String, Object> row = row(guest, run);
+                  out.put(guest.vmid(), row);
+                  history.guest(guest.vmid(), metrics(guest, row));
+                });
+      }
+      // Whoever has their configuration must not start them while they run here.
+      misplaced.find().keySet().forEach(vmid -> out.put(vmid, Map.of("status", "running")));
+    } catch (IOException unreadable) {
+      LOG.debug("guests: {}", unreadable.getMessage());
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+    return out;
+  }
+
+  private static Map<String, Object> row(GuestStatus guest, GuestStatus.Run run) {
+    Map<String, Object> out = new LinkedHashMap<>();
+    out.put("status", guest.word());
+    if (guest.reason().isPresent()) {
+      out.put(GuestState.QMP_STATUS, run.qmpStatus());
+      out.put(GuestState.REASON, guest.reason().get());
+    }
+    out.put("uptime", run.uptime().toSeconds());
+    out.put("cpu", run.cpu());
+    out.put("mem", run.memoryBytes());
+    out.put("netin", run.netInBytes());
+    out.put("netout", run.netOutBytes());
+    out.put("diskread", run.diskReadBytes());
+    out.put("diskwrite", run.diskWriteBytes());
+    return out;
+  }
+
+  /** As the history names them: the row with the guest's limits. */
+  private static Map<String, Object> metrics(GuestStatus guest, Map<String, Object> row) {
+    Map<String, Object> out = new LinkedHashMap<>(row);
+    out.keySet().removeAll(Set.of(GuestState.QMP_STATUS, GuestState.REASON));
+    out.computeIfPresent(
+        "mem", (key, used) -> Math.min(((Number) used).longValue(), guest.maxMemoryBytes()));
+    out.put("maxcpu", guest.cpus());
+    out.put("maxmem", guest.maxMemoryBytes());
+    out.put("disk", 0);
+    out.put("maxdisk", guest.maxDiskBytes());
+    return out;
+  }
+}
