@@ -1,6 +1,7 @@
 package org.quorate.model;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /** The kinds of guest, and how each is spelled in the API, in /etc/pve and in HA resource IDs. */
@@ -56,5 +57,10 @@ public enum GuestType {
   /** The type of an HA resource; empty if the resource is not a guest. */
   public static Optional<GuestType> of(ServiceId sid) {
     return Arrays.stream(values()).filter(type -> type.matches(sid)).findFirst();
+  }
+
+  /** The {@link #directory} of every type. */
+  public static List<String> directories() {
+    return Arrays.stream(values()).map(GuestType::directory).toList();
   }
 }

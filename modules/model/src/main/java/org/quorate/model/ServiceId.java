@@ -48,7 +48,7 @@ public record ServiceId(String type, String name) implements Comparable<ServiceI
   /** Reads {@code vm:100}; a bare guest number means a VM, as in Proxmox VE's commands. */
   public static ServiceId parse(String text) {
     if (NUMBER.matcher(text).matches()) {
-      return new ServiceId("vm", text);
+      return new ServiceId(GuestType.VM.serviceType(), text);
     }
     int colon = text.indexOf(':');
     if (colon < 1) {

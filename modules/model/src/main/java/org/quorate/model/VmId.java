@@ -1,5 +1,9 @@
 package org.quorate.model;
 
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+
 /**
  * A guest's number, 100 to 999,999,999 (Proxmox VE's range).
  *
@@ -31,5 +35,13 @@ public record VmId(int value) implements Comparable<VmId> {
   @Override
   public String toString() {
     return Integer.toString(value);
+  }
+
+  /** A list of IDs without this one, joined by commas; unchanged if it does not contain it. */
+  public String removedFrom(String list) {
+    List<String> ids = Arrays.stream(list.split("[,;\\s]+")).toList();
+    return ids.contains(toString())
+        ? ids.stream().filter(id -> !id.equals(toString())).collect(Collectors.joining(","))
+        : list;
   }
 }

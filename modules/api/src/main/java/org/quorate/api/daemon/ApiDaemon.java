@@ -136,10 +136,10 @@ import org.quorate.host.network.WakeOnLan;
 import org.quorate.host.status.HostStatus;
 import org.quorate.metrics.Metrics;
 import org.quorate.metrics.store.MetricStore;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
-import org.quorate.model.ServiceId;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 import org.quorate.model.kernel.SystemCalls;
@@ -373,7 +373,7 @@ public final class ApiDaemon implements AutoCloseable {
             guests.backups()::take,
             storages,
             settings.node(),
-            vmid -> ha.requests().steered(new ServiceId("vm", vmid.toString())),
+            vmid -> ha.requests().steered(GuestType.VM.service(vmid)),
             pool -> poolGuests(users, pool),
             () -> clusterName(cluster).orElse(""),
             clock,
@@ -521,7 +521,7 @@ public final class ApiDaemon implements AutoCloseable {
         https.look();
       }
       case ClusterEvent.Changed(String path, long version) -> {
-        if (path.startsWith("nodes/" + self + "/qemu-server/")) {
+        if (path.startsWith(GuestType.VM.configDirectory(self) + "/")) {
           publisher.wake(); // a guest that migrates here counts as stopped until it is published
         }
         if (path.isEmpty() || path.endsWith(".pem") || path.endsWith(".key")) {

@@ -1,13 +1,11 @@
 package org.quorate.api.qemu;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -16,6 +14,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.agent.AgentChannel;
+import org.quorate.guest.agent.AgentOperations;
 import org.quorate.guest.agent.GuestAgent;
 import org.quorate.guest.vm.Guests;
 
@@ -28,11 +27,6 @@ final class AgentCommands {
 
   private static final String AGENT = QemuMethods.GUEST + "/agent";
   private static final int MAX_FILE = 16 << 20;
-
-  /** Freezing waits for what is being written. */
-  private static final Duration LIMIT = Duration.ofSeconds(10);
-
-  private static final Duration LONG_LIMIT = Duration.ofMinutes(10);
 
   /** A command without arguments, named by the path; the protocol says {@code guest-} before it. */
   private record Simple(Verb verb, String name, String privilege) {}
@@ -143,13 +137,13 @@ final class AgentCommands {
                 .build(),
             may(ALL),
             call ->
-                result(
-                    call,
-                    "guest-set-user-password",
-                    Map.of(
-                        "username", call.string("username"),
-                        "password", encoded(call.string("password")),
-                        "crypted", call.flag("crypted", false)))));
+                Map.of(
+                    "result",
+                    agent(call)
+                        .setPassword(
+                            call.string("username"),
+                            call.string("password"),
+                            call.flag("crypted", false)))));
   }
 
   private List<Method> files() {
@@ -180,78 +174,50 @@ final class AgentCommands {
             this::write));
   }
 
+  private AgentOperations agent(Call call) {
+    return new AgentOperations((command, arguments) -> ask(call, command, arguments));
+  }
+
   private Object exec(Call call) throws IOException, InterruptedException {
     List<String> words = call.list("command");
-    Map<String, Object> arguments = new LinkedHashMap<>();
     if (words.isEmpty()) {
       throw ApiException.parameter("command", "a program and its arguments are needed");
     }
-    arguments.put("path", words.getFirst());
-    arguments.put("arg", words.subList(1, words.size()));
-    arguments.put("capture-output", true);
-    call.optional("input-data").ifPresent(text -> arguments.put("input-data", encoded(text)));
-    return ask(call, "guest-exec", arguments);
+    return agent(call).exec(words, call.optional("input-data"));
   }
 
   private Object execStatus(Call call) throws IOException, InterruptedException {
-    Object status = ask(call, "guest-exec-status", Map.of("pid", call.integer("pid", 0)));
-    Map<String, Object> shown = new LinkedHashMap<>();
-    if (status instanceof Map<?, ?> told) {
-      told.forEach(
-          (key, value) ->
-              shown.put(
-                  String.valueOf(key),
-                  switch (value) {
-                    case Boolean flag -> flag ? 1 : 0;
-                    case String data when String.valueOf(key).endsWith("-data") -> decoded(data);
-                    default -> value;
-                  }));
-    }
-    return shown;
+    Map<String, Object> status = new LinkedHashMap<>();
+    agent(call)
+        .execStatus(call.integer("pid", 0))
+        .forEach(
+            (key, value) ->
+                status.put(
+                    key, value instanceof Boolean flag ? Integer.valueOf(flag ? 1 : 0) : value));
+    return status;
   }
 
   private Object read(Call call) throws IOException, InterruptedException {
-    Object handle = ask(call, "guest-file-open", Map.of("path", call.string("file"), "mode", "r"));
-    try {
-      int count = call.integer("count", MAX_FILE);
-      long offset = call.optional("offset").map(Long::parseLong).orElse(0L);
-      if (offset > 0) {
-        var place =
-            ask(call, "guest-file-seek", Map.of("handle", handle, "offset", offset, "whence", 0));
-      }
-      Object part = ask(call, "guest-file-read", Map.of("handle", handle, "count", count));
-      Map<String, Object> shown = new LinkedHashMap<>();
-      if (part instanceof Map<?, ?> told) {
-        String content = String.valueOf(told.get("buf-b64"));
-        shown.put("content", call.flag("decode", true) ? decoded(content) : content);
-        if (Boolean.FALSE.equals(told.get("eof"))
-            && Integer.valueOf(count).equals(told.get("count"))) {
-          shown.put("truncated", 1);
-        }
-      }
-      return shown;
-    } finally {
-      var closed = ask(call, "guest-file-close", Map.of("handle", handle));
-    }
+    long offset = call.optional("offset").map(Long::parseLong).orElse(0L);
+    Map<String, Object> answer = new LinkedHashMap<>();
+    agent(call)
+        .readFile(call.string("file"), offset, call.integer("count", MAX_FILE))
+        .ifPresent(
+            part -> {
+              answer.put("content", call.flag("decode", true) ? part.text() : part.base64());
+              if (part.truncated()) {
+                answer.put("truncated", 1);
+              }
+            });
+    return answer;
   }
 
-  private @org.jspecify.annotations.Nullable Object write(Call call)
-      throws IOException, InterruptedException {
+  private @Nullable Object write(Call call) throws IOException, InterruptedException {
     String content = call.string("content");
-    Object handle = ask(call, "guest-file-open", Map.of("path", call.string("file"), "mode", "w"));
-    try {
-      var written =
-          ask(
-              call,
-              "guest-file-write",
-              Map.of(
-                  "handle",
-                  handle,
-                  "buf-b64",
-                  call.flag("encode", true) ? encoded(content) : content));
-    } finally {
-      var closed = ask(call, "guest-file-close", Map.of("handle", handle));
-    }
+    agent(call)
+        .writeFile(
+            call.string("file"),
+            call.flag("encode", true) ? AgentOperations.encode(content) : content);
     return null;
   }
 
@@ -262,9 +228,9 @@ final class AgentCommands {
 
   private Object ask(Call call, String command, Map<String, ?> arguments)
       throws IOException, InterruptedException {
-    Duration limit = command.matches("guest-(fsfreeze-freeze|fstrim)") ? LONG_LIMIT : LIMIT;
+
     try {
-      return guests.agents().ask(call.vmid(), command, arguments, limit);
+      return guests.agents().ask(call.vmid(), command, arguments, AgentOperations.timeout(command));
     } catch (GuestAgent.Refusal no) {
       throw ApiException.failed("the guest agent refused " + command + ": " + no.getMessage());
     } catch (AgentChannel.Busy busy) {
@@ -275,14 +241,6 @@ final class AgentCommands {
               + silent.getMessage()
               + " (install qemu-guest-agent in the guest and set 'agent' to 1)");
     }
-  }
-
-  private static String encoded(String text) {
-    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
-  }
-
-  private static String decoded(String data) {
-    return new String(Base64.getDecoder().decode(data), StandardCharsets.UTF_8);
   }
 
   private static Permission may(String... privileges) {

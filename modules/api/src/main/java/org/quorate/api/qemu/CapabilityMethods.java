@@ -2,11 +2,8 @@ package org.quorate.api.qemu;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.quorate.api.Call;
 import org.quorate.api.Handler;
 import org.quorate.api.Method;
@@ -15,9 +12,8 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.guest.qemu.QemuCapabilities;
 import org.quorate.host.command.HostCommands;
-import org.quorate.model.config.Section;
-import org.quorate.model.config.SectionConfig;
 import org.quorate.model.tree.Tree;
 
 /** {@code …/capabilities/qemu}: what this node's QEMU offers to guests. */
@@ -26,29 +22,6 @@ public final class CapabilityMethods implements MethodSet {
   private static final String QEMU = "/usr/bin/qemu-system-x86_64";
 
   private static final String MODELS = "virtual-guest/cpu-models.conf";
-
-  private static final Pattern CPU =
-      Pattern.compile("(?m)^(?:x86)? +([A-Za-z0-9][\\w.-]*)(?: .*)?$");
-  private static final Pattern MACHINE =
-      Pattern.compile("(?m)^(pc-(i440fx|q35)-([0-9]+\\.[0-9]+(?:\\.[0-9]+)?))\\s");
-
-  /** Flags that one may want to change in a guest, and what for. */
-  private static final Map<String, String> FLAGS = new LinkedHashMap<>();
-
-  static {
-    FLAGS.put("aes", "AES in hardware");
-    FLAGS.put("pcid", "Makes the guest's protection against Meltdown cheaper, on Intel");
-    FLAGS.put("spec-ctrl", "Lets the guest protect itself against Spectre, on Intel");
-    FLAGS.put("ibpb", "Lets the guest protect itself against Spectre, on AMD");
-    FLAGS.put("ssbd", "Protection against Spectre v4, on Intel");
-    FLAGS.put("amd-ssbd", "Protection against Spectre v4, on AMD; better than virt-ssbd");
-    FLAGS.put("virt-ssbd", "Protection against Spectre v4, on AMD");
-    FLAGS.put("amd-no-ssb", "Tells the guest that an AMD processor is not open to Spectre v4");
-    FLAGS.put("md-clear", "Lets the guest protect itself against MDS, on Intel");
-    FLAGS.put("pdpe1gb", "Pages of 1 GiB");
-    FLAGS.put("hv-tlbflush", "Makes Windows faster that has many processors");
-    FLAGS.put("hv-evmcs", "Makes Hyper-V inside the guest faster, on Intel");
-  }
 
   private static final String[] MAPPING = {"Mapping.Audit", "Mapping.Use", "Mapping.Modify"};
 
@@ -132,42 +105,18 @@ public final class CapabilityMethods implements MethodSet {
     if (isForeign(call)) {
       return rows;
     }
-    for (String name : List.of("x86-64-v2", "x86-64-v2-AES", "x86-64-v3", "x86-64-v4")) {
-      rows.add(type(name, "default", 0));
-    }
     String help = host.run(List.of(QEMU, "-cpu", "help"));
-    int flags = help.indexOf("Recognized"); // their names follow
-    Matcher line = CPU.matcher(flags < 0 ? help : help.substring(0, flags));
-    while (line.find()) {
-      rows.add(type(line.group(1), vendor(line.group().strip()), 0));
-    }
-    for (Section model : SectionConfig.parse(tree.read(MODELS).orElse("")).sections()) {
-      if (model.type().equals("cpu-model")) {
-        rows.add(type("custom-" + model.id(), "custom", 1));
-      }
+    for (var type : QemuCapabilities.cpuTypes(help, tree.read(MODELS).orElse(""))) {
+      rows.add(
+          Map.of("name", type.name(), "vendor", type.vendor(), "custom", type.custom() ? 1 : 0));
     }
     return rows;
-  }
-
-  private static Map<String, Object> type(String name, String vendor, int custom) {
-    return Map.of("name", name, "vendor", vendor, "custom", custom);
-  }
-
-  /** By the words of QEMU's list. */
-  private static String vendor(String line) {
-    if (line.matches(".*(EPYC|Opteron|AMD|athlon|phenom).*")) {
-      return "AuthenticAMD";
-    }
-    if (line.matches(".*(Dhyana|Hygon).*")) {
-      return "HygonGenuine";
-    }
-    return line.matches("(x86 )?(qemu|kvm|max|host|base).*") ? "default" : "GenuineIntel";
   }
 
   private static Object flags(Call call) {
     return isForeign(call)
         ? List.of()
-        : FLAGS.entrySet().stream()
+        : QemuCapabilities.cpuFlags().entrySet().stream()
             .map(flag -> Map.of("name", flag.getKey(), "description", flag.getValue()))
             .toList();
   }
@@ -177,9 +126,8 @@ public final class CapabilityMethods implements MethodSet {
     if (isForeign(call)) {
       return rows;
     }
-    Matcher line = MACHINE.matcher(host.run(List.of(QEMU, "-machine", "help")));
-    while (line.find()) {
-      rows.add(Map.of("id", line.group(1), "type", line.group(2), "version", line.group(3)));
+    for (var machine : QemuCapabilities.machines(host.run(List.of(QEMU, "-machine", "help")))) {
+      rows.add(Map.of("id", machine.id(), "type", machine.chipset(), "version", machine.version()));
     }
     return rows;
   }

@@ -1,9 +1,7 @@
 package org.quorate.api.qemu;
 
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -14,13 +12,11 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.clone.Clones;
-import org.quorate.guest.config.Drive;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
-import org.quorate.storage.VolumeId;
 
 /** Guests made from others. */
 final class CloneMethods implements MethodSet {
@@ -83,15 +79,7 @@ final class CloneMethods implements MethodSet {
     wish.target().ifPresent(this::requireMember);
     requireWhole(call, vmid);
 
-    Set<StorageId> storages = new HashSet<>();
-    for (Drive drive : Drive.in(guests.config(vmid).values())) {
-      Optional<StorageId> storage = wish.storage().or(() -> drive.volume().map(VolumeId::storage));
-      if (storage.isPresent() && !drive.cdrom()) {
-
-        storages.add(storage.get());
-        drive.volume().map(VolumeId::storage).ifPresent(storages::add);
-      }
-    }
+    Set<StorageId> storages = guests.clones().involvedStorages(vmid, wish);
     guests.clones().check(vmid, wish);
     long bytesPerSecond = speed.of(call, "clone", storages);
     NewInPool.Placement pool = pools.wanted(call, wish.vmid());

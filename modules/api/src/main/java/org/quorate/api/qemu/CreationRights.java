@@ -97,12 +97,12 @@ record CreationRights(Guests guests, NewInPool pools) {
     if (guests.configs().everywhere().containsKey(vmid)) {
       throw ApiException.denied(guest + ", " + ALLOCATE + ": VM " + vmid + " already exists");
     }
-    if (pools.users().assignedVmids().contains(vmid.toString())) {
+    if (pools.membership().isAssigned(vmid)) {
       throw ApiException.denied(
           guest + ", " + ALLOCATE + ": this VMID is reserved for others. Choose another one");
     }
     for (VolumeId disk : guests.driver().volumes(vmid)) {
-      if (!pools.earlyDisks().isOwn(vmid, disk, call.user())) {
+      if (!pools.preallocatedDisks().isOwn(vmid, disk, call.user())) {
         throw ApiException.denied(
             guest
                 + ", "
@@ -118,7 +118,7 @@ record CreationRights(Guests guests, NewInPool pools) {
   /** Restoring into another pool moves the guest, so it needs what moving it needs. */
   private void requirePoolChange(Call call, VmId vmid) throws IOException {
     Optional<String> wanted = call.optional("pool");
-    Optional<String> present = NewInPool.poolOf(pools.users(), vmid);
+    Optional<String> present = pools.membership().poolOf(vmid);
     if (wanted.isPresent() && !wanted.equals(present)) {
       call.require("/vms/" + vmid, ALLOCATE);
       present.ifPresent(pool -> call.require("/pool/" + pool, ALLOCATE, "Pool.Allocate"));

@@ -2,7 +2,6 @@ package org.quorate.api.qemu;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,13 +17,10 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.ConfigChange;
-import org.quorate.guest.config.Drive;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.ovf.OvfMachine;
 import org.quorate.guest.vm.Guests;
-import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
-import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
@@ -147,11 +143,7 @@ final class DiskMethods implements MethodSet {
     boolean delete = call.flag("delete", false);
     Optional<String> digest = call.optional("digest");
 
-    Set<StorageId> storages = new HashSet<>(Set.of(storage));
-    Drive.in(guests.config(vmid).values()).stream()
-        .filter(drive -> drive.key().equals(disk))
-        .flatMap(drive -> drive.volume().stream())
-        .forEach(volume -> storages.add(volume.storage()));
+    Set<StorageId> storages = guests.disks().involvedStorages(vmid, disk, storage);
     long bytesPerSecond = speed.of(call, "move", storages);
     return call.tasks()
         .start(
@@ -279,7 +271,7 @@ final class DiskMethods implements MethodSet {
 
   private Object rescanAll(Call call) throws IOException {
     Optional<VmId> one = call.optional("vmid").map(VmId::parse);
-    boolean tells = call.flag("dryrun", false);
+    boolean dryRun = call.flag("dryrun", false);
     if (one.isPresent()) {
       guests.config(one.get());
     }
@@ -289,17 +281,10 @@ final class DiskMethods implements MethodSet {
             one.map(VmId::toString).orElse(""),
             call.user(),
             log -> {
-              Progress progress = log;
-              Set<VmId> all = one.isPresent() ? Set.of(one.get()) : guests.driver().local();
-              for (VmId vmid : all) {
-                try {
-                  guests.imports().rescan(vmid, tells, progress);
-                } catch (InvalidInput | Refused passed) {
-                  if (one.isPresent()) {
-                    throw passed;
-                  }
-                  progress.warn("VM " + vmid + ": " + passed.getMessage());
-                }
+              if (one.isPresent()) {
+                guests.imports().rescan(one.get(), dryRun, log);
+              } else {
+                guests.imports().rescanAll(dryRun, log);
               }
             })
         .toString();

@@ -11,7 +11,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.guest.config.Drive;
+import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
@@ -45,11 +45,8 @@ final class FeatureMethods implements MethodSet {
     boolean has =
         switch (call.string("feature")) {
           case "snapshot" -> guests.snapshots().arePossible(call.vmid());
-          // Linked clones begin as a template's disks, and never as a snapshot.
-          case "clone" -> config.isTemplate() && call.optional("snapname").isEmpty();
-          default ->
-              Drive.in(config.values()).stream()
-                  .allMatch(drive -> drive.cdrom() || drive.device().isEmpty());
+          case "clone" -> Clones.canLink(config, call.optional("snapname"));
+          default -> Clones.canCopy(config);
         };
     List<String> nodes = new ArrayList<>();
     if (has) {

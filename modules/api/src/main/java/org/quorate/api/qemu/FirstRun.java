@@ -7,6 +7,7 @@ import org.quorate.api.Type;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
@@ -32,7 +33,7 @@ record FirstRun(boolean start, boolean managed) {
   void begin(Guests guests, HaRequests ha, VmId vmid, Progress log)
       throws IOException, InterruptedException {
     if (managed) {
-      ServiceId sid = QemuMethods.service(vmid);
+      ServiceId sid = GuestType.VM.service(vmid);
       ha.manage(sid, start);
       log.line(sid + " is under HA management, to be " + (start ? "started" : "stopped"));
     } else if (start) {

@@ -3,8 +3,10 @@ package org.quorate.api.qemu;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.quorate.access.pool.GuestPools;
 import org.quorate.access.store.VmidClaims;
 import org.quorate.api.ApiException;
+import org.quorate.guest.edit.JobReferences;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -18,9 +20,13 @@ public final class GuestTraces {
     String without(String text, VmId vmid);
   }
 
-  private static final Map<String, Edit> PERMISSIONS = Map.of("user.cfg", WithoutGuest::users);
+  private static final Map<String, Edit> PERMISSIONS = Map.of("user.cfg", GuestPools::withoutGuest);
   private static final Map<String, Edit> JOBS =
-      Map.of("jobs.cfg", WithoutGuest::jobs, "replication.cfg", WithoutGuest::replication);
+      Map.of(
+          "jobs.cfg",
+          JobReferences::withoutBackupJobs,
+          "replication.cfg",
+          JobReferences::withoutReplicationJobs);
 
   private final Tree tree;
   private final FileLock lock;
@@ -46,7 +52,7 @@ public final class GuestTraces {
       remove(vmid, JOBS, log);
     }
     try {
-      pools().earlyDisks().forget(vmid);
+      pools().preallocatedDisks().forget(vmid);
     } catch (IOException | ApiException | Refused resists) {
       log.warn("the record of who allocated its disks was left: " + resists.getMessage());
     }

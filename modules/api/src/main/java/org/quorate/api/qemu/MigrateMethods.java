@@ -29,6 +29,7 @@ import org.quorate.guest.migration.nodes.Network;
 import org.quorate.guest.qemu.CpuBaseline;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
@@ -213,7 +214,7 @@ final class MigrateMethods {
     if (call.flag("ha", false)) {
       return HaRole.CALLER;
     }
-    return ha.steered(QemuMethods.service(call.vmid())) ? HaRole.MANAGED : HaRole.NONE;
+    return ha.steered(GuestType.VM.service(call.vmid())) ? HaRole.MANAGED : HaRole.NONE;
   }
 
   /**
@@ -251,7 +252,7 @@ final class MigrateMethods {
   }
 
   private void request(VmId vmid, NodeName target, Progress log) throws IOException {
-    ServiceId sid = QemuMethods.service(vmid);
+    ServiceId sid = GuestType.VM.service(vmid);
     log.line("requesting HA to move " + sid + " to node '" + target + "'");
     for (ServiceId other : ha.move(sid, target)) {
       log.line(other + " stays with it and moves too");

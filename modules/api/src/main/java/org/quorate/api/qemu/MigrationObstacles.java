@@ -2,11 +2,11 @@ package org.quorate.api.qemu;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.ha.manage.live.Evacuation;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -17,17 +17,12 @@ public record MigrationObstacles(MigrationPreconditions conditions)
     implements Evacuation.Obstacles {
   @Override
   public List<String> of(ServiceId sid, String config, NodeName target) throws IOException {
-    if (!sid.type().equals("vm")) {
+    if (!GuestType.VM.matches(sid)) {
       return List.of();
     }
     try {
       VmConfig parsed = VmConfig.parse(config.getBytes(StandardCharsets.UTF_8));
-      List<String> found = new ArrayList<>();
-      for (String device : conditions.localDevices(parsed)) {
-        found.add(device + " is a device of its host");
-      }
-      found.addAll(conditions.obstacles(VmId.parse(sid.name()), parsed, target).values());
-      return found;
+      return conditions.diskAndDeviceObstacles(VmId.parse(sid.name()), parsed, target);
     } catch (InvalidInput broken) {
       return List.of("its configuration cannot be read: " + broken.getMessage());
     }

@@ -3,11 +3,8 @@ package org.quorate.api.qemu;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import org.quorate.access.pool.GuestPools;
 import org.quorate.access.store.VmidClaims;
-import org.quorate.access.users.UserEntry;
-import org.quorate.access.users.UserFile;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Parameters;
@@ -27,10 +24,12 @@ final class NewInPool {
 
   private final Tree tree;
   private final FileLock lock;
+  private final GuestPools pools;
 
   NewInPool(Tree tree, FileLock lock) {
     this.tree = tree;
     this.lock = lock;
+    this.pools = new GuestPools(tree, lock);
   }
 
   static Parameters.Builder declare(Parameters.Builder to) {
@@ -53,7 +52,7 @@ final class NewInPool {
   /** As {@link #wanted(Call, VmId)}, also for a guest that replaces one. */
   Placement wanted(Call call, VmId vmid, boolean isNew) throws IOException {
     Optional<String> name = call.optional(POOL);
-    if (name.isPresent() && find(users(), name.get()).isEmpty()) {
+    if (name.isPresent() && !pools.exists(name.get())) {
       throw ApiException.parameter(POOL, "no such pool '" + Quoted.of(name.get()) + "'");
     }
     // Whoever may restore this VMID's own backup brings the earlier guest back.
@@ -67,26 +66,12 @@ final class NewInPool {
         vmid, name, isNew, claims ? Optional.of(Instant.now().getEpochSecond()) : Optional.empty());
   }
 
-  PreallocatedDisks earlyDisks() {
+  GuestPools membership() {
+    return pools;
+  }
+
+  PreallocatedDisks preallocatedDisks() {
     return new PreallocatedDisks(tree, lock);
-  }
-
-  UserFile users() throws IOException {
-    return UserFile.parse(tree.read(UserFile.PATH).orElse(""));
-  }
-
-  /** The pool that the VMID is a member of. */
-  static Optional<String> poolOf(UserFile file, VmId vmid) {
-    return file.all(UserEntry.Pool.class).stream()
-        .filter(pool -> pool.guests().contains(vmid.toString()))
-        .map(UserEntry.Pool::name)
-        .findFirst();
-  }
-
-  private static Optional<UserEntry.Pool> find(UserFile file, String name) {
-    return file.all(UserEntry.Pool.class).stream()
-        .filter(pool -> pool.name().equals(name))
-        .findFirst();
   }
 
   /** Puts the guest there. It is made, so a pool that is gone meanwhile is only named. */
@@ -95,30 +80,14 @@ final class NewInPool {
     Optional<String> wanted = placement.pool();
     if (placement.isNew()) {
       VmidClaims.write(tree, vmid, placement.claim());
-      earlyDisks().forget(vmid);
+      preallocatedDisks().forget(vmid);
     }
     if (wanted.isEmpty()) {
       return;
     }
     try {
-      lock.edit(
-          UserFile.PATH,
-          () -> {
-            UserFile file = users();
-            UserEntry.Pool pool =
-                find(file, wanted.get()).orElseThrow(() -> ApiException.failed("the pool is gone"));
-            // One that replaces another guest may have its place in another pool.
-            for (UserEntry.Pool one : file.all(UserEntry.Pool.class)) {
-              Set<String> guests = new TreeSet<>(one.guests());
-              if (one.equals(pool) ? guests.add(vmid.toString()) : guests.remove(vmid.toString())) {
-                file =
-                    file.with(
-                        new UserEntry.Pool(one.name(), one.comment(), guests, one.storages()));
-              }
-            }
-            tree.write(UserFile.PATH, file.text());
-          });
-    } catch (ApiException | Refused refused) {
+      pools.assign(vmid, wanted.get());
+    } catch (Refused refused) {
       log.warn("VM " + vmid + " is in no pool: " + String.valueOf(refused.getMessage()).strip());
     }
   }

@@ -19,6 +19,7 @@ import org.quorate.guest.lifecycle.StartOverrides;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.status.RequestedState;
+import org.quorate.model.GuestType;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.TaskBody;
@@ -182,7 +183,7 @@ final class PowerMethods {
     if (!fromHa) {
       guests.ownership().requireQuorumToStart(vmid);
     }
-    Optional<String> obstacle = fromHa ? Optional.empty() : ha.obstacle(QemuMethods.service(vmid));
+    Optional<String> obstacle = fromHa ? Optional.empty() : ha.obstacle(GuestType.VM.service(vmid));
     if (obstacle.isPresent()) {
       throw ApiException.failed("VM " + vmid + " is not started: " + obstacle.get());
     }
@@ -260,12 +261,12 @@ final class PowerMethods {
   private boolean forHa(VmId vmid, boolean fromHa) throws IOException {
     // HA steers the guest where its configuration is, not one that was left here.
     return !fromHa
-        && ha.steered(QemuMethods.service(vmid))
+        && ha.steered(GuestType.VM.service(vmid))
         && !guests.misplaced().find().containsKey(vmid);
   }
 
   private Object requestStart(Call call) {
-    ServiceId sid = QemuMethods.service(call.vmid());
+    ServiceId sid = GuestType.VM.service(call.vmid());
     return task(
         call,
         "hastart",
@@ -277,7 +278,7 @@ final class PowerMethods {
   }
 
   private Object requestStop(Call call, int timeoutSeconds) {
-    ServiceId sid = QemuMethods.service(call.vmid());
+    ServiceId sid = GuestType.VM.service(call.vmid());
     return task(
         call,
         "hastop",

@@ -29,6 +29,7 @@ import org.quorate.guest.config.Pending;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
@@ -93,7 +94,7 @@ public final class QemuMethods implements MethodSet {
   }
 
   private boolean mayComeUp(VmId vmid) throws IOException {
-    ServiceId sid = service(vmid);
+    ServiceId sid = GuestType.VM.service(vmid);
     return ha.steered(sid) ? protectedHere.test(sid) : ha.obstacle(sid).isEmpty();
   }
 
@@ -246,11 +247,6 @@ public final class QemuMethods implements MethodSet {
             .optional("skiplock", Type.BOOLEAN, "Ignore locks; root@pam only"));
   }
 
-  /** What HA calls the guest. */
-  static ServiceId service(VmId vmid) {
-    return new ServiceId("vm", vmid.toString());
-  }
-
   /** The {@code skiplock} of a call. Methods that take it have {@link GuestRights#SKIPLOCK}. */
   static boolean ignoreLock(Call call) {
     return call.flag("skiplock", false);
@@ -285,7 +281,7 @@ public final class QemuMethods implements MethodSet {
     }
     GuestStatus guest = guests.driver().status(call.vmid());
     Map<String, Object> row = GuestRows.row(guest);
-    row.put("ha", Map.of("managed", ha.managed(service(call.vmid())) ? 1 : 0));
+    row.put("ha", Map.of("managed", ha.managed(GuestType.VM.service(call.vmid())) ? 1 : 0));
     if (guest.agent()) {
       row.put("agent", 1);
     }
@@ -438,8 +434,9 @@ public final class QemuMethods implements MethodSet {
 
   private void leaveHa(VmId vmid, boolean purge, Progress log) throws IOException {
     if (purge) {
-      ha.forget(service(vmid)).forEach(left -> log.line("removed VM " + vmid + " from " + left));
-    } else if (ha.managed(service(vmid))) {
+      ha.forget(GuestType.VM.service(vmid))
+          .forEach(left -> log.line("removed VM " + vmid + " from " + left));
+    } else if (ha.managed(GuestType.VM.service(vmid))) {
       throw new IOException("VM " + vmid + " was put under HA management meanwhile");
     }
   }
@@ -450,7 +447,7 @@ public final class QemuMethods implements MethodSet {
     boolean unreferenced = call.flag("destroy-unreferenced-disks", false);
     boolean purge = call.flag("purge", false);
     guests.config(vmid);
-    if (ha.managed(service(vmid)) && !purge) {
+    if (ha.managed(GuestType.VM.service(vmid)) && !purge) {
       throw ApiException.failed(
           "VM "
               + vmid

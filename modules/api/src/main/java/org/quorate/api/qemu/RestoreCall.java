@@ -2,13 +2,10 @@ package org.quorate.api.qemu;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashSet;
-import java.util.Optional;
 import java.util.Set;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.guest.backup.Restores;
-import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaRequests;
@@ -33,7 +30,7 @@ record RestoreCall(Guests guests, HaRequests ha, NewInPool pools, CopySpeed spee
             call.flag("unique", false));
     VmConfig saved = guests.restores().config(archive);
 
-    Set<StorageId> storages = storages(saved, wish);
+    Set<StorageId> storages = Restores.targetStorages(saved, wish);
 
     guests.restores().check(archive, vmid, wish);
     long bytesPerSecond = speed.of(call, "restore", storages);
@@ -51,17 +48,6 @@ record RestoreCall(Guests guests, HaRequests ha, NewInPool pools, CopySpeed spee
               first.begin(guests, ha, vmid, log);
             })
         .toString();
-  }
-
-  private static Set<StorageId> storages(VmConfig saved, Restores.Wish wish) {
-    Set<StorageId> storages = new LinkedHashSet<>();
-    for (Drive drive : Drive.in(saved.values())) {
-      Optional<StorageId> storage = wish.storage().or(() -> drive.volume().map(VolumeId::storage));
-      if (!drive.cdrom() && storage.isPresent()) {
-        storages.add(storage.get());
-      }
-    }
-    return storages;
   }
 
   private Path archive(Call call) throws IOException {

@@ -10,6 +10,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.Commands;
+import org.quorate.model.GuestType;
 import org.quorate.model.config.Flag;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -64,7 +65,7 @@ final class MigratableCommand {
     Object all = session.calls().call(Verb.GET, "/cluster/resources", Map.of("type", "vm"));
     for (Object each : all instanceof List<?> list ? list : List.of()) {
       if (each instanceof Map<?, ?> guest
-          && "qemu".equals(guest.get("type"))
+          && GuestType.VM.apiName().equals(guest.get("type"))
           && (only.isEmpty() || only.equals(String.valueOf(guest.get("vmid"))))) {
         String vmid = String.valueOf(guest.get("vmid"));
         String node = String.valueOf(guest.get("node"));

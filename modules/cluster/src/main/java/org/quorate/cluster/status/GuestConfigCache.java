@@ -112,7 +112,9 @@ final class GuestConfigCache {
       return Optional.of(
           new Place(
               new NodeName(String.valueOf(entry.get("node"))),
-              "lxc".equals(entry.get("type")) ? GuestType.CONTAINER : GuestType.VM,
+              GuestType.CONTAINER.apiName().equals(entry.get("type"))
+                  ? GuestType.CONTAINER
+                  : GuestType.VM,
               VmId.parse(String.valueOf(id))));
     } catch (InvalidInput notAGuest) {
       return Optional.empty();

@@ -35,6 +35,7 @@ import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.DiskCopy;
+import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -149,7 +150,7 @@ public final class Backups {
   private static String freeName(
       DirectoryFiles files, StorageId storage, VmId vmid, LocalDateTime now) throws IOException {
     for (LocalDateTime time = now; ; time = time.plusSeconds(1)) {
-      String name = new BackupName("qemu", vmid, time) + ".tar";
+      String name = new BackupName(GuestType.VM.apiName(), vmid, time) + ".tar";
       if (files.find(new VolumeId(storage, Content.BACKUP.word() + "/" + name)).isEmpty()) {
         return name;
       }

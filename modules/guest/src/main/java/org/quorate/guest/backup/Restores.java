@@ -8,6 +8,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -343,5 +344,17 @@ public final class Restores {
         .limitedTo(bytesPerSecond)
         .fill(drive.key(), List.of("-f", "qcow2", image), made, progress);
     return made;
+  }
+
+  /** The storages that a restore writes to. */
+  public static Set<StorageId> targetStorages(VmConfig saved, Wish wish) {
+    Set<StorageId> targets = new LinkedHashSet<>();
+    for (Drive drive : Drive.in(saved.values())) {
+      Optional<StorageId> storage = wish.storage().or(() -> drive.volume().map(VolumeId::storage));
+      if (!drive.cdrom() && storage.isPresent()) {
+        targets.add(storage.get());
+      }
+    }
+    return targets;
   }
 }

@@ -50,7 +50,7 @@ public final class RuntimeCleanup {
 
   /** As {@link #afterExit}, but the volumes stay active: for a start that has activated them. */
   public void removeRuntimeState(VmId vmid) throws IOException, InterruptedException {
-    taps.remove(vmid);
+    taps.detachAll(vmid);
     HostResources.end(files, vmid);
     ZeroFilter.removeFiles(processes.blocks(vmid));
     Files.deleteIfExists(processes.pauseMark(vmid));

@@ -6,8 +6,10 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
 import org.quorate.guest.ConfigLock;
@@ -301,9 +303,7 @@ public final class Clones {
     if (wish.snapshot().isPresent()) {
       requireReadable(drive, volume, wish.snapshot().get());
     }
-    // A TPM writes its state without a format.
-    Optional<DiskFormat> format =
-        drive.bus() == Drive.Bus.TPMSTATE ? Optional.of(DiskFormat.RAW) : wish.format();
+    Optional<DiskFormat> format = drive.isRawOnly() ? Optional.of(DiskFormat.RAW) : wish.format();
     return copies.copy(
         drive.key(),
         volume,
@@ -424,5 +424,30 @@ public final class Clones {
         && !drive.cdrom()
         && !volume.isBase()
         && volume.owner().filter(vmid::equals).isPresent();
+  }
+
+  /** Whether a linked clone is possible: it is based on a template's disks, never on a snapshot. */
+  public static boolean canLink(VmConfig config, Optional<String> snapshot) {
+    return config.isTemplate() && snapshot.isEmpty();
+  }
+
+  /** Whether a full clone is possible: a passed-through host disk cannot be copied. */
+  public static boolean canCopy(VmConfig config) {
+    return Drive.in(config.values()).stream()
+        .allMatch(drive -> drive.cdrom() || drive.device().isEmpty());
+  }
+
+  /** The storages that a clone reads from and writes to. */
+  public Set<StorageId> involvedStorages(VmId vmid, Wish wish) throws IOException {
+    Set<StorageId> involved = new HashSet<>();
+    for (Drive drive : Drive.in(store.require(vmid).values())) {
+      Optional<StorageId> storage = wish.storage().or(() -> drive.volume().map(VolumeId::storage));
+      if (storage.isPresent() && !drive.cdrom()) {
+
+        involved.add(storage.get());
+        drive.volume().map(VolumeId::storage).ifPresent(involved::add);
+      }
+    }
+    return involved;
   }
 }

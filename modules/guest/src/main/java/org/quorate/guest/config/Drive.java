@@ -286,4 +286,16 @@ public record Drive(Bus bus, int index, PropertyString properties) {
   public String toString() {
     return properties.toString();
   }
+
+  /** Whether its volume must be raw: swtpm writes the TPM state without an image format. */
+  public boolean isRawOnly() {
+    return bus() == Bus.TPMSTATE;
+  }
+
+  /** Refuses a format that this drive's volume cannot have. */
+  public void requireFormat(DiskFormat format) {
+    if (isRawOnly() && format != DiskFormat.RAW) {
+      throw new InvalidInput(key() + " can only be raw: leave format=qcow2 out");
+    }
+  }
 }

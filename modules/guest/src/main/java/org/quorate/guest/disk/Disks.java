@@ -3,9 +3,11 @@ package org.quorate.guest.disk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
@@ -237,9 +239,7 @@ public final class Disks {
 
   private static void requireMovable(
       Drive drive, Volume old, StorageId target, Optional<DiskFormat> format, boolean template) {
-    if (drive.bus() == Drive.Bus.TPMSTATE && format.filter(DiskFormat.QCOW2::equals).isPresent()) {
-      throw new InvalidInput(drive.key() + " can only be raw: leave format=qcow2 out");
-    }
+    format.ifPresent(drive::requireFormat);
     // A linked clone becomes whole by it, and what was a template's disk an ordinary one.
     boolean whole = old.id().origin().isEmpty() && (template || !old.id().isBase());
     if (whole && target.equals(old.id().storage()) && format.orElse(old.format()) == old.format()) {
@@ -397,5 +397,16 @@ public final class Disks {
       storages.config().storage(storage).ifPresent(known::add);
     }
     return CopyLimit.of(work, known, datacenter);
+  }
+
+  /** The storages that moving a disk reads from and writes to. */
+  public Set<StorageId> involvedStorages(VmId vmid, String disk, StorageId storage)
+      throws IOException {
+    Set<StorageId> involved = new HashSet<>(Set.of(storage));
+    Drive.in(store.require(vmid).values()).stream()
+        .filter(drive -> drive.key().equals(disk))
+        .flatMap(drive -> drive.volume().stream())
+        .forEach(volume -> involved.add(volume.storage()));
+    return involved;
   }
 }

@@ -29,7 +29,6 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
-import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
@@ -100,9 +99,7 @@ public final class GuestEdit {
     Optional<Drive.NewDisk> fresh = drive.newDisk();
     if (fresh.isPresent()) {
       storages.requireImages(fresh.get().storage());
-      if (drive.bus() == Drive.Bus.TPMSTATE && fresh.get().format() != DiskFormat.RAW) {
-        throw new InvalidInput(drive.key() + " can only be raw: leave format=qcow2 out");
-      }
+      drive.requireFormat(fresh.get().format());
     }
     Optional<VolumeId> volume = drive.volume();
     // Earlier releases stored import-from without acting on it; such a line may be sent back.

@@ -15,6 +15,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.quorate.guest.ConfigStore;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
@@ -188,7 +189,7 @@ public final class ReplicaCatalogs {
   }
 
   private Optional<String> config(VmId vmid) throws IOException {
-    return text("nodes/" + node + "/qemu-server/" + vmid + ".conf");
+    return text(GuestType.VM.configPath(node, vmid));
   }
 
   private Optional<String> text(String path) throws IOException {

@@ -220,4 +220,16 @@ public final class DiskImport {
     }
     return found;
   }
+
+  /** As {@link #rescan} for every VM of this node. A VM that is refused only causes a warning. */
+  public void rescanAll(boolean dryRun, Progress progress)
+      throws IOException, InterruptedException {
+    for (VmId vmid : store.local()) {
+      try {
+        rescan(vmid, dryRun, progress);
+      } catch (InvalidInput | Refused skipped) {
+        progress.warn("VM " + vmid + ": " + skipped.getMessage());
+      }
+    }
+  }
 }

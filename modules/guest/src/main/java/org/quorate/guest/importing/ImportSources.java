@@ -171,7 +171,7 @@ public final class ImportSources {
               .formatted(drive.key(), from, size, wanted.size()));
     }
     DiskFormat format =
-        drive.bus() == Drive.Bus.TPMSTATE || drive.properties().get("format").isPresent()
+        drive.isRawOnly() || drive.properties().get("format").isPresent()
             ? wanted.format()
             : storages.format(wanted.storage(), nearest);
     Volume made = guestDisks.allocate(wanted.storage(), vmid, format, size, progress);

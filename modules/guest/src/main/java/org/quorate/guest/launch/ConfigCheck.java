@@ -26,6 +26,7 @@ import org.quorate.guest.qemu.Need;
 import org.quorate.guest.qemu.QemuCommand;
 import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.volume.GuestImages;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -92,12 +93,12 @@ public final class ConfigCheck {
     List<Path> nodes = entries(directory.resolve("nodes"), "*");
     List<Finding> findings = new ArrayList<>();
     for (Path node : nodes.isEmpty() ? List.of(directory) : nodes) {
-      for (Path place : List.of(node, node.resolve("qemu-server"))) {
+      for (Path place : List.of(node, node.resolve(GuestType.VM.directory()))) {
         for (Path file : configurations(place)) {
           findings.add(machine(vmid(file), file));
         }
       }
-      for (Path file : configurations(node.resolve("lxc"))) {
+      for (Path file : configurations(node.resolve(GuestType.CONTAINER.directory()))) {
         findings.add(new Finding(vmid(file), "", "", List.of(CONTAINER)));
       }
     }
@@ -120,7 +121,7 @@ public final class ConfigCheck {
       layout = Layout.of(values).word();
       bridges(values, obstacles);
       Drive.in(values).stream()
-          .filter(drive -> drive.bus() == Drive.Bus.TPMSTATE)
+          .filter(Drive::isRawOnly)
           .flatMap(drive -> drive.volume().stream())
           .filter(volume -> DirectoryLayout.format(volume) != DiskFormat.RAW)
           .forEach(volume -> obstacles.add(GuestImages.tpmNotRaw(volume)));

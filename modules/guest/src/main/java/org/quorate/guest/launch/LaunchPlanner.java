@@ -27,7 +27,6 @@ import org.quorate.guest.qemu.Launch;
 import org.quorate.guest.qemu.Need;
 import org.quorate.guest.qemu.QemuCommand;
 import org.quorate.guest.qemu.RunFiles;
-import org.quorate.guest.qemu.Tap;
 import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.volume.GuestImages;
 import org.quorate.model.InvalidInput;
@@ -150,15 +149,6 @@ public final class LaunchPlanner {
 
   private Host host() throws IOException, InterruptedException {
     return probe.host().with(hostTaps.bridges(), pci.functions(), pci.adjustable());
-  }
-
-  /** Refuses cards whose bridge this node has not. */
-  public static void requireBridges(List<Tap> cards, Taps taps) {
-    for (Tap card : cards) {
-      if (!taps.bridgeExists(card.bridge())) {
-        throw new Refused(taps.absence(card.bridge()));
-      }
-    }
   }
 
   /** What this node lacks to run a guest of any node, a sentence each. */

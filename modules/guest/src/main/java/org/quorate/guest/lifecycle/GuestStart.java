@@ -257,7 +257,7 @@ public final class GuestStart {
     // Told, not counted: clients take a task that ends with warnings for one that failed.
     launch.warnings().forEach(warning -> progress.line("WARN: " + warning));
     sharedDiskCheck.of(vmid, current).forEach(shared -> progress.line("WARN: " + shared));
-    LaunchPlanner.requireBridges(launch.taps(), taps);
+    taps.requireBridges(launch.taps());
     HostResources.require(launch.needs());
     return new Prepared(run, state, launch);
   }
@@ -373,7 +373,7 @@ public final class GuestStart {
       // Only the source knows which images are in use; those are needed as disks are.
       SortedMap<String, String> values = CdImages.ejected(config.values(), hardware.ejected());
       Launch launch = launches.of(vmid, values, Optional.of(hardware), true);
-      LaunchPlanner.requireBridges(launch.taps(), taps);
+      taps.requireBridges(launch.taps());
       HostResources.require(launch.needs());
       QemuProcess process = run(vmid, launch, limit(config), mark, Progress.SILENT);
       waiting = true;
@@ -412,7 +412,7 @@ public final class GuestStart {
     cleanup.removeRuntimeState(vmid);
     boolean running = false;
     try {
-      taps.make(vmid, launch.taps());
+      taps.attachAll(vmid, launch.taps());
       new HostResources(runFiles, pci).make(vmid, launch.beside());
       before.run();
       Program.Result result =

@@ -19,6 +19,7 @@ import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
@@ -45,7 +46,7 @@ public final class Taps {
   }
 
   /** Runs work while no other thread creates or moves an interface. */
-  public <T> T exclusively(Uninterruptible.Work<T> work) throws IOException, InterruptedException {
+  <T> T exclusively(Uninterruptible.Work<T> work) throws IOException, InterruptedException {
     LOCK.lockInterruptibly();
     try {
       return work.run();
@@ -55,7 +56,7 @@ public final class Taps {
   }
 
   /** The host's interfaces now. */
-  public Topology topology() throws IOException {
+  Topology topology() throws IOException {
     return Topology.of(INTERFACES);
   }
 
@@ -102,15 +103,15 @@ public final class Taps {
   }
 
   /** Makes the interfaces anew and plugs them into their bridges. */
-  public void make(VmId vmid, List<Tap> taps) throws IOException, InterruptedException {
-    remove(vmid);
+  public void attachAll(VmId vmid, List<Tap> taps) throws IOException, InterruptedException {
+    detachAll(vmid);
     for (Tap tap : taps) {
-      add(tap);
+      attach(tap);
     }
   }
 
   /** Makes one more and plugs it into its bridge. */
-  public void add(Tap tap) throws IOException, InterruptedException {
+  public void attach(Tap tap) throws IOException, InterruptedException {
     Cabling cabling =
         exclusively(
             () -> {
@@ -128,7 +129,7 @@ public final class Taps {
    *
    * @return false when it must stay: the guest was told an MTU that the other bridge does not have
    */
-  public boolean plug(Tap tap) throws IOException, InterruptedException {
+  private boolean plug(Tap tap) throws IOException, InterruptedException {
     if (!mtu(tap.name()).equals(mtu(tap.bridge()))) {
       return false;
     }
@@ -137,6 +138,21 @@ public final class Taps {
           replug(tap);
           return true;
         });
+  }
+
+  /**
+   * Attaches a running guest's network device to the bridge and VLANs that {@code card} names.
+   *
+   * @return why the change has to wait for the next start; empty if it was made
+   */
+  public Optional<String> reattach(VmId vmid, Net card) throws IOException, InterruptedException {
+    String bridge = card.bridge().orElseThrow();
+    Integer mtu = bridges().get(bridge);
+    if (mtu == null) {
+      return Optional.of(absence(bridge));
+    }
+    Tap tap = Tap.of(vmid, card, bridge, card.mac().orElseThrow(), OptionalInt.of(mtu));
+    return plug(tap) ? Optional.empty() : Optional.of("bridge '" + bridge + "' has another MTU");
   }
 
   private void replug(Tap tap) throws IOException, InterruptedException {
@@ -183,7 +199,7 @@ public final class Taps {
   }
 
   /** Ends the isolation of VLAN interfaces on which the host has been given an address since. */
-  public void liftIsolation(Topology now) throws IOException {
+  void liftIsolation(Topology now) throws IOException {
     for (Map.Entry<String, Topology.Link> link : now.links().entrySet()) {
       if (link.getValue().addressed()) {
         HostIsolation.lift(link.getKey());
@@ -199,8 +215,7 @@ public final class Taps {
    * @return whether anything had to be reconnected
    * @throws IOException if the card stays disconnected
    */
-  public boolean repair(VmId vmid, Net card, Topology before)
-      throws IOException, InterruptedException {
+  boolean repair(VmId vmid, Net card, Topology before) throws IOException, InterruptedException {
     String name = Tap.name(vmid, card.index());
     String bridge = card.bridge().orElseThrow();
     if (!Files.exists(INTERFACES.resolve(name))) {
@@ -249,7 +264,7 @@ public final class Taps {
    * Deletes the unused VLAN bridges of a bridge that has become VLAN-aware: their uplinks would
    * take that VLAN's frames away from it.
    */
-  public void removeObsoleteVlans() throws IOException, InterruptedException {
+  void removeObsoleteVlans() throws IOException, InterruptedException {
     var unused =
         exclusively(
             () -> {
@@ -305,7 +320,7 @@ public final class Taps {
   }
 
   /** Removes one card's; one that is gone is fine. */
-  public void remove(String tap) throws IOException, InterruptedException {
+  public void detach(String tap) throws IOException, InterruptedException {
     List<String> commands = new ArrayList<>();
     for (String name : List.of(tap, Cabling.back(tap))) {
       if (Files.exists(INTERFACES.resolve(name))) {
@@ -316,7 +331,7 @@ public final class Taps {
   }
 
   /** Removes every tap of the guest. */
-  public void remove(VmId vmid) throws IOException, InterruptedException {
+  public void detachAll(VmId vmid) throws IOException, InterruptedException {
     List<String> commands = new ArrayList<>();
     for (String kind : List.of(TAP, "ifb")) {
       names(kind, vmid).forEach(name -> commands.add("link delete dev " + name));
@@ -385,6 +400,15 @@ public final class Taps {
         Program.run(List.of(program, "-batch", "-"), String.join("\n", commands) + "\n", LIMIT);
     if (result.exitCode() != 0) {
       throw new IOException("network set-up failed: " + result.errors().replace('\n', ' '));
+    }
+  }
+
+  /** Refuses cards whose bridge this node has not. */
+  public void requireBridges(List<Tap> cards) {
+    for (Tap card : cards) {
+      if (!bridgeExists(card.bridge())) {
+        throw new Refused(absence(card.bridge()));
+      }
     }
   }
 }

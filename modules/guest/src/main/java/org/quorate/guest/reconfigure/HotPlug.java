@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -92,7 +91,7 @@ public final class HotPlug {
       case HotChange.Rate(Net card) ->
           taps.limit(Tap.name(vmid, card.index()), card.bytesPerSecond());
       case HotChange.Plug(Net card) -> {
-        return plug(vmid, card);
+        return taps.reattach(vmid, card);
       }
       case HotChange.Device(String key, Optional<String> value) -> {
         SortedMap<String, String> then = new TreeMap<>(now);
@@ -104,18 +103,6 @@ public final class HotPlug {
       case HotChange.Memory(long mebibytes) -> new PluggingQemu(qmp).memory(mebibytes);
     }
     return Optional.empty();
-  }
-
-  private Optional<String> plug(VmId vmid, Net card) throws IOException, InterruptedException {
-    String bridge = card.bridge().orElseThrow();
-    Integer mtu = taps.bridges().get(bridge);
-    if (mtu == null) {
-      return Optional.of(taps.absence(bridge));
-    }
-    Tap tap = Tap.of(vmid, card, bridge, card.mac().orElseThrow(), OptionalInt.of(mtu));
-    return taps.plug(tap)
-        ? Optional.empty()
-        : Optional.of("bridge '" + bridge + "' has another MTU");
   }
 
   /** Gives the guest what a start with the new options would, and takes what it would not have. */
@@ -137,24 +124,24 @@ public final class HotPlug {
     }
     HostResources.require(after.needs());
     List<Tap> cables = after.taps().stream().filter(t -> !before.taps().contains(t)).toList();
-    LaunchPlanner.requireBridges(cables, taps);
+    taps.requireBridges(cables);
     PluggingQemu qemu = new PluggingQemu(qmp);
     qemu.unplug(parts.get().gone());
     for (Tap tap : before.taps()) {
       if (!after.taps().contains(tap)) {
-        taps.remove(tap.name());
+        taps.detach(tap.name());
       }
     }
     boolean plugged = false;
     try {
       for (Tap tap : cables) {
-        taps.add(tap);
+        taps.attach(tap);
       }
       qemu.plug(parts.get().fresh(), running.arrangement().layout());
       plugged = true;
     } finally {
       for (Tap tap : plugged ? List.<Tap>of() : cables) {
-        taps.remove(tap.name());
+        taps.detach(tap.name());
       }
     }
     for (Net card : Net.in(then)) {

@@ -4,8 +4,8 @@ import org.quorate.guest.monitor.Balloons;
 import org.quorate.guest.monitor.MachineControl;
 import org.quorate.guest.monitor.PauseTracker;
 import org.quorate.guest.monitor.StatusReader;
+import org.quorate.guest.network.NicReconnect;
 import org.quorate.guest.runtime.GuestAgents;
-import org.quorate.guest.runtime.NicReconnect;
 
 /** Builds the status readers and the controls of running VMs. */
 public final class MonitoringWiring {

@@ -115,7 +115,7 @@ public final class GuestImages {
   }
 
   private static Optional<String> obstacle(Drive drive, Image image) {
-    if (drive.bus() == Drive.Bus.TPMSTATE && image.format() != DiskFormat.RAW) {
+    if (drive.isRawOnly() && image.format() != DiskFormat.RAW) {
       return Optional.of(tpmNotRaw(drive.volume().orElseThrow()));
     }
     if (drive.bus() == Drive.Bus.TPMSTATE && "nfs".equals(image.layer(false).get("driver"))) {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.quorate.guest.runtime.NicReconnect;
+import org.quorate.guest.network.NicReconnect;
 import org.quorate.model.Progress;
 import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;

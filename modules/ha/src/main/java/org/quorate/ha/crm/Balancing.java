@@ -5,6 +5,7 @@ import java.math.RoundingMode;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.placement.Rebalancing;
 import org.quorate.ha.placement.Rebalancing.Outcome;
+import org.quorate.model.GuestType;
 
 /** Migrates services off heavily loaded nodes, as if an administrator had requested it. */
 final class Balancing {
@@ -35,7 +36,7 @@ final class Balancing {
   }
 
   private void order(Outcome.Move move) {
-    String task = move.leader().type().equals("vm") ? "migrate" : "relocate";
+    String task = GuestType.VM.matches(move.leader()) ? "migrate" : "relocate";
     round.report(
         HaEvent.of(
             "auto_rebalance",

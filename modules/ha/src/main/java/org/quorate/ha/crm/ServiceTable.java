@@ -13,6 +13,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -416,7 +417,7 @@ final class ServiceTable {
             HaEvent.of("maintenance_fallback_dropped", "service", sid, "fallback", maintenance));
         round.put(sid, service.withMaintenanceNode(null));
       }
-      ServiceState how = sid.type().equals("vm") ? ServiceState.MIGRATE : ServiceState.RELOCATE;
+      ServiceState how = GuestType.VM.matches(sid) ? ServiceState.MIGRATE : ServiceState.RELOCATE;
       announceMotion(sid, how.text(), to, "scheduler");
       round.change(sid, how, current, to, null);
       if (returns && round.isByQuorate(current)) { // foreign managers do not know the field

@@ -42,6 +42,7 @@ import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.watch.Heartbeat;
 import org.quorate.ha.watch.Rounds;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -469,7 +470,7 @@ final class LrmRounds implements Rounds.Round {
       case "", HaFiles.RESOURCES, OrderFile.PATH -> true;
       case HaFiles.MANAGER_STATUS -> hasNewOrders();
       default ->
-          path.startsWith("nodes/" + node.self() + "/qemu-server/")
+          path.startsWith(GuestType.VM.configDirectory(node.self()) + "/")
               || path.endsWith("/lrm_status") && !orders.waiting().isEmpty();
     };
   }

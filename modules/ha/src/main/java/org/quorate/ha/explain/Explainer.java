@@ -20,6 +20,7 @@ import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -326,7 +327,7 @@ public final class Explainer {
     NodeName better = ranking.chosen().filter(chosen -> !chosen.equals(node)).orElse(null);
     if (better != null) {
       next.add(
-          (sid.type().equals("vm") ? "it migrates to " : "it is relocated to ")
+          (GuestType.VM.matches(sid) ? "it migrates to " : "it is relocated to ")
               + better
               + " "
               + NEXT_ROUND);

@@ -21,6 +21,7 @@ import org.quorate.ha.status.GuestLock;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.RequestedState;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -53,7 +54,11 @@ public final class HaFiles {
   private static final int COMMANDS_MAX = 10_000;
 
   private static final Map<String, String> GUEST_DIRECTORIES =
-      Map.of("vm", "qemu-server", "ct", "lxc");
+      Map.of(
+          GuestType.VM.serviceType(),
+          GuestType.VM.directory(),
+          GuestType.CONTAINER.serviceType(),
+          GuestType.CONTAINER.directory());
 
   private static final Pattern GUEST_FILE = Pattern.compile("([1-9][0-9]{2,8})\\.conf");
 

@@ -17,6 +17,7 @@ import org.quorate.ha.placement.ReplicatedGuest;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.situation.StorageText;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -143,11 +144,12 @@ public final class ReplicaFiles {
     ReplicaLookup lookup = new ReplicaLookup(this::text);
     Map<ServiceId, Integer> maxMinutes = new HashMap<>();
     for (Section section : SectionConfig.parse(read.resources()).sections()) {
-      if (section.type().equals("vm")
+      if (section.type().equals(GuestType.VM.serviceType())
           && section.id().matches("[1-9][0-9]{2,8}")
           && !lookup.jobs(VmId.parse(section.id())).isEmpty()) {
         String age = section.get(MAX_AGE).filter(text -> text.matches("[0-9]{1,7}")).orElse("0");
-        maxMinutes.put(new ServiceId("vm", section.id()), Integer.parseInt(age));
+        maxMinutes.put(
+            new ServiceId(GuestType.VM.serviceType(), section.id()), Integer.parseInt(age));
       }
     }
     Settings now = new Settings(read, lookup, StorageText.parse(read.storages()), maxMinutes);

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.files.PublishedGuests;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.Upid;
@@ -102,7 +103,7 @@ public final class ApiGuests implements Guests {
       BiPredicate<ServiceId, NodeName> directMove) {
     this.directMove = directMove;
     this.nodes = nodes;
-    this.configs = nodes.resolve(self.value()).resolve("qemu-server");
+    this.configs = nodes.resolve(self.value()).resolve(GuestType.VM.directory());
     this.failures = failures;
     this.api = api;
     this.processes = new RunningGuests(run, Path.of("/proc"));
@@ -126,7 +127,7 @@ public final class ApiGuests implements Guests {
 
   @Override
   public Optional<String> obstacle(ServiceId sid) throws IOException {
-    if (!sid.type().equals("vm")) {
+    if (!GuestType.VM.matches(sid)) {
       return Optional.empty();
     }
     JsonNode check;
@@ -248,7 +249,11 @@ public final class ApiGuests implements Guests {
    * target.
    */
   private boolean arrived(ServiceId sid, NodeName target) {
-    Path there = nodes.resolve(target.value()).resolve("qemu-server").resolve(sid.name() + ".conf");
+    Path there =
+        nodes
+            .resolve(target.value())
+            .resolve(GuestType.VM.directory())
+            .resolve(sid.name() + ".conf");
     long deadline = System.nanoTime() + SETTLING_MAX.toNanos();
     try {
       while (System.nanoTime() < deadline) {
@@ -335,7 +340,7 @@ public final class ApiGuests implements Guests {
         limit,
         () -> {
           tasks.begun(sid, action, TaskRecord.UNKNOWN);
-          String kind = sid.type().equals("ct") ? "lxc" : "qemu";
+          String kind = GuestType.of(sid).orElse(GuestType.VM).apiName();
           String path = node + "/" + kind + "/" + sid.name() + action;
           String upid = whenPresent("POST", path, parameters).asString("");
           tasks.begun(sid, action, upid);

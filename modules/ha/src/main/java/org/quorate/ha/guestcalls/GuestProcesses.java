@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.GuestType;
 import org.quorate.model.ServiceId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.kernel.SystemCalls;
@@ -126,7 +127,7 @@ public final class GuestProcesses implements AutoCloseable {
         HostProcess process = new HostProcess(entry);
         Optional<String> vmid = vmid(process.commandLine());
         if (vmid.isPresent()
-            && guests.contains(new ServiceId("vm", vmid.get()))
+            && guests.contains(new ServiceId(GuestType.VM.serviceType(), vmid.get()))
             && !process.inContainer()) {
           pids.add(Long.parseLong(String.valueOf(entry.getFileName())));
         }
@@ -170,7 +171,7 @@ public final class GuestProcesses implements AutoCloseable {
 
   /** Quorate does not stop containers, so a running one is never proven gone. */
   private boolean isContainer(ServiceId guest) {
-    return guest.type().equals("ct") && Files.exists(containers.resolve(guest.name()));
+    return GuestType.CONTAINER.matches(guest) && Files.exists(containers.resolve(guest.name()));
   }
 
   @Override

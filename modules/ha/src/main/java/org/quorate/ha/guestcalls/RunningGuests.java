@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.quorate.model.GuestType;
 import org.quorate.model.ServiceId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.HostProcess;
@@ -40,7 +41,7 @@ public final class RunningGuests {
   }
 
   private boolean hasQemu(ServiceId sid) {
-    if (!sid.type().equals("vm")) {
+    if (!GuestType.VM.matches(sid)) {
       return false;
     }
     try {

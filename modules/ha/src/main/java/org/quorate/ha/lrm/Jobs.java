@@ -21,6 +21,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.model.GuestType;
 import org.quorate.model.ServiceId;
 
 /** An LRM's queued, running and finished jobs. At most one job runs per service. */
@@ -303,7 +304,7 @@ final class Jobs {
               "action_skipped", "service", sid, "action", action, "reason", "already_running"));
       return ExitCode.IGNORED;
     }
-    boolean live = job.command() == ServiceState.MIGRATE && !sid.type().equals("ct");
+    boolean live = job.command() == ServiceState.MIGRATE && !GuestType.CONTAINER.matches(sid);
     return perform(new LrmCommand.MoveGuest(job, live));
   }
 

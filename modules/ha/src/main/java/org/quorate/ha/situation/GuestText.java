@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.quorate.ha.scheduling.Demand;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.Flag;
@@ -62,7 +63,7 @@ public final class GuestText {
   }
 
   private static boolean isVm(String type) {
-    return type.equals("vm");
+    return type.equals(GuestType.VM.serviceType());
   }
 
   /** The value of its configuration's {@code lock} property; empty = not locked. */

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -69,9 +70,7 @@ public final class ReplicaLookup {
   public Optional<GuestReplicas> of(VmId vmid, NodeName owner) throws IOException {
     List<ReplicationJob> own = jobs(vmid);
     Optional<String> config =
-        own.isEmpty()
-            ? Optional.empty()
-            : files.read("nodes/" + owner + "/qemu-server/" + vmid + ".conf");
+        own.isEmpty() ? Optional.empty() : files.read(GuestType.VM.configPath(owner, vmid));
     if (config.isEmpty()) {
       return Optional.empty();
     }

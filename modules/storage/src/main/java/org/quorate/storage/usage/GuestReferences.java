@@ -15,6 +15,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
@@ -96,7 +97,7 @@ final class GuestReferences {
     List<GuestFile> files = new ArrayList<>();
     for (Path directory : list(nodes)) {
       Optional<NodeName> node = NodeName.of(String.valueOf(directory.getFileName()));
-      for (String kind : node.isPresent() ? List.of("qemu-server", "lxc") : List.<String>of()) {
+      for (String kind : node.isPresent() ? GuestType.directories() : List.<String>of()) {
         for (Path file : list(directory.resolve(kind))) {
           Matcher name = FILE.matcher(String.valueOf(file.getFileName()));
           if (name.matches()) {

@@ -254,7 +254,7 @@ class GuestNetworkTest {
               0);
       starts.add(
           () -> {
-            taps.add(tap);
+            taps.attach(tap);
             return master(tap.name()).equals("vmbr0v50");
           });
     }
@@ -263,7 +263,7 @@ class GuestNetworkTest {
         assertThat(start.get()).isTrue();
       }
     } finally {
-      taps.remove(new VmId(200));
+      taps.detachAll(new VmId(200));
     }
   }
 

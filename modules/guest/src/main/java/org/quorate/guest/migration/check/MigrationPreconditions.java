@@ -501,4 +501,15 @@ public final class MigrationPreconditions {
               + ": shut the VM down to move it, or give it a type that both have");
     }
   }
+
+  /** What prevents a migration because of the disks and devices of a VM of any node. */
+  public List<String> diskAndDeviceObstacles(VmId vmid, VmConfig config, NodeName target)
+      throws IOException {
+    List<String> found = new ArrayList<>();
+    for (String device : localDevices(config)) {
+      found.add(device + " is a device of its host");
+    }
+    found.addAll(obstacles(vmid, config, target).values());
+    return found;
+  }
 }

@@ -13,6 +13,7 @@ import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.ProfileFiles;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.situation.Situation;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
@@ -121,7 +122,7 @@ public final class GuardedDisks {
   /** The disks of a guest; empty if it may also write to other storage, or if that is unknown. */
   public Optional<Set<StorageAgent.Disk>> of(ServiceId sid, NodeName home) throws IOException {
     String text = tree.read(HaFiles.guestPath(sid, home)).orElse("");
-    if (!sid.type().equals("vm") || text.isBlank()) {
+    if (!GuestType.VM.matches(sid) || text.isBlank()) {
       return Optional.empty();
     }
     GuestConfig config = GuestConfig.parse(text);

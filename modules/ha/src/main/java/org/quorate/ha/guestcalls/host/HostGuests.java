@@ -17,6 +17,7 @@ import org.quorate.ha.guestcalls.Guests;
 import org.quorate.ha.guestcalls.RunningGuests;
 import org.quorate.ha.guestcalls.host.HostTasks.Work;
 import org.quorate.ha.locks.EditLock;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.slf4j.Logger;
@@ -90,7 +91,7 @@ public final class HostGuests implements Guests {
   }
 
   private boolean runs(ServiceId sid) {
-    return sid.type().equals("ct")
+    return GuestType.CONTAINER.matches(sid)
         ? Files.exists(places.containers().resolve(sid.name()))
         : processes.runs(sid);
   }
@@ -135,7 +136,7 @@ public final class HostGuests implements Guests {
       failures.failed(sid, "migrate failed: node " + target + " does not exist");
       return false; // a container would be stopped needlessly
     }
-    boolean online = live && runs(sid) && sid.type().equals("vm");
+    boolean online = live && runs(sid) && GuestType.VM.matches(sid);
     if (!online && runs(sid) && !stop(sid, null)) {
       return false;
     }

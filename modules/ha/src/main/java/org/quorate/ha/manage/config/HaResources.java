@@ -22,6 +22,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
@@ -170,7 +171,7 @@ public final class HaResources {
 
   /** Refuses a container that no node could recover now, rather than when its node fails. */
   static void refuseContainer(String parameter, ServiceId sid) {
-    if (sid.type().equals("ct")) {
+    if (GuestType.CONTAINER.matches(sid)) {
       throw Refused.parameter(
           parameter,
           "'" + sid + "' cannot be under HA management: Quorate does not support containers");

@@ -18,6 +18,7 @@ import org.quorate.corosync.conf.Votes;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.Flag;
@@ -73,7 +74,7 @@ final class PowerOffRules {
               });
     }
     for (Map.Entry<ServiceId, NodeName> home : files.homes().entrySet()) {
-      if (home.getValue().equals(node) && !(reports && home.getKey().type().equals("vm"))) {
+      if (home.getValue().equals(node) && !(reports && GuestType.VM.matches(home.getKey()))) {
         unknown.add(home.getKey().name());
       }
     }

@@ -16,6 +16,7 @@ import org.quorate.ha.files.StartReportJson;
 import org.quorate.ha.files.StorageOutages;
 import org.quorate.ha.scheduling.NodeLoad;
 import org.quorate.ha.status.StartReport;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
@@ -69,7 +70,7 @@ public final class LiveCluster implements SituationFiles.Live {
 
   /** What the node last published of the guest; empty when it published nothing. */
   public Optional<GuestState> state(ServiceId sid, NodeName node) {
-    return sid.type().equals("vm")
+    return GuestType.VM.matches(sid)
         ? states
             .computeIfAbsent(node, published::stateLookup)
             .map(lookup -> lookup.apply(VmId.parse(sid.name())))

@@ -12,6 +12,7 @@ import java.util.Map;
 import org.quorate.ha.guestcalls.LocalApi;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.ha.readiness.Readiness;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.tls.UnverifiedTls;
@@ -94,7 +95,7 @@ public final class GuestProbes implements Readiness, AutoCloseable {
   }
 
   private boolean pings(ServiceId guest, Duration limit) throws IOException, InterruptedException {
-    if (!guest.type().equals("vm")) {
+    if (!GuestType.VM.matches(guest)) {
       return false;
     }
     agent.ping(guest, limit);

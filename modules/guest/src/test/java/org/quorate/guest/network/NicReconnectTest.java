@@ -1,4 +1,4 @@
-package org.quorate.guest.runtime;
+package org.quorate.guest.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package org.quorate.guest.runtime;
+package org.quorate.guest.network;
 
 import java.io.IOException;
 import java.util.Map;
@@ -6,10 +6,9 @@ import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.network.Taps;
-import org.quorate.guest.network.Topology;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;

@@ -1,0 +1,101 @@
+package org.quorate.access.pool;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.quorate.access.users.UserEntry;
+import org.quorate.access.users.UserFile;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
+
+/** The pool membership of guests in user.cfg, as guests are created and destroyed. */
+public final class GuestPools {
+  private static final int POOL_GUESTS = 3;
+  private static final int ACL_PATH = 2;
+
+  private final Tree tree;
+  private final FileLock lock;
+
+  public GuestPools(Tree tree, FileLock lock) {
+    this.tree = tree;
+    this.lock = lock;
+  }
+
+  public boolean exists(String pool) throws IOException {
+    return find(users(), pool).isPresent();
+  }
+
+  /** Whether a pool or a permission refers to this ID. */
+  public boolean isAssigned(VmId vmid) throws IOException {
+    return users().assignedVmids().contains(vmid.toString());
+  }
+
+  /** The pool that the VMID is a member of. */
+  public Optional<String> poolOf(VmId vmid) throws IOException {
+    return users().all(UserEntry.Pool.class).stream()
+        .filter(pool -> pool.guests().contains(vmid.toString()))
+        .map(UserEntry.Pool::name)
+        .findFirst();
+  }
+
+  /**
+   * Makes the guest a member of this pool and of no other.
+   *
+   * @throws Refused if the pool does not exist or the file cannot be written
+   */
+  public void assign(VmId vmid, String name) {
+    lock.edit(
+        UserFile.PATH,
+        () -> {
+          UserFile file = users();
+          UserEntry.Pool pool = find(file, name).orElseThrow(() -> new Refused("the pool is gone"));
+          // One that replaces another guest may have its place in another pool.
+          for (UserEntry.Pool one : file.all(UserEntry.Pool.class)) {
+            Set<String> guests = new TreeSet<>(one.guests());
+            if (one.equals(pool) ? guests.add(vmid.toString()) : guests.remove(vmid.toString())) {
+              file =
+                  file.with(new UserEntry.Pool(one.name(), one.comment(), guests, one.storages()));
+            }
+          }
+          tree.write(UserFile.PATH, file.text());
+        });
+  }
+
+  /**
+   * {@code user.cfg} without the guest's own permissions and its place in pools: who comes to bear
+   * its number next must not inherit them.
+   */
+  public static String withoutGuest(String text, VmId vmid) {
+    List<String> lines = new ArrayList<>();
+    for (String line : text.split("\n", -1)) {
+      String[] fields = line.split(":", -1);
+      if (fields[0].equals("acl")
+          && fields.length > ACL_PATH
+          && fields[ACL_PATH].equals("/vms/" + vmid)) {
+        continue;
+      }
+      if (fields[0].equals("pool") && fields.length > POOL_GUESTS) {
+        fields[POOL_GUESTS] = vmid.removedFrom(fields[POOL_GUESTS]);
+        lines.add(String.join(":", fields));
+      } else {
+        lines.add(line);
+      }
+    }
+    return String.join("\n", lines);
+  }
+
+  private UserFile users() throws IOException {
+    return UserFile.parse(tree.read(UserFile.PATH).orElse(""));
+  }
+
+  private static Optional<UserEntry.Pool> find(UserFile file, String name) {
+    return file.all(UserEntry.Pool.class).stream()
+        .filter(pool -> pool.name().equals(name))
+        .findFirst();
+  }
+}
