@@ -221,7 +221,7 @@ class ClusterFsSocketTest {
     assertRefused(() -> client().history("../etc/shadow", 1), "not a path below /etc/pve");
     assertRefused(() -> client().history("off", 1), "the history is disabled: disk full");
     assertRefused(() -> client().historyContent("storage.cfg", 8), "has no change 8");
-    assertRefused(() -> client().statusSet("k", new byte[40_000]), "at most 32768");
+    assertRefused(() -> client().statusSet("k", new byte[40_000]), "the limit is 32768");
     assertRefused(() -> client().statusSet("a key", new byte[1]), "without spaces");
     assertRefused(() -> client().statusSet("readonly", new byte[1]), "not quorate");
     assertRefused(() -> client().log(9, "a", "b", "c"), "'priority' must be");
