@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.quorate.guest.BootQueue;
@@ -18,7 +18,6 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.io.ReadLimit;
-import org.quorate.operations.schedule.Job;
 import org.quorate.operations.schedule.Scheduler;
 import org.quorate.operations.tasks.Tasks;
 import org.slf4j.Logger;
@@ -112,21 +111,20 @@ public final class BootStart {
     if (!due) {
       return;
     }
-    CompletableFuture<Job> job = new CompletableFuture<>();
+
     AtomicInteger waits = new AtomicInteger(WAITS_WITHOUT_QUORUM);
-    job.complete(
-        scheduler.every(
-            "boot-start",
-            RETRY,
-            () -> {
-              if (waits.incrementAndGet() >= WAITS_WITHOUT_QUORUM
-                  || guests.ownership().isPresent()) {
-                waits.set(0);
-                if (guests.wasShutDown() || begun(tasks)) {
-                  job.get().close();
-                }
-              }
-            }));
+    scheduler.until(
+        "boot-start",
+        RETRY,
+        () -> {
+          if (waits.incrementAndGet() >= WAITS_WITHOUT_QUORUM || guests.ownership().isPresent()) {
+            waits.set(0);
+            if (guests.wasShutDown() || begun(tasks)) {
+              return Optional.empty();
+            }
+          }
+          return Optional.of(RETRY);
+        });
   }
 
   /** A node that waits for quorum shows it by its task, if it has guests to start at all. */
