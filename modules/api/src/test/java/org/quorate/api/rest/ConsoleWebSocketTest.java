@@ -35,7 +35,7 @@ import org.quorate.testing.Patience;
 import org.quorate.testing.Suite;
 
 /** A browser opens the console of a guest, on the node that it asks and on another one. */
-class WebConsoleFilesTest {
+class ConsoleWebSocketTest {
   private static final String GUEST = "/nodes/beta/qemu/100";
 
   @TempDir private Path dir;

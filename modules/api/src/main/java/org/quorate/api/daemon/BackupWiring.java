@@ -1,0 +1,78 @@
+package org.quorate.api.daemon;
+
+import java.util.List;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.users.UserEntry;
+import org.quorate.api.MethodSet;
+import org.quorate.api.backup.BackupInfoMethods;
+import org.quorate.api.backup.BackupJobMethods;
+import org.quorate.api.backup.BackupMethods;
+import org.quorate.api.overview.ResourceVisibility;
+import org.quorate.cluster.status.ClusterResources;
+import org.quorate.cluster.status.GuestConfigs;
+import org.quorate.guest.backup.job.BackupDefaults;
+import org.quorate.guest.backup.job.BackupJobs;
+import org.quorate.guest.backup.job.BackupRunner;
+import org.quorate.guest.vm.Guests;
+import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.model.GuestType;
+import org.quorate.model.VmId;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.storage.node.Storages;
+
+/** Builds backups and backup jobs. */
+final class BackupWiring {
+  private final NodeContext node;
+  private final Guests guests;
+  private final Storages storages;
+  private final AccessStore users;
+  private final SectionFile jobs;
+  private final BackupDefaults.Source defaults;
+  private final BackupRunner runner;
+
+  BackupWiring(
+      NodeContext node, Guests guests, Storages storages, AccessStore users, HaRequests ha) {
+    this.node = node;
+    this.guests = guests;
+    this.storages = storages;
+    this.users = users;
+    jobs = node.sectionFile("jobs.cfg");
+    defaults = BackupDefaults.in(node.settings().etcPve().resolveSibling("vzdump.conf"));
+    runner =
+        new BackupRunner(
+            guests.driver(),
+            guests.backups()::take,
+            storages,
+            node.name(),
+            vmid -> ha.steered(GuestType.VM.service(vmid)),
+            pool -> poolGuests(users, pool),
+            () -> node.members().clusterName().orElse(""),
+            node.clock(),
+            defaults);
+  }
+
+  List<MethodSet> methods(ClusterResources resources, GuestConfigs configs) {
+    return List.of(
+        new BackupMethods(runner, storages, node.name()),
+        new BackupJobMethods(jobs, node.clock()),
+        new BackupInfoMethods(
+            jobs,
+            call -> ResourceVisibility.members(call, resources),
+            configs::config,
+            pool -> poolGuests(users, pool),
+            defaults));
+  }
+
+  void schedule() {
+    new BackupJobs(jobs, runner, guests.ownership(), node.name(), node.clock())
+        .schedule(node.scheduler(), node.tasks());
+  }
+
+  private static List<VmId> poolGuests(AccessStore users, String pool) {
+    return users.file().all(UserEntry.Pool.class).stream()
+        .filter(one -> one.name().equals(pool))
+        .flatMap(one -> one.guests().stream())
+        .map(VmId::parse)
+        .toList();
+  }
+}

@@ -1,0 +1,72 @@
+package org.quorate.api.daemon;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Request;
+import org.quorate.api.bulk.BulkMethods;
+import org.quorate.api.bulk.ClusterBulkMethods;
+import org.quorate.api.bulk.ClusterShutdownMethods;
+import org.quorate.api.bulk.HaAbsence;
+import org.quorate.api.bulk.HaBulkControl;
+import org.quorate.cluster.status.GuestConfigs;
+import org.quorate.guest.bulk.action.BootStart;
+import org.quorate.guest.bulk.action.BulkActions;
+import org.quorate.guest.vm.Guests;
+import org.quorate.guest.vm.VmEvacuation;
+import org.quorate.ha.files.ClusterShutdownMark;
+import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.host.command.HostCommands;
+import org.quorate.model.kernel.SystemCalls;
+
+/** Builds the actions on many guests: bulk actions, the start at boot and the cluster shutdown. */
+final class BulkWiring {
+  private final NodeContext node;
+  private final Guests guests;
+  private final BulkActions actions;
+  private final BootStart bootStart;
+
+  BulkWiring(
+      NodeContext node,
+      GuestWiring guestWiring,
+      GuestConfigs configs,
+      HaRequests ha,
+      HostCommands commands)
+      throws IOException {
+    this.node = node;
+    guests = guestWiring.guests();
+    actions =
+        new BulkActions(
+            guests.driver(),
+            new VmEvacuation(guests, configs::datacenterCfg),
+            guests.ownership(),
+            new HaBulkControl(ha, new HaAbsence(commands)),
+            configs::datacenterCfg);
+    bootStart =
+        new BootStart(
+            actions,
+            guests.bootQueue(),
+            node.runDirectory(),
+            guestWiring.settings().locks(),
+            guestWiring.nodeConfig(),
+            node.clusterLog()::error);
+  }
+
+  /**
+   * @param api sends a request to the node that it names
+   */
+  List<MethodSet> methods(Function<Request, @Nullable Object> api) {
+    ClusterShutdownMark mark = new ClusterShutdownMark(node.runDirectory(), SystemCalls::bootMs);
+    return List.of(
+        new BulkMethods(actions, guests),
+        new ClusterShutdownMethods(
+            actions, guests.configs(), mark, node.cluster()::info, node.tree(), api),
+        new ClusterBulkMethods(guests.configs()::everywhere, api));
+  }
+
+  void schedule() {
+    bootStart.schedule(node.scheduler(), node.tasks());
+  }
+}

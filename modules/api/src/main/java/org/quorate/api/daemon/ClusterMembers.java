@@ -1,0 +1,64 @@
+package org.quorate.api.daemon;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.quorate.clusterfs.client.ClusterFsView;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+
+/** What the daemon's parts need to know of the cluster's membership. */
+final class ClusterMembers {
+  private final ClusterFsView cluster;
+  private final NodeName node;
+
+  ClusterMembers(ClusterFsView cluster, NodeName node) {
+    this.cluster = cluster;
+    this.node = node;
+  }
+
+  /** Empty on a standalone node, and while quorate-clusterfs restarts: logins must work then. */
+  Optional<String> clusterName() {
+    try {
+      return Optional.of(cluster.info().cluster()).filter(name -> !name.isEmpty());
+    } catch (Refused unavailable) {
+      return Optional.empty();
+    }
+  }
+
+  /** The members, including this node; empty without quorum. */
+  Set<NodeName> quorate() {
+    try {
+      ClusterInfo info = cluster.info();
+      return info.quorate()
+          ? info.nodes().stream()
+              .filter(ClusterNode::member)
+              .map(ClusterNode::name)
+              .collect(Collectors.toSet())
+          : Set.of();
+    } catch (Refused unavailable) {
+      return Set.of();
+    }
+  }
+
+  /** Whether this node runs the jobs that only one node of a quorate cluster should run. */
+  boolean isFirst() {
+    return quorate().stream()
+        .min(Comparator.comparing(NodeName::value))
+        .filter(node::equals)
+        .isPresent();
+  }
+
+  /** The other members, with or without quorum. */
+  List<NodeName> others() {
+    ClusterInfo info = cluster.info();
+    return info.nodes().stream()
+        .filter(other -> other.member() && !other.name().equals(info.node()))
+        .map(ClusterNode::name)
+        .toList();
+  }
+}

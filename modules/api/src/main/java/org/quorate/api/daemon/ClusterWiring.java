@@ -1,0 +1,102 @@
+package org.quorate.api.daemon;
+
+import java.util.List;
+import org.quorate.access.store.AccessStore;
+import org.quorate.api.MethodSet;
+import org.quorate.api.cluster.CertificateAuthorityMethods;
+import org.quorate.api.cluster.CertificateMethods;
+import org.quorate.api.cluster.ClockMethods;
+import org.quorate.api.cluster.ClusterConfigMethods;
+import org.quorate.api.cluster.JoinMethods;
+import org.quorate.api.cluster.LinkMethods;
+import org.quorate.api.cluster.MemberConfigurationMethods;
+import org.quorate.api.cluster.NodeReports;
+import org.quorate.api.cluster.QDeviceMethods;
+import org.quorate.api.history.HistoryMethods;
+import org.quorate.api.options.OptionMethods;
+import org.quorate.api.options.WakeMethods;
+import org.quorate.api.overview.ChangeMethods;
+import org.quorate.api.overview.ClusterMethods;
+import org.quorate.cluster.ClusterModule;
+import org.quorate.cluster.options.OptionStore;
+import org.quorate.cluster.removal.NodeCleanup;
+import org.quorate.cluster.status.ChangeCounter;
+import org.quorate.cluster.status.ClusterResources;
+import org.quorate.cluster.status.GuestConfigs;
+import org.quorate.host.network.WakeOnLan;
+
+/**
+ * Builds the management of the cluster: membership, certificates, options and resource overview.
+ */
+final class ClusterWiring {
+  private final NodeContext node;
+  private final GuestConfigs configs;
+  private final AccessStore users;
+  private final ClusterModule cluster;
+  private final ClusterResources resources;
+  private final ChangeCounter changes;
+
+  ClusterWiring(NodeContext node, GuestConfigs configs, AccessStore users) {
+    this.node = node;
+    this.configs = configs;
+    this.users = users;
+    HttpsEndpoint https = node.https();
+    cluster =
+        new ClusterModule(
+            node.name(),
+            node.settings().etcPve(),
+            node.runDirectory(),
+            new NodeCleanup(node.tree(), node.lock()),
+            node.clusterFs(),
+            node.journal(),
+            node.clock(),
+            new ClusterModule.Transport(
+                https::renew,
+                https::authority,
+                node.members()::others,
+                NodeReports.trust(https),
+                NodeReports.links(https),
+                NodeReports.clock(https),
+                NodeReports.configuration(https::askAt)),
+            node.clusterLog()::error);
+    resources =
+        new ClusterResources(node.cluster(), configs, () -> ClusterMethods.pools(users.file()));
+    changes = new ChangeCounter(node.clock().millis());
+  }
+
+  ClusterResources resources() {
+    return resources;
+  }
+
+  ChangeCounter changes() {
+    return changes;
+  }
+
+  List<MethodSet> methods() {
+    OptionStore options = new OptionStore(node.tree(), node.lock());
+    return List.of(
+        new WakeMethods(options, new WakeOnLan(WakeOnLan.PORT)),
+        new OptionMethods(options),
+        new ClusterMethods(node.cluster(), resources, configs, users::file),
+        new ChangeMethods(changes),
+        new ClusterConfigMethods(
+            cluster.files(), node.name(), cluster.formation(), cluster.admission()),
+        new JoinMethods(
+            node.name(),
+            cluster.formation(),
+            cluster.admission(),
+            cluster.tokens(),
+            new GuestConfigs(cluster.files().etcPve())),
+        new LinkMethods(cluster.links()),
+        new CertificateMethods(node.https()::replaceCertificate, cluster.certificates()),
+        new CertificateAuthorityMethods(cluster.caRenewer()),
+        new QDeviceMethods(cluster.qdevice()),
+        new ClockMethods(cluster.clocks()),
+        new MemberConfigurationMethods(cluster.memberConfiguration()),
+        new HistoryMethods(node.clusterFs(), node.name(), node.settings().etcPve()));
+  }
+
+  void start() {
+    cluster.start(node.scheduler());
+  }
+}

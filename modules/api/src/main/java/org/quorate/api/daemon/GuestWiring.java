@@ -1,0 +1,87 @@
+package org.quorate.api.daemon;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.quorate.api.MethodSet;
+import org.quorate.api.console.ConsoleTickets;
+import org.quorate.api.qemu.ClusterNodes;
+import org.quorate.api.qemu.ConsoleMethods;
+import org.quorate.api.qemu.GuestTraces;
+import org.quorate.api.qemu.QemuMethods;
+import org.quorate.api.qemu.QuorumNow;
+import org.quorate.cluster.status.GuestConfigs;
+import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.guest.GuestSettings;
+import org.quorate.guest.vm.Guests;
+import org.quorate.guest.watch.AutoBallooning;
+import org.quorate.guest.watch.MisplacedGuestAlarm;
+import org.quorate.guest.watch.NicWatch;
+import org.quorate.guest.watch.PauseReporter;
+import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.ha.watchdog.Protection;
+import org.quorate.model.kernel.SystemCalls;
+import org.quorate.operations.schedule.Scheduler;
+import org.quorate.storage.node.Storages;
+
+/** Builds the guests of this node, their methods and their scheduled checks. */
+final class GuestWiring {
+  /** quorate-clusterfs answers within milliseconds; if it does not, a start should fail early. */
+  private static final Duration QUORUM_LIMIT = Duration.ofSeconds(5);
+
+  private final NodeContext node;
+  private final GuestSettings settings;
+  private final Guests guests;
+
+  GuestWiring(NodeContext node, Storages storages) {
+    this.node = node;
+    ApiSettings api = node.settings();
+    QuorumNow quorum =
+        new QuorumNow(
+            new ClusterFsClient(api.clusterFsSocket(), QUORUM_LIMIT), node.cluster(), api.etcPve());
+    settings = GuestSettings.of(node.name(), api.etcPve(), api.run()).withState(api.state());
+    guests =
+        new Guests(
+            settings,
+            storages,
+            new ClusterNodes(node.cluster(), node.https(), quorum),
+            quorum,
+            node.journal());
+  }
+
+  Guests guests() {
+    return guests;
+  }
+
+  GuestSettings settings() {
+    return settings;
+  }
+
+  /** This node's options in /etc/pve. */
+  Path nodeConfig() {
+    return settings.nodes().resolve(node.name().value()).resolve("config");
+  }
+
+  List<MethodSet> methods(HaRequests ha, GuestConfigs configs, ConsoleTickets consoles) {
+    return List.of(
+        new QemuMethods(
+            guests,
+            ha,
+            new Protection(node.runDirectory(), SystemCalls::bootMs)::covers,
+            configs::datacenterCfg,
+            new GuestTraces(node.tree(), node.lock())),
+        new ConsoleMethods(guests, consoles));
+  }
+
+  /**
+   * @param statusChanged publishes this node's status
+   */
+  void schedule(Runnable statusChanged) {
+    Scheduler scheduler = node.scheduler();
+    ClusterLog log = node.clusterLog();
+    new MisplacedGuestAlarm(node.name(), log::error).watch(scheduler, guests.misplaced());
+    AutoBallooning.watch(scheduler, guests.machines(), nodeConfig());
+    new NicWatch(log::error).watch(scheduler, guests.nics());
+    new PauseReporter(log::error, log::info).watch(scheduler, guests.pauses(), statusChanged);
+  }
+}

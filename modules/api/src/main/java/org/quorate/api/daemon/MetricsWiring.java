@@ -1,0 +1,72 @@
+package org.quorate.api.daemon;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.quorate.api.MethodSet;
+import org.quorate.api.metrics.ExportMethods;
+import org.quorate.api.metrics.MetricMethods;
+import org.quorate.api.metrics.RemoteMetrics;
+import org.quorate.api.metrics.RrdMethods;
+import org.quorate.cluster.status.ClusterResources;
+import org.quorate.guest.vm.Guests;
+import org.quorate.metrics.Metrics;
+import org.quorate.metrics.store.MetricStore;
+import org.quorate.model.VmId;
+
+/** Builds the metric history of this node, its queries and the metric servers. */
+final class MetricsWiring implements AutoCloseable {
+  private final NodeContext node;
+  private final Metrics metrics;
+
+  MetricsWiring(NodeContext node, Guests guests, ClusterResources resources) {
+    this.node = node;
+    ApiSettings settings = node.settings();
+    MetricStore store =
+        MetricStore.open(
+            settings.state().resolve("rrd"),
+            () -> existingGuests(guests, settings.etcPve()),
+            node.clock());
+    metrics =
+        Metrics.of(
+            store,
+            node.tree(),
+            node.lock(),
+            new Metrics.Sources(
+                node.name(),
+                new RemoteMetrics(node.members()::others, node.https()),
+                resources::of,
+                (vmid, option) -> guests.config(vmid).get(option).orElse("")),
+            node.clock());
+  }
+
+  MetricStore store() {
+    return metrics.store();
+  }
+
+  List<MethodSet> methods() {
+    return List.of(
+        new RrdMethods(metrics.store(), metrics.guests()),
+        new MetricMethods(metrics.servers()),
+        new ExportMethods(metrics.export()));
+  }
+
+  void schedule() {
+    metrics.schedule(node.scheduler());
+  }
+
+  @Override
+  public void close() {
+    metrics.store().close();
+  }
+
+  /** Below an absent mount there are none, which must not be taken for the truth. */
+  private static Set<VmId> existingGuests(Guests guests, Path etcPve) throws IOException {
+    if (!Files.exists(etcPve.resolve(".version"))) {
+      throw new IOException(etcPve + " is not mounted");
+    }
+    return guests.configs().everywhere().keySet();
+  }
+}

@@ -1,0 +1,91 @@
+package org.quorate.api.daemon;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import org.quorate.cluster.config.FileLocks;
+import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.clusterfs.client.ClusterFsView;
+import org.quorate.model.NodeName;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.FileReserve;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.tasks.TaskList;
+
+/**
+ * The infrastructure that all capabilities are built on. Only the wiring classes of this package
+ * see it; they pass on the parts that a class needs.
+ *
+ * @param cluster membership and published status, kept current by the watch stream
+ * @param tree /etc/pve
+ * @param lock serializes the editing of a file of /etc/pve across the cluster
+ * @param https this node's endpoint, which also forwards requests to the other nodes
+ */
+record NodeContext(
+    ApiSettings settings,
+    InstantSource clock,
+    ClusterFsClient clusterFs,
+    ClusterFsView cluster,
+    Tree tree,
+    FileLock lock,
+    HttpsEndpoint https,
+    TaskList tasks,
+    Scheduler scheduler,
+    Journal journal) {
+
+  /**
+   * Opens the task list and the journal. No job is scheduled yet.
+   *
+   * @param tasksChanged called when a task starts or ends
+   */
+  static NodeContext open(ApiSettings settings, Runnable tasksChanged) throws IOException {
+    InstantSource clock = InstantSource.system();
+    ClusterFsClient clusterFs =
+        new ClusterFsClient(settings.clusterFsSocket(), ClusterFsClient.LIMIT);
+    ClusterFsView cluster = new ClusterFsView(clusterFs);
+    TaskList tasks =
+        TaskList.open(
+            settings.node(),
+            settings.taskLogs(),
+            clock,
+            tasksChanged,
+            (user, body) -> FileReserve.inherited(() -> clusterFs.onBehalf(user, body)));
+    Tree tree = new Tree(settings.etcPve(), Tree.LIMIT);
+    FileLocks locks = new FileLocks(tree, settings.run().resolve("quorate"), clusterFs, cluster);
+    return new NodeContext(
+        settings,
+        clock,
+        clusterFs,
+        cluster,
+        tree,
+        locks::hold,
+        new HttpsEndpoint(settings, cluster),
+        tasks,
+        new Scheduler(clock),
+        Journal.ofNode(settings.state(), settings.run(), tasks::report));
+  }
+
+  NodeName name() {
+    return settings.node();
+  }
+
+  /** Normally /run/quorate. */
+  Path runDirectory() {
+    return settings.run().resolve("quorate");
+  }
+
+  ClusterMembers members() {
+    return new ClusterMembers(cluster, name());
+  }
+
+  ClusterLog clusterLog() {
+    return new ClusterLog(clusterFs);
+  }
+
+  SectionFile sectionFile(String name) {
+    return new SectionFile(tree, lock, name);
+  }
+}

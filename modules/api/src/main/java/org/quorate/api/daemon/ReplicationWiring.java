@@ -1,0 +1,67 @@
+package org.quorate.api.daemon;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.api.MethodSet;
+import org.quorate.api.replication.NodeReplicationMethods;
+import org.quorate.api.replication.ReplicaHostMethods;
+import org.quorate.api.replication.ReplicationMethods;
+import org.quorate.cluster.status.GuestConfigs;
+import org.quorate.clusterfs.client.ClusterFsView;
+import org.quorate.guest.replication.job.GuestReplicator;
+import org.quorate.guest.replication.job.ReplicationConfig;
+import org.quorate.guest.replication.job.ReplicationJobs;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.model.replication.ReplicationJob;
+import org.quorate.model.tree.SectionFile;
+
+/** Builds storage replication: its jobs on this node, and the receiving side. */
+final class ReplicationWiring {
+  private final NodeContext node;
+  private final Guests guests;
+  private final SectionFile file;
+  private final ReplicationJobs jobs;
+
+  ReplicationWiring(NodeContext node, Guests guests, GuestConfigs configs) {
+    this.node = node;
+    this.guests = guests;
+    file = node.sectionFile(ReplicationJob.FILE);
+    jobs =
+        new ReplicationJobs(
+            node.tree(),
+            file,
+            node.name(),
+            guests,
+            new GuestReplicator(guests.replication(), configs::datacenterCfg),
+            node.settings().state(),
+            node.clock());
+  }
+
+  List<MethodSet> methods() {
+    return List.of(
+        new ReplicationMethods(new ReplicationConfig(file, locations(guests, node.cluster()))),
+        new NodeReplicationMethods(jobs),
+        new ReplicaHostMethods(guests.replication()));
+  }
+
+  void schedule() {
+    jobs.schedule(node.scheduler());
+  }
+
+  private static ReplicationConfig.Locations locations(Guests guests, ClusterFsView cluster) {
+    return new ReplicationConfig.Locations() {
+      @Override
+      public Optional<NodeName> of(VmId guest) throws IOException {
+        return Optional.ofNullable(guests.configs().everywhere().get(guest));
+      }
+
+      @Override
+      public boolean isNode(NodeName name) {
+        return cluster.info().node(name).isPresent();
+      }
+    };
+  }
+}

@@ -1,0 +1,82 @@
+package org.quorate.api.daemon;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.quorate.api.MethodSet;
+import org.quorate.api.backup.VerifyMethods;
+import org.quorate.api.ceph.CephMethods;
+import org.quorate.api.storage.ImportMethods;
+import org.quorate.api.storage.StorageMethods;
+import org.quorate.ceph.CephFile;
+import org.quorate.ceph.CephNode;
+import org.quorate.ceph.DaemonSafetyCheck;
+import org.quorate.ceph.MonitorStandbyService;
+import org.quorate.cluster.status.GuestConfigs;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.guest.vm.Guests;
+import org.quorate.storage.block.ProgramRunner;
+import org.quorate.storage.node.Storages;
+import org.quorate.storage.usage.VolumeOwners;
+
+/** Builds the storages of this node and the management of Ceph. */
+final class StorageWiring implements AutoCloseable {
+  private final NodeContext node;
+  private final Storages storages;
+  private final VolumeOwners owners;
+  private final StorageMethods storageMethods;
+  private final CephNode ceph;
+  private final MonitorStandbyService cephMonitors;
+
+  StorageWiring(NodeContext node, GuestConfigs configs) {
+    this.node = node;
+    Path etcPve = node.settings().etcPve();
+    storages = new Storages(etcPve.resolve("storage.cfg"), node.name());
+    owners = new VolumeOwners(configs::texts);
+    storageMethods =
+        new StorageMethods(storages, node.name(), node.tree(), node.lock(), owners::user);
+    ceph =
+        new CephNode(
+            node.name(),
+            etcPve,
+            Path.of("/"),
+            new CephFile(node.tree(), node.lock()),
+            ProgramRunner.REAL);
+    cephMonitors =
+        new MonitorStandbyService(
+            ceph,
+            node.runDirectory(),
+            () -> {
+              ClusterInfo here = node.clusterFs().info();
+              return !here.clustered() || here.quorate();
+            });
+  }
+
+  Storages storages() {
+    return storages;
+  }
+
+  StorageMethods storageMethods() {
+    return storageMethods;
+  }
+
+  DaemonSafetyCheck cephSafety() {
+    return new DaemonSafetyCheck(ceph);
+  }
+
+  List<MethodSet> methods(Guests guests) {
+    return List.of(
+        storageMethods,
+        new CephMethods(ceph, StorageMethods.storageFile(node.tree(), node.lock())),
+        new VerifyMethods(storages),
+        new ImportMethods(storages, guests, owners::user));
+  }
+
+  void start() {
+    cephMonitors.start();
+  }
+
+  @Override
+  public void close() {
+    cephMonitors.close();
+  }
+}
