@@ -25,7 +25,7 @@ import org.quorate.testing.property.Property;
 /** An authority is renewed while every node goes on trusting every other. */
 class CertificateAuthorityRenewalTest {
   private static final Path SOURCE =
-      Path.of("src/main/java/org/quorate/api/pki/AuthorityRenewal.java");
+      Path.of("src/main/java/org/quorate/cluster/pki/CertificateAuthorityRenewal.java");
   private static final Fingerprint OLD = fingerprint(0);
   private static final Fingerprint NEW = fingerprint(1);
   private static final NodeName NODE1 = new NodeName("node1");
