@@ -73,12 +73,21 @@ class ArchitectureTest {
                   "cluster",
                   "host",
                   "metrics")),
-          Map.entry("cli", List.of("model", "corosync", "api")),
+          Map.entry("cli", List.of("model", "corosync", "cluster", "api")),
           Map.entry("simulator", List.of("model", "clusterfs", "fencing", "ha")),
           Map.entry("lab", List.of("model")),
           Map.entry(
               "bench",
-              List.of("model", "corosync", "clusterfs", "ha", "storage", "guest", "api", "lab")));
+              List.of(
+                  "model",
+                  "corosync",
+                  "clusterfs",
+                  "ha",
+                  "storage",
+                  "guest",
+                  "cluster",
+                  "api",
+                  "lab")));
 
   /** The pure machines: decisions only, so that the simulator can run them from a seed. */
   private static final List<String> MACHINES =

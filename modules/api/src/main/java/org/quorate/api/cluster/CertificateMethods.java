@@ -63,7 +63,7 @@ public final class CertificateMethods implements MethodSet {
                 .build(),
             Permission.on("/nodes/{node}", "Sys.Modify"),
             call ->
-                certificates.take(
+                certificates.installCustom(
                     call.string("certificates"), call.optional("key"), call.flag("force", false))),
         new Method(
             Verb.DELETE,
@@ -71,7 +71,7 @@ public final class CertificateMethods implements MethodSet {
             "Show the cluster's certificate on port 8006 again.",
             restartable().build(),
             Permission.on("/nodes/{node}", "Sys.Modify"),
-            this::removeOwn));
+            this::removeCustom));
   }
 
   private static Parameters.Builder restartable() {
@@ -79,8 +79,8 @@ public final class CertificateMethods implements MethodSet {
         .optional("restart", Type.BOOLEAN, "Without effect: nothing needs a restart");
   }
 
-  private @Nullable Object removeOwn(Call call) throws IOException {
-    certificates.removeOwn();
+  private @Nullable Object removeCustom(Call call) throws IOException {
+    certificates.removeCustom();
     return null;
   }
 }

@@ -36,27 +36,27 @@ final class DirectoryMethods implements MethodSet {
             Verb.POST,
             ALL,
             "Make a file system on an empty disk and mount it at /mnt/pve/NAME.",
-            DiskOptions.creating()
+            DiskParameters.creating()
                 .required("device", LocalDiskMethods.DEVICE, "/dev/sdb")
                 .optional("filesystem", Type.oneOf("ext4", "xfs"), "ext4 by default")
                 .build(),
-            DiskOptions.MAY_CREATE,
+            DiskParameters.MAY_CREATE,
             call ->
-                DiskOptions.start(
+                DiskParameters.start(
                     call,
                     mounts.create(
                         call.string("name"),
                         call.string("device"),
                         call.optional("filesystem").orElse("ext4"),
-                        DiskOptions.addsStorage(call)))),
+                        DiskParameters.addsStorage(call)))),
         new Method(
             Verb.DELETE,
             ALL + "/{name}",
             "Unmount such a disk. What is on it stays unless it is wiped.",
-            DiskOptions.removing().build(),
-            DiskOptions.MAY_REMOVE,
+            DiskParameters.removing().build(),
+            DiskParameters.MAY_REMOVE,
             call ->
-                DiskOptions.start(
-                    call, mounts.remove(call.path("name"), DiskOptions.cleanup(call)))));
+                DiskParameters.start(
+                    call, mounts.remove(call.path("name"), DiskParameters.cleanup(call)))));
   }
 }

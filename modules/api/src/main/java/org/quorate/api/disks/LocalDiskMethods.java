@@ -61,13 +61,14 @@ final class LocalDiskMethods implements MethodSet {
                 .build(),
             Permission.on("/", "Sys.Modify"),
             call ->
-                DiskOptions.start(call, disks.initGpt(call.string("disk"), call.optional("uuid")))),
+                DiskParameters.start(
+                    call, disks.initGpt(call.string("disk"), call.optional("uuid")))),
         new Method(
             Verb.PUT,
             DISKS + "/wipedisk",
             "Wipe a disk or partition that nothing uses. What was on it is lost.",
             Parameters.builder().required("disk", DEVICE, "/dev/sdb").build(),
             Permission.rootOnly(),
-            call -> DiskOptions.start(call, disks.wipe(call.string("disk")))));
+            call -> DiskParameters.start(call, disks.wipe(call.string("disk")))));
   }
 }

@@ -27,7 +27,7 @@ final class VolumeGroupMethods implements MethodSet {
   public List<Method> methods() {
     Permission look = Permission.on("/", "Sys.Audit");
     Parameters device =
-        DiskOptions.creating().required("device", LocalDiskMethods.DEVICE, "/dev/sdb").build();
+        DiskParameters.creating().required("device", LocalDiskMethods.DEVICE, "/dev/sdb").build();
     return List.of(
         new Method(
             Verb.GET,
@@ -41,17 +41,17 @@ final class VolumeGroupMethods implements MethodSet {
             GROUPS,
             "Make a volume group of an empty disk.",
             device,
-            DiskOptions.MAY_CREATE,
+            DiskParameters.MAY_CREATE,
             call -> create(call, false)),
         new Method(
             Verb.DELETE,
             GROUPS + "/{name}",
             "Remove a volume group that holds nothing.",
-            DiskOptions.removing().build(),
-            DiskOptions.MAY_REMOVE,
+            DiskParameters.removing().build(),
+            DiskParameters.MAY_REMOVE,
             call ->
-                DiskOptions.start(
-                    call, groups.remove(call.path("name"), DiskOptions.cleanup(call)))),
+                DiskParameters.start(
+                    call, groups.remove(call.path("name"), DiskParameters.cleanup(call)))),
         new Method(
             Verb.GET,
             POOLS,
@@ -64,29 +64,29 @@ final class VolumeGroupMethods implements MethodSet {
             POOLS,
             "Make a volume group of an empty disk, and a thin pool of nearly all of it.",
             device,
-            DiskOptions.MAY_CREATE,
+            DiskParameters.MAY_CREATE,
             call -> create(call, true)),
         new Method(
             Verb.DELETE,
             POOLS + "/{name}",
             "Remove a thin pool that holds nothing; wiping its disks ends its volume group too.",
-            DiskOptions.removing()
+            DiskParameters.removing()
                 .required("volume-group", GROUP, "The group that it is in")
                 .build(),
-            DiskOptions.MAY_REMOVE,
+            DiskParameters.MAY_REMOVE,
             call ->
-                DiskOptions.start(
+                DiskParameters.start(
                     call,
                     groups.removeThinPool(
                         call.string("volume-group"),
                         call.path("name"),
-                        DiskOptions.cleanup(call)))));
+                        DiskParameters.cleanup(call)))));
   }
 
   private Object create(Call call, boolean thin) throws IOException, InterruptedException {
-    return DiskOptions.start(
+    return DiskParameters.start(
         call,
         groups.create(
-            call.string("name"), call.string("device"), thin, DiskOptions.addsStorage(call)));
+            call.string("name"), call.string("device"), thin, DiskParameters.addsStorage(call)));
   }
 }

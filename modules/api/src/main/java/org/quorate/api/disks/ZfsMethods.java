@@ -43,7 +43,7 @@ final class ZfsMethods implements MethodSet {
             Verb.POST,
             ALL,
             "Make a ZFS pool of empty disks.",
-            DiskOptions.creating()
+            DiskParameters.creating()
                 .required("devices", Type.LIST, "/dev/sdb,/dev/sdc")
                 .required(
                     "raidlevel",
@@ -59,17 +59,17 @@ final class ZfsMethods implements MethodSet {
                     Type.matching("(?:data|spares)=[0-9]{1,3}(?:,(?:data|spares)=[0-9]{1,3})?"),
                     "data=DISKS,spares=DISKS of a draid")
                 .build(),
-            DiskOptions.MAY_CREATE,
+            DiskParameters.MAY_CREATE,
             this::create),
         new Method(
             Verb.DELETE,
             ONE,
             "Destroy a ZFS pool that holds nothing.",
-            DiskOptions.removing().build(),
-            DiskOptions.MAY_REMOVE,
+            DiskParameters.removing().build(),
+            DiskParameters.MAY_REMOVE,
             call ->
-                DiskOptions.start(
-                    call, pools.destroy(call.path("name"), DiskOptions.cleanup(call)))));
+                DiskParameters.start(
+                    call, pools.destroy(call.path("name"), DiskParameters.cleanup(call)))));
   }
 
   private Object create(Call call) throws IOException, InterruptedException {
@@ -81,6 +81,6 @@ final class ZfsMethods implements MethodSet {
             call.optional("draid-config").orElse(""),
             call.integer("ashift", 12),
             call.optional("compression").orElse("on"));
-    return DiskOptions.start(call, pools.create(pool, DiskOptions.addsStorage(call)));
+    return DiskParameters.start(call, pools.create(pool, DiskParameters.addsStorage(call)));
   }
 }

@@ -22,12 +22,12 @@ public final class OptionMethods implements MethodSet {
   private static final Type DESCRIPTION = Type.text(64 * 1024);
   private static final String[] PLACE = {"latitude", "longitude", "name"};
 
-  private final OptionSchema cluster;
-  private final OptionSchema node;
+  private final OptionParameters cluster;
+  private final OptionParameters node;
 
   public OptionMethods(OptionStore store) {
     cluster =
-        new OptionSchema(OptionView.DATACENTER, store)
+        new OptionParameters(OptionView.DATACENTER, store)
             .text("bwlimit", "Limits in KiB/s", "default", "clone", "migration", "move", "restore")
             .plain("consent-text", DESCRIPTION, "Shown before a login")
             .plain(
@@ -76,7 +76,7 @@ public final class OptionMethods implements MethodSet {
             .parts("user-tag-access", "Who may give which tags", "user-allow", "user-allow-list")
             .parts("webauthn", "A second factor", "rp", "id", "origin", "allow-subdomains");
     node =
-        new OptionSchema(OptionView.NODE, store)
+        new OptionParameters(OptionView.NODE, store)
             .plain("ballooning-target", Type.integer(0, 100), "Percent of memory to be used")
             .plain("description", DESCRIPTION, "Notes about the node")
             .parts("location", "Where the node stands", PLACE)

@@ -64,7 +64,7 @@ final class AddCommand {
     Map<String, String> parameters = new LinkedHashMap<>(given);
     String typed = given.getOrDefault("hostname", "");
     String host = typed.equals(PIPED) ? line(session) : typed;
-    if (typed.equals(PIPED) || JoinInformation.isMeant(host)) {
+    if (typed.equals(PIPED) || JoinInformation.matches(host)) {
       JoinInformation information = JoinInformation.parse(host);
       host = information.host();
       parameters.putIfAbsent("fingerprint", information.fingerprint().value());

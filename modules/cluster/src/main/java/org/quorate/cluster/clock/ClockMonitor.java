@@ -31,9 +31,9 @@ public final class ClockMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(ClockMonitor.class);
 
   /** Clocks drift slowly, and a step is no emergency. */
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(30);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
 
-  private static final Duration FIRST_LOOK = Duration.ofSeconds(5);
+  private static final Duration FIRST_DELAY = Duration.ofSeconds(5);
 
   /** A question after another has its connection already. */
   private static final int QUESTIONS = 2;
@@ -70,7 +70,7 @@ public final class ClockMonitor {
   }
 
   /** Measures once, and tells the log what changed. */
-  void look() throws InterruptedException {
+  void check() throws InterruptedException {
     List<NodeName> present = members.get();
     SortedMap<NodeName, ClockOffset> measured = new TreeMap<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -163,11 +163,11 @@ public final class ClockMonitor {
     var unused =
         scheduler.after(
             "clock-monitor",
-            FIRST_LOOK,
-            LOOK_EVERY,
+            FIRST_DELAY,
+            CHECK_INTERVAL,
             () -> {
               try {
-                look();
+                check();
               } catch (Refused away) {
                 LOG.debug("clocks are not compared: {}", away.getMessage());
               }

@@ -37,7 +37,7 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database) {
       List.of("config.db", "config.db-wal", "config.db-shm");
 
   /** In a backup: the node's database is complete there. */
-  private static final String ALL_AWAY = "complete";
+  private static final String BACKUP_COMPLETE = "complete";
 
   /** In a backup: what is in the database's place by now is the node's own. */
   private static final String CLEARED = "returning";
@@ -131,7 +131,7 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database) {
   }
 
   /** Puts the configuration of a cluster away that does not have this node any more. */
-  public void putMembershipAway(Path backup) throws IOException {
+  public void moveMembershipToBackup(Path backup) throws IOException {
     Files.createDirectories(backup);
     for (Path file : List.of(authKey(), localConf())) {
       if (Files.exists(file)) {
@@ -141,8 +141,10 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database) {
     removeLocal();
   }
 
-  /** Brings back what {@link #putMembershipAway} put away; returns whether there was anything. */
-  public boolean bringMembershipBack(Path backup) throws IOException {
+  /**
+   * Brings back what {@link #moveMembershipToBackup} put away; returns whether there was anything.
+   */
+  public boolean restoreMembership(Path backup) throws IOException {
     Path conf = backup.resolve(localConf().getFileName());
     Path key = backup.resolve(authKey().getFileName());
     if (!Files.exists(conf) || !Files.exists(key)) {
@@ -155,24 +157,24 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database) {
   /**
    * Puts the node's own database away: it gets the cluster's. May be called again after a crash.
    */
-  public void putDatabaseAway(Path backup) throws IOException {
+  public void moveDatabaseToBackup(Path backup) throws IOException {
     Files.createDirectories(backup);
-    if (!Files.exists(backup.resolve(ALL_AWAY))) {
+    if (!Files.exists(backup.resolve(BACKUP_COMPLETE))) {
       moveDatabase(database, backup);
-      Files.createFile(backup.resolve(ALL_AWAY));
+      Files.createFile(backup.resolve(BACKUP_COMPLETE));
     }
   }
 
-  /** Brings back what {@link #putDatabaseAway} put away. May be called again after a crash. */
-  public void bringDatabaseBack(Path backup) throws IOException {
-    if (Files.exists(backup.resolve(ALL_AWAY)) && !Files.exists(backup.resolve(CLEARED))) {
+  /** Brings back what {@link #moveDatabaseToBackup} put away. May be called again after a crash. */
+  public void restoreDatabase(Path backup) throws IOException {
+    if (Files.exists(backup.resolve(BACKUP_COMPLETE)) && !Files.exists(backup.resolve(CLEARED))) {
       for (String name : DATABASE) {
         Files.deleteIfExists(database.resolve(name)); // the cluster's
       }
       Files.createFile(backup.resolve(CLEARED));
     }
     moveDatabase(backup, database);
-    Files.deleteIfExists(backup.resolve(ALL_AWAY));
+    Files.deleteIfExists(backup.resolve(BACKUP_COMPLETE));
     Files.deleteIfExists(backup.resolve(CLEARED));
   }
 

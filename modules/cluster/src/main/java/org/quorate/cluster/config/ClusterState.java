@@ -9,7 +9,7 @@ import org.quorate.model.Progress;
 /** What the cluster file system says of the cluster, and waiting for it to change. */
 public final class ClusterState {
   private static final Duration POLL = Duration.ofMillis(100);
-  private static final Duration SAY_EVERY = Duration.ofSeconds(5);
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
   /** The cluster file system's word; it fails while that is down. */
   public interface Source {
@@ -82,7 +82,7 @@ public final class ClusterState {
   public void await(String what, Duration limit, Progress log, Condition condition)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
-    long nextWord = System.nanoTime() + SAY_EVERY.toNanos();
+    long nextWord = System.nanoTime() + PROGRESS_INTERVAL.toNanos();
     String last = "quorate-clusterfs does not answer";
     while (System.nanoTime() < end) {
       try {
@@ -102,7 +102,7 @@ public final class ClusterState {
       }
       if (System.nanoTime() > nextWord) {
         log.line("waiting until " + what + " (" + last + ")");
-        nextWord = System.nanoTime() + SAY_EVERY.toNanos();
+        nextWord = System.nanoTime() + PROGRESS_INTERVAL.toNanos();
       }
       Thread.sleep(POLL);
     }

@@ -30,16 +30,16 @@ public final class QuorumGuard {
 
   private final ClusterFiles files;
   private final ClusterState state;
-  private final BooleanSupplier witnessVotes;
+  private final BooleanSupplier qdeviceVotes;
 
   public QuorumGuard(ClusterFiles files, ClusterState state) {
     this(files, state, () -> QDeviceVote.ofThisNode().orElse(false));
   }
 
-  public QuorumGuard(ClusterFiles files, ClusterState state, BooleanSupplier witnessVotes) {
+  public QuorumGuard(ClusterFiles files, ClusterState state, BooleanSupplier qdeviceVotes) {
     this.files = files;
     this.state = state;
-    this.witnessVotes = witnessVotes;
+    this.qdeviceVotes = qdeviceVotes;
   }
 
   /**
@@ -61,7 +61,7 @@ public final class QuorumGuard {
     if (votes.count(online, false).isQuorate()) {
       return Optional.empty();
     }
-    boolean voting = before.deviceVotes() > 0 && witnessVotes.getAsBoolean();
+    boolean voting = before.deviceVotes() > 0 && qdeviceVotes.getAsBoolean();
     boolean counted = voting && before.witness().equals(after.witness());
     QuorumRules.Count count = votes.count(online, counted);
     if (count.isQuorate()) {

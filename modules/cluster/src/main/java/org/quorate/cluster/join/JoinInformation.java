@@ -37,7 +37,7 @@ public record JoinInformation(String host, Fingerprint fingerprint, Optional<Sec
   }
 
   /** Whether a text is meant to be such a block, and no host's name. */
-  public static boolean isMeant(String text) {
+  public static boolean matches(String text) {
     return text.length() <= LENGTH_MAX && BLOCK.matcher(text.replaceAll("\\s", "")).matches();
   }
 

@@ -30,7 +30,7 @@ public record InterfaceAddress(String text, int prefix) {
             (link, there) -> {
               List<String> fitting =
                   own.stream()
-                      .filter(address -> there.stream().anyMatch(address::isNear))
+                      .filter(address -> there.stream().anyMatch(address::isInSameNetwork))
                       .map(InterfaceAddress::text)
                       .distinct()
                       .toList();
@@ -101,7 +101,7 @@ public record InterfaceAddress(String text, int prefix) {
   }
 
   /** Whether the other address is in this one's network. */
-  public boolean isNear(String other) {
+  public boolean isInSameNetwork(String other) {
     byte[] here = InetAddress.ofLiteral(text).getAddress();
     byte[] there;
     try {

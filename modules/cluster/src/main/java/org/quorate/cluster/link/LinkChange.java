@@ -165,7 +165,7 @@ public final class LinkChange {
           List<String> fitting =
               report.addresses().stream()
                   .map(InterfaceAddress::text)
-                  .filter(network::isNear)
+                  .filter(network::isInSameNetwork)
                   .distinct()
                   .toList();
           if (fitting.size() != 1) {

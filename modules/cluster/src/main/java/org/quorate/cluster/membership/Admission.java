@@ -42,20 +42,19 @@ public final class Admission {
   private final ClusterFiles files;
   private final ClusterState state;
   private final ClusterKeys keys;
-  private final PendingJoins arrivals;
-  private final NodeCleanup departure;
-  private final QDeviceStandby witness;
+  private final PendingJoins pendingJoins;
+  private final NodeCleanup cleanup;
+  private final QDeviceStandby qdevice;
   private final QuorumGuard guard;
 
-  public Admission(
-      ClusterFiles files, ClusterState state, ClusterKeys keys, NodeCleanup departure) {
-    this.departure = departure;
-    this.witness = new QDeviceStandby(files.etcPve());
+  public Admission(ClusterFiles files, ClusterState state, ClusterKeys keys, NodeCleanup cleanup) {
+    this.cleanup = cleanup;
+    this.qdevice = new QDeviceStandby(files.etcPve());
     this.guard = new QuorumGuard(files, state);
     this.files = files;
     this.state = state;
     this.keys = keys;
-    this.arrivals = new PendingJoins(files.etcPve());
+    this.pendingJoins = new PendingJoins(files.etcPve());
   }
 
   /** {@code GET /cluster/config/join}. */
@@ -141,10 +140,10 @@ public final class Admission {
     }
     try (ClusterLock lock = ClusterLock.take(files.etcPve(), QuorumGuard.LOCK)) {
       List<String> notes = new ArrayList<>();
-      CorosyncConf changed = witness.fit(with(applicant, requireCluster()), notes);
+      CorosyncConf changed = qdevice.fit(with(applicant, requireCluster()), notes);
       byte[] authKey = ReadLimit.DEFAULT.readBytes(files.authKey());
       if (applicant.secret().isPresent()) {
-        arrivals.expect(applicant.name(), applicant.secret().get());
+        pendingJoins.expect(applicant.name(), applicant.secret().get());
       }
       guard.write(changed).ifPresent(notes::add);
       Map<String, Object> answer = new LinkedHashMap<>();
@@ -164,7 +163,7 @@ public final class Admission {
       requireGone(name);
       others = conf.withoutNode(name);
       if (!known) {
-        departure.forgetIdentity(name);
+        cleanup.forgetIdentity(name);
       }
     }
     // A node that has no vote yet is missed by nobody when it does not come.
@@ -178,7 +177,7 @@ public final class Admission {
 
   /** Whether this is the node that was let in under the name and is not there yet. */
   boolean isExpected(NodeName name, Secret secret) throws IOException {
-    return arrivals.isExpected(name, secret);
+    return pendingJoins.isExpected(name, secret);
   }
 
   private void requireGone(NodeName name) throws IOException {
@@ -194,7 +193,7 @@ public final class Admission {
    * A node that was let in takes it back. Nothing happens to one that is not known by its secret.
    */
   public void withdraw(NodeName name, Secret secret) throws IOException, InterruptedException {
-    if (arrivals.isExpected(name, secret)) {
+    if (pendingJoins.isExpected(name, secret)) {
       state.await(
           "node " + name + " has left",
           LEAVE_LIMIT,
@@ -203,7 +202,7 @@ public final class Admission {
       try (ClusterLock lock = ClusterLock.take(files.etcPve(), QuorumGuard.LOCK)) {
         var unused = guard.write(requireCluster().withoutNode(name)); // it had no vote
       }
-      arrivals.forget(name);
+      pendingJoins.forget(name);
     }
   }
 
@@ -218,12 +217,12 @@ public final class Admission {
     List<String> notes = new ArrayList<>();
     try (ClusterLock lock = ClusterLock.take(files.etcPve(), QuorumGuard.LOCK)) {
       CorosyncConf conf = requireCluster();
-      if (conf.node(name).isPresent() || !departure.hasLeft(name)) {
-        guard.write(witness.fit(conf.withoutNode(name), notes)).ifPresent(notes::add);
+      if (conf.node(name).isPresent() || !cleanup.hasRemainingFiles(name)) {
+        guard.write(qdevice.fit(conf.withoutNode(name), notes)).ifPresent(notes::add);
       }
     }
-    arrivals.forget(name);
-    notes.addAll(departure.clean(name));
+    pendingJoins.forget(name);
+    notes.addAll(cleanup.clean(name));
     return notes;
   }
 

@@ -23,28 +23,28 @@ public final class ClusterCreation {
   private final Services services;
   private final ClusterState state;
   private final CertificateIssuer certificate;
-  private final FormationState unfinished;
+  private final FormationState formation;
 
   ClusterCreation(
       ClusterFiles files,
       Services services,
       ClusterState state,
       CertificateIssuer certificate,
-      FormationState unfinished) {
+      FormationState formation) {
     this.certificate = certificate;
     this.files = files;
     this.services = services;
     this.state = state;
-    this.unfinished = unfinished;
+    this.formation = formation;
   }
 
   void run(CorosyncConf conf, Progress log) throws IOException, InterruptedException {
-    unfinished.turn.lockInterruptibly();
+    formation.lock.lockInterruptibly();
     try {
-      Optional<FormationState.Work> before = unfinished.work(FormationState.Kind.CREATE);
+      Optional<FormationState.Work> before = formation.work(FormationState.Kind.CREATE);
       if (before.isPresent()) {
         log.line("an earlier '" + before.get() + "' did not end");
-        if (before.get().target().equals(conf.clusterName()) && isThere()) {
+        if (before.get().target().equals(conf.clusterName()) && isMember()) {
           complete(log);
           return;
         }
@@ -52,12 +52,12 @@ public final class ClusterCreation {
       }
       create(conf, log);
     } finally {
-      unfinished.turn.unlock();
+      formation.lock.unlock();
     }
   }
 
   private void create(CorosyncConf conf, Progress log) throws IOException, InterruptedException {
-    unfinished.begin(
+    formation.begin(
         new FormationState.Work(
             FormationState.Kind.CREATE, conf.clusterName(), Secret.of(""), 1, ""));
     try {
@@ -76,7 +76,7 @@ public final class ClusterCreation {
     }
   }
 
-  boolean isThere() {
+  boolean isMember() {
     return state.isMember();
   }
 
@@ -87,7 +87,7 @@ public final class ClusterCreation {
       files.writeShared(conf);
     }
     certificate.make(); // the join information needs it
-    unfinished.done();
+    formation.done();
     log.line("Cluster " + conf.clusterName() + " is quorate");
   }
 
@@ -99,7 +99,7 @@ public final class ClusterCreation {
       state.await("the file system works alone again", LIMIT, log, ClusterInfo::quorate);
       Files.deleteIfExists(files.sharedConf());
       files.removeLocal(); // quorate-clusterfs may have copied the shared one meanwhile
-      unfinished.done();
+      formation.done();
       log.line("undone: this node stands alone again");
     } catch (IOException stuck) {
       log.warn(

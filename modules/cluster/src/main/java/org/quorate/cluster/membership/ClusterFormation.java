@@ -115,7 +115,7 @@ public final class ClusterFormation {
 
   /** Refuses if this node is in a cluster from which it was not removed. */
   public void requireCanJoin() throws IOException {
-    join.requireAlone();
+    join.requireCanJoin();
   }
 
   public void join(JoinRequest request, Progress log) throws IOException, InterruptedException {

@@ -36,8 +36,8 @@ public final class ClusterJoin {
   private final HostNetwork host;
   private final int peerPort;
   private final LocalMembership membership;
-  private final FormationState unfinished;
-  private final IsolationReason outside;
+  private final FormationState formation;
+  private final IsolationReason isolation;
 
   ClusterJoin(
       ClusterFiles files,
@@ -45,23 +45,23 @@ public final class ClusterJoin {
       HostNetwork host,
       int peerPort,
       LocalMembership membership,
-      FormationState unfinished,
-      IsolationReason outside) {
-    this.outside = outside;
+      FormationState formation,
+      IsolationReason isolation) {
+    this.isolation = isolation;
     this.files = files;
     this.self = self;
     this.host = host;
     this.peerPort = peerPort;
     this.membership = membership;
-    this.unfinished = unfinished;
+    this.formation = formation;
   }
 
   /** What speaks against joining at all, before anyone types a password or is asked. */
-  void requireAlone() throws IOException {
+  void requireCanJoin() throws IOException {
     Optional<CorosyncConf> present = files.conf();
     if (present.isPresent()
-        && !outside.isRemoved()
-        && unfinished.work(FormationState.Kind.JOIN).isEmpty()) {
+        && !isolation.isRemoved()
+        && formation.work(FormationState.Kind.JOIN).isEmpty()) {
       throw new Refused(
           "this node is in the cluster '"
               + present.get().clusterName()
@@ -70,9 +70,9 @@ public final class ClusterJoin {
   }
 
   void run(JoinRequest request, Progress log) throws IOException, InterruptedException {
-    unfinished.turn.lockInterruptibly();
+    formation.lock.lockInterruptibly();
     try {
-      Optional<FormationState.Work> before = unfinished.work(FormationState.Kind.JOIN);
+      Optional<FormationState.Work> before = formation.work(FormationState.Kind.JOIN);
       if (before.isPresent() && resume(before.get(), log)) {
         return;
       }
@@ -81,7 +81,7 @@ public final class ClusterJoin {
           before.map(FormationState.Work::secret).orElseGet(() -> Secret.of(OneTimeSecret.make())),
           log);
     } finally {
-      unfinished.turn.unlock();
+      formation.lock.unlock();
     }
   }
 
@@ -89,7 +89,7 @@ public final class ClusterJoin {
   private boolean resume(FormationState.Work before, Progress log)
       throws IOException, InterruptedException {
     log.line("an earlier '" + before + "' did not end");
-    if (!before.backup().isEmpty() && membership.isThere()) {
+    if (!before.backup().isEmpty() && membership.isMember()) {
       membership.complete(before, log);
       return true;
     }
@@ -107,10 +107,10 @@ public final class ClusterJoin {
       peer.logIn(request.password());
       log.line("Login succeeded.");
     }
-    JoinClient entrance = new JoinClient(peer, self, request.token(), secret);
-    JoinCheck.Cluster cluster = entrance.look();
+    JoinClient client = new JoinClient(peer, self, request.token(), secret);
+    JoinCheck.Cluster cluster = client.describe();
     boolean known =
-        unfinished
+        formation
             .work(FormationState.Kind.JOIN)
             .isPresent(); // the cluster may have let it in already
     SortedMap<Integer, LinkAddress> links =
@@ -122,29 +122,29 @@ public final class ClusterJoin {
     FormationState.Work work =
         new FormationState.Work(
             FormationState.Kind.JOIN, request.host(), secret, request.votes(), "");
-    unfinished.begin(work);
+    formation.begin(work);
     log.line("Request addition of this node");
     try {
-      JsonNode admitted = entrance.enter(parameters(request, links));
+      JsonNode admitted = client.enter(parameters(request, links));
       byte[] conf = admitted.path("corosync_conf").asString("").getBytes(StandardCharsets.UTF_8);
       byte[] authKey = authKey(admitted);
       var unused = CorosyncConf.parse(conf);
       log.line("Join request OK, finishing setup locally");
       membership.enter(work, conf, authKey, log);
     } catch (IOException | RuntimeException failed) {
-      throw new IOException(failed.getMessage() + ". " + undone(request, entrance, log), failed);
+      throw new IOException(failed.getMessage() + ". " + undone(request, client, log), failed);
     }
   }
 
-  private String undone(JoinRequest request, JoinClient entrance, Progress log)
+  private String undone(JoinRequest request, JoinClient client, Progress log)
       throws IOException, InterruptedException {
-    Optional<FormationState.Work> begun = unfinished.work(FormationState.Kind.JOIN);
+    Optional<FormationState.Work> begun = formation.work(FormationState.Kind.JOIN);
     if (begun.isPresent() && !membership.undo(begun.get(), log)) {
       return "This node is between both; see above";
     }
     try {
-      entrance.leave();
-      unfinished.done();
+      client.leave();
+      formation.done();
       return "This node is as it was before, and the cluster does not know it";
     } catch (IOException | RuntimeException away) {
       return "This node is as it was before; type the same command again, or on "
@@ -171,7 +171,7 @@ public final class ClusterJoin {
             links,
             request.nodeId(),
             request.force() || known,
-            outside.isRemoved() ? Set.of() : new PreJoinConfigs(files.etcPve(), self).guests());
+            isolation.isRemoved() ? Set.of() : new PreJoinConfigs(files.etcPve(), self).guests());
     List<JoinCheck.Finding> findings =
         new JoinCheck(newcomer, cluster, peer.clock(), silent(links, cluster)).findings();
     findings.stream()

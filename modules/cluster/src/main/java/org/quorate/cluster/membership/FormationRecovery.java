@@ -15,35 +15,35 @@ public final class FormationRecovery {
 
   private final ClusterFiles files;
   private final Services services;
-  private final FormationState unfinished;
+  private final FormationState formation;
   private final ClusterCreation creation;
   private final LocalMembership membership;
 
   FormationRecovery(
       ClusterFiles files,
       Services services,
-      FormationState unfinished,
+      FormationState formation,
       ClusterCreation creation,
       LocalMembership membership) {
     this.files = files;
     this.services = services;
-    this.unfinished = unfinished;
+    this.formation = formation;
     this.creation = creation;
     this.membership = membership;
   }
 
   /** Does what can be done now. */
   Recovery.Outcome recover(Progress log) throws IOException, InterruptedException {
-    if (!unfinished.turn.tryLock()) {
+    if (!formation.lock.tryLock()) {
       return Recovery.Outcome.RETRY; // a command works on it
     }
     try {
-      Optional<FormationState.Work> work = unfinished.work();
+      Optional<FormationState.Work> work = formation.work();
       return work.isEmpty() || resume(work.get(), log)
           ? Recovery.Outcome.DONE
           : Recovery.Outcome.RETRY;
     } finally {
-      unfinished.turn.unlock();
+      formation.lock.unlock();
     }
   }
 
@@ -53,11 +53,11 @@ public final class FormationRecovery {
     switch (work.kind()) {
       case CREATE -> {
         if (!here) {
-          unfinished.done(); // it had only been about to begin
+          formation.done(); // it had only been about to begin
           return true;
         }
         startServices();
-        if (!creation.isThere()) {
+        if (!creation.isMember()) {
           return false;
         }
         creation.complete(log);
@@ -70,7 +70,7 @@ public final class FormationRecovery {
           return membership.undo(work, log);
         }
         startServices();
-        if (!membership.isThere()) {
+        if (!membership.isMember()) {
           return false;
         }
         membership.complete(work, log);

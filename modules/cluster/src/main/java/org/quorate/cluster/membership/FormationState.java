@@ -46,27 +46,27 @@ public final class FormationState {
   }
 
   /** For the cluster's database, the copy of this node's own and Corosync's files. */
-  private static final long ROOM = 16L << 20;
+  private static final long REQUIRED_SPACE = 16L << 20;
 
   private final Path file;
-  private final long room;
+  private final long requiredSpace;
 
   /** Held by whoever works on it: a command, or the daemon after a restart. */
-  final ReentrantLock turn = new ReentrantLock();
+  final ReentrantLock lock = new ReentrantLock();
 
   /**
    * @param directory that of the node's own database
    */
   FormationState(Path directory) {
-    this(directory, ROOM);
+    this(directory, REQUIRED_SPACE);
   }
 
   /**
-   * @param room bytes that have to be free on the directory's disk before anything begins
+   * @param requiredSpace bytes that have to be free on the directory's disk before anything begins
    */
-  FormationState(Path directory, long room) {
+  FormationState(Path directory, long requiredSpace) {
     this.file = directory.resolve("quorate-unfinished");
-    this.room = room;
+    this.requiredSpace = requiredSpace;
   }
 
   boolean exists() {
@@ -107,10 +107,10 @@ public final class FormationState {
   void begin(Work work) throws IOException {
     Path directory = Files.createDirectories(file.toAbsolutePath().getParent());
     long free = Files.getFileStore(directory).getUnallocatedSpace();
-    if (free < room && !Files.exists(file)) {
+    if (free < requiredSpace && !Files.exists(file)) {
       throw new IOException(
           "nothing was changed: the disk of %s has %d MB left, and %d MB are needed: make room there"
-              .formatted(directory, free >> 20, room >> 20));
+              .formatted(directory, free >> 20, requiredSpace >> 20));
     }
     Properties fields = new Properties();
     fields.setProperty("kind", work.kind().name());

@@ -45,7 +45,7 @@ public final class JoinClient {
   }
 
   /** Looks in; nothing changes. */
-  JoinCheck.Cluster look() throws IOException, InterruptedException {
+  JoinCheck.Cluster describe() throws IOException, InterruptedException {
     if (token.isPresent()) {
       JsonNode answer = peer.post(TOKEN_JOIN, credentials("look"));
       quorate = true;
@@ -80,8 +80,8 @@ public final class JoinClient {
   }
 
   /** Goes in: the node is in the cluster's configuration when this returns. */
-  JsonNode enter(Map<String, String> wishes) throws IOException, InterruptedException {
-    Map<String, String> parameters = new LinkedHashMap<>(wishes);
+  JsonNode enter(Map<String, String> options) throws IOException, InterruptedException {
+    Map<String, String> parameters = new LinkedHashMap<>(options);
     parameters.put("apiversion", Integer.toString(JoinCheck.API_VERSION));
     JsonNode answer;
     if (token.isPresent()) {

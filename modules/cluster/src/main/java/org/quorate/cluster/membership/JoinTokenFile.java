@@ -54,7 +54,7 @@ public final class JoinTokenFile {
   }
 
   /** It was not used after all. */
-  void giveBack(JoinTokens.Token token) throws IOException, InterruptedException {
+  void restore(JoinTokens.Token token) throws IOException, InterruptedException {
     edit(tokens -> tokens.with(token));
   }
 

@@ -29,8 +29,8 @@ public final class LocalMembership {
   private final ClusterState state;
   private final NodeName self;
   private final CertificateIssuer certificate;
-  private final PreJoinConfigs belongings;
-  private final FormationState unfinished;
+  private final PreJoinConfigs preJoinConfigs;
+  private final FormationState formation;
 
   LocalMembership(
       ClusterFiles files,
@@ -38,14 +38,14 @@ public final class LocalMembership {
       ClusterState state,
       NodeName self,
       CertificateIssuer certificate,
-      FormationState unfinished) {
+      FormationState formation) {
     this.files = files;
     this.services = services;
     this.state = state;
     this.self = self;
     this.certificate = certificate;
-    this.belongings = new PreJoinConfigs(files.etcPve(), self);
-    this.unfinished = unfinished;
+    this.preJoinConfigs = new PreJoinConfigs(files.etcPve(), self);
+    this.formation = formation;
   }
 
   /** Goes in with what the cluster gave. Returns the work as it stands for {@link #undo}. */
@@ -54,17 +54,17 @@ public final class LocalMembership {
     Path backup = files.backupFor(Instant.now());
     boolean removed = files.localCluster().isPresent();
     if (!removed) {
-      belongings.pack(backup); // what a removed node has is an old copy of the cluster's
+      preJoinConfigs.save(backup); // what a removed node has is an old copy of the cluster's
     }
     FormationState.Work work = begun.withBackup(backup);
-    unfinished.begin(work);
+    formation.begin(work);
     if (removed) {
       services.stop(Services.COROSYNC);
-      files.putMembershipAway(backup);
+      files.moveMembershipToBackup(backup);
     }
     log.line("stopping quorate-clusterfs; this node's own database is kept in " + backup);
     services.stop(Services.CLUSTERFS);
-    files.putDatabaseAway(backup);
+    files.moveDatabaseToBackup(backup);
     log.line("starting Corosync with the cluster's configuration");
     files.writeLocal(conf, authKey);
     services.restart(Services.COROSYNC);
@@ -74,7 +74,7 @@ public final class LocalMembership {
   }
 
   /** Whether this node is a member and may change the cluster's files. */
-  boolean isThere() {
+  boolean isMember() {
     return state.isMember();
   }
 
@@ -95,10 +95,10 @@ public final class LocalMembership {
     }
     log.line("this node votes");
     if (!work.backup().isEmpty()) {
-      belongings.unpack(Path.of(work.backup()), log);
+      preJoinConfigs.restore(Path.of(work.backup()), log);
     }
     new PendingJoins(files.etcPve()).forget(self);
-    unfinished.done();
+    formation.done();
     log.line("successfully added node '" + self + "' to cluster.");
   }
 
@@ -116,11 +116,11 @@ public final class LocalMembership {
       services.stop(Services.CLUSTERFS);
       services.stop(Services.COROSYNC);
       files.removeLocal();
-      files.bringDatabaseBack(backup);
-      boolean removed = files.bringMembershipBack(backup);
+      files.restoreDatabase(backup);
+      boolean removed = files.restoreMembership(backup);
       services.start(Services.CLUSTERFS);
       state.await("the file system works again", LIMIT, log, info -> removed || info.quorate());
-      unfinished.begin(
+      formation.begin(
           new FormationState.Work(work.kind(), work.target(), work.secret(), work.votes(), ""));
       log.line("undone: this node is as it was before");
       return true;

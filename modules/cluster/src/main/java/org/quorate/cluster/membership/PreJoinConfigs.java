@@ -53,7 +53,7 @@ final class PreJoinConfigs {
   }
 
   /** Copies them; the originals go with the node's database. */
-  void pack(Path backup) throws IOException {
+  void save(Path backup) throws IOException {
     for (String kind : GUESTS) {
       Path bag = Files.createDirectories(backup.resolve(kind));
       for (Path file : configurations(node().resolve(kind))) {
@@ -67,7 +67,7 @@ final class PreJoinConfigs {
   }
 
   /** Puts them where the cluster has them. What is there already stays; may be called again. */
-  void unpack(Path backup, Progress log) throws IOException, InterruptedException {
+  void restore(Path backup, Progress log) throws IOException, InterruptedException {
     for (String kind : GUESTS) {
       for (Path file : configurations(backup.resolve(kind))) {
         Path place = Files.createDirectories(node().resolve(kind)).resolve(file.getFileName());

@@ -49,7 +49,7 @@ public final class TokenAdmission {
       return admit.run();
     } catch (IOException | RuntimeException refused) {
       if (taken.isPresent()) {
-        tokens.giveBack(taken.get());
+        tokens.restore(taken.get());
       }
       throw refused;
     }

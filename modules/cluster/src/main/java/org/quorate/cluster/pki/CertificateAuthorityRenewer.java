@@ -42,14 +42,14 @@ public final class CertificateAuthorityRenewer {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateAuthorityRenewer.class);
   private static final String LOCK = "quorate-authority";
   private static final Duration PAUSE = Duration.ofMillis(300);
-  private static final Duration LOOK_EVERY = Duration.ofMinutes(5);
+  private static final Duration CHECK_INTERVAL = Duration.ofMinutes(5);
 
   /** Every node takes up new files within seconds; a busy one may take longer. */
   public static final Duration LIMIT = Duration.ofSeconds(90);
 
   /** The progress is in {@code /etc/pve}, so that any node can finish a renewal. */
   public static final OperationKind KIND =
-      OperationKind.persistent("ca-renewal", "renewing").retriedEvery(LOOK_EVERY);
+      OperationKind.persistent("ca-renewal", "renewing").retriedEvery(CHECK_INTERVAL);
 
   private static final String SUBJECT = "cluster";
 
@@ -92,7 +92,7 @@ public final class CertificateAuthorityRenewer {
   }
 
   public void schedule(Scheduler scheduler) {
-    var unused = scheduler.after("ca-expiry", LOOK_EVERY, LOOK_EVERY, this::check);
+    var unused = scheduler.after("ca-expiry", CHECK_INTERVAL, CHECK_INTERVAL, this::check);
   }
 
   /** Hands a renewal to the journal if the CA expires soon or any node left one unfinished. */
@@ -107,7 +107,7 @@ public final class CertificateAuthorityRenewer {
   }
 
   private boolean isNeeded() throws IOException {
-    return keys.isAuthorityDue(clock.instant()) || keys.authorities().isChanging();
+    return keys.isCaRenewalDue(clock.instant()) || keys.authorities().isChanging();
   }
 
   /** Ends what was begun, and renews an authority that will end. */
@@ -192,11 +192,11 @@ public final class CertificateAuthorityRenewer {
     try (ClusterLock lock = ClusterLock.take(etcPve, LOCK)) {
       Decision decision =
           CertificateAuthorityRenewal.decide(
-              asked || keys.isAuthorityDue(clock.instant()), keys.authorities(), reports);
+              asked || keys.isCaRenewalDue(clock.instant()), keys.authorities(), reports);
       switch (decision.step()) {
-        case ANNOUNCE -> keys.announceAuthority(clock.instant());
-        case SWITCH -> keys.switchAuthority();
-        case RETIRE -> keys.retireAuthority();
+        case ANNOUNCE -> keys.announceCa(clock.instant());
+        case SWITCH -> keys.switchCa();
+        case RETIRE -> keys.retireCa();
         case WAIT, DONE -> {}
       }
       return decision;

@@ -58,7 +58,7 @@ public final class ClusterKeys {
     this.authority = new CertificateAuthorityFiles(etcPve);
   }
 
-  public Path authorityCertificate() {
+  public Path caCertificate() {
     return authority.certificate();
   }
 
@@ -119,20 +119,20 @@ public final class ClusterKeys {
 
   /** The certificate that the node shows on port 8006: its administrator's, else the cluster's. */
   public X509Certificate readShownCertificate(NodeName node) throws IOException {
-    Optional<CustomCertificate> own = ownCertificate(node);
+    Optional<CustomCertificate> own = customCertificate(node);
     return own.isPresent() ? own.get().chain().getFirst() : readCertificate(node);
   }
 
   /** Whether the node has a key that its administrator supplied, which no renewal replaces. */
   public boolean hasCustomKey(NodeName node) {
-    return Files.exists(ownCertificateFiles(node).getLast());
+    return Files.exists(customCertificateFiles(node).getLast());
   }
 
-  Optional<CustomCertificate> ownCertificate(NodeName node) {
+  Optional<CustomCertificate> customCertificate(NodeName node) {
     return CustomCertificate.read(nodeDirectory(node));
   }
 
-  List<Path> ownCertificateFiles(NodeName node) {
+  List<Path> customCertificateFiles(NodeName node) {
     return CustomCertificate.files(nodeDirectory(node));
   }
 
@@ -151,17 +151,17 @@ public final class ClusterKeys {
   }
 
   /** Of the authority that signs; while it is renewed, others are trusted, too. */
-  public X509Certificate readAuthorityCertificate() throws IOException {
+  public X509Certificate readCaCertificate() throws IOException {
     return authority.signing();
   }
 
   /** By whom the certificates of this cluster's nodes may be signed. */
-  List<X509Certificate> trustedAuthorities() throws IOException {
+  List<X509Certificate> trustedCas() throws IOException {
     return authority.trusted();
   }
 
   /** Whether the authority ends soon; one that an administrator brought is his to renew. */
-  public boolean isAuthorityDue(Instant now) throws IOException {
+  public boolean isCaRenewalDue(Instant now) throws IOException {
     X509Certificate present = authority.signing();
     return CertificateAuthority.isMade(present)
         && CertificateAuthorityRenewal.isDue(present.getNotAfter().toInstant(), now);
@@ -173,12 +173,12 @@ public final class ClusterKeys {
   }
 
   /** Makes a new authority that all nodes are to trust beside the present one. */
-  public void announceAuthority(Instant now) throws IOException {
+  public void announceCa(Instant now) throws IOException {
     authority.announce(newAuthority(newKeys.apply(KeyPairs.AUTHORITY_BITS), now));
   }
 
   /** The announced authority signs from now on. */
-  public void switchAuthority() throws IOException {
+  public void switchCa() throws IOException {
     authority.switchOver();
   }
 
@@ -186,7 +186,7 @@ public final class ClusterKeys {
    * Ends the trust in the former authority. Whoever had its key had those for tickets, too: they
    * are replaced, and users log in again.
    */
-  public void retireAuthority() throws IOException {
+  public void retireCa() throws IOException {
     Files.deleteIfExists(oldPublicAuthKey());
     writeTicketKeys(newKeys.apply(KeyPairs.NODE_BITS), new ArrayList<>());
     writeCsrfKey(newKeys.apply(KeyPairs.NODE_BITS), new ArrayList<>());
@@ -231,7 +231,7 @@ public final class ClusterKeys {
     }
     try {
       X509Certificate certificate = readCertificate(node);
-      certificate.verify(readAuthorityCertificate().getPublicKey());
+      certificate.verify(readCaCertificate().getPublicKey());
       return certificate.getNotAfter().toInstant().isAfter(now.plus(RENEW_BEFORE))
           && CertificateNames.of(certificate).containsAll(addresses);
     } catch (GeneralSecurityException | InvalidInput foreign) {

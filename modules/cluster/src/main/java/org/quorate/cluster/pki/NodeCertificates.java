@@ -26,8 +26,7 @@ public final class NodeCertificates {
   /** The authority's, the cluster's for this node, and the administrator's if there is one. */
   public List<Map<String, Object>> all() throws IOException {
     List<Map<String, Object>> rows = new ArrayList<>();
-    for (Path file :
-        List.of(keys.authorityCertificate(), keys.certificate(node), ownCertificate())) {
+    for (Path file : List.of(keys.caCertificate(), keys.certificate(node), customCertificate())) {
       if (Files.exists(file)) {
         try {
           rows.add(row(file, Pem.certificate(ReadLimit.DEFAULT.readString(file), file.toString())));
@@ -48,9 +47,9 @@ public final class NodeCertificates {
    * @return the certificate
    * @throws Refused when they do not fit
    */
-  public Map<String, Object> take(String certificates, Optional<String> key, boolean replace)
-      throws IOException {
-    if (!replace && Files.exists(ownCertificate())) {
+  public Map<String, Object> installCustom(
+      String certificates, Optional<String> key, boolean replace) throws IOException {
+    if (!replace && Files.exists(customCertificate())) {
       throw Refused.parameter(
           "force", "the node has a certificate of its own: give 'force' to replace it");
     }
@@ -62,12 +61,12 @@ public final class NodeCertificates {
     StringBuilder chain = new StringBuilder();
     own.chain().forEach(one -> chain.append(Pem.write(one)));
     // Between the two files there is none, rather than one that does not fit its key.
-    Files.deleteIfExists(ownCertificate());
+    Files.deleteIfExists(customCertificate());
     if (key.isPresent()) {
       SharedFile.secret(ownKey(), Pem.write(own.key()), new ArrayList<>());
     }
-    SharedFile.open(ownCertificate(), chain.toString(), new ArrayList<>());
-    return row(ownCertificate(), own.chain().getFirst());
+    SharedFile.open(customCertificate(), chain.toString(), new ArrayList<>());
+    return row(customCertificate(), own.chain().getFirst());
   }
 
   private static CustomCertificate checked(String key, String certificates) {
@@ -85,17 +84,17 @@ public final class NodeCertificates {
   }
 
   /** Has port 8006 show the cluster's certificate again. */
-  public void removeOwn() throws IOException {
-    Files.deleteIfExists(ownCertificate());
+  public void removeCustom() throws IOException {
+    Files.deleteIfExists(customCertificate());
     Files.deleteIfExists(ownKey());
   }
 
-  private Path ownCertificate() {
-    return keys.ownCertificateFiles(node).getFirst();
+  private Path customCertificate() {
+    return keys.customCertificateFiles(node).getFirst();
   }
 
   private Path ownKey() {
-    return keys.ownCertificateFiles(node).getLast();
+    return keys.customCertificateFiles(node).getLast();
   }
 
   private static Map<String, Object> row(Path file, X509Certificate certificate) {

@@ -146,18 +146,18 @@ public final class NodeTls {
     return new Identity(
         Pem.privateKey(ReadLimit.DEFAULT.readString(keys.key(node)), keys.key(node).toString()),
         keys.readCertificate(node),
-        keys.trustedAuthorities(),
-        keys.ownCertificate(node),
+        keys.trustedCas(),
+        keys.customCertificate(node),
         stamp);
   }
 
   /** The times of /etc/pve are whole seconds, in which an authority may come and go. */
   private static List<String> stamp(ClusterKeys keys, NodeName node) throws IOException {
     List<String> out = new ArrayList<>();
-    for (Path file : List.of(keys.key(node), keys.certificate(node), keys.authorityCertificate())) {
+    for (Path file : List.of(keys.key(node), keys.certificate(node), keys.caCertificate())) {
       out.add(stamp(file));
     }
-    for (Path file : keys.ownCertificateFiles(node)) {
+    for (Path file : keys.customCertificateFiles(node)) {
       out.add(Files.exists(file) ? stamp(file) : "");
     }
     return out;
@@ -294,7 +294,7 @@ public final class NodeTls {
 
     /** What its administrator brought is in the files that all nodes share. */
     private boolean isOwnOf(NodeName other, X509Certificate leaf) {
-      return keys.ownCertificate(other)
+      return keys.customCertificate(other)
           .filter(own -> own.chain().getFirst().equals(leaf))
           .isPresent();
     }

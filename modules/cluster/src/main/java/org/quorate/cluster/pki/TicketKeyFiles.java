@@ -19,7 +19,7 @@ import org.quorate.model.tls.TicketKeys;
  * rotation replace them. While /etc/pve cannot be read, the last ones count.
  */
 public final class TicketKeyFiles implements Supplier<TicketKeys> {
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final List<String> FILES =
       List.of("authkey.pub", "authkey.pub.old", "priv/authkey.key", "pve-www.key");
 
@@ -42,7 +42,7 @@ public final class TicketKeyFiles implements Supplier<TicketKeys> {
   @Override
   public synchronized TicketKeys get() {
     Known last = known;
-    if (last != null && System.nanoTime() - looked < LOOK_EVERY.toNanos()) {
+    if (last != null && System.nanoTime() - looked < CHECK_INTERVAL.toNanos()) {
       return last.keys();
     }
     looked = System.nanoTime();

@@ -81,7 +81,7 @@ public final class QDeviceMonitor {
             PERIOD,
             () -> {
               try {
-                watch.look();
+                watch.check();
               } catch (IOException | InvalidInput again) {
                 LOG.debug("cannot report the witness's vote: {}", again.getMessage());
               }
@@ -89,7 +89,7 @@ public final class QDeviceMonitor {
   }
 
   /** Looks once. An entry that cannot be written is tried again by the next look. */
-  void look() throws IOException {
+  void check() throws IOException {
     if (!Files.exists(conf)) {
       return;
     }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class QDeviceReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(QDeviceReconciler.class);
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(3);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(3);
   private static final String SERVICE = "corosync-qdevice";
 
   private final Path etcPve;
@@ -40,7 +40,7 @@ public final class QDeviceReconciler {
   }
 
   /** Looks once, and does what is missing. */
-  void look() throws IOException, InterruptedException {
+  void check() throws IOException, InterruptedException {
     Path file = etcPve.resolve("corosync.conf");
     if (!Files.exists(file)) {
       return;
@@ -70,6 +70,6 @@ public final class QDeviceReconciler {
   }
 
   public void schedule(Scheduler scheduler) {
-    var unused = scheduler.after("qdevice-service", LOOK_EVERY, LOOK_EVERY, this::look);
+    var unused = scheduler.after("qdevice-service", CHECK_INTERVAL, CHECK_INTERVAL, this::check);
   }
 }

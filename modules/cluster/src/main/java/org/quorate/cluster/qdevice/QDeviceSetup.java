@@ -22,7 +22,7 @@ import org.quorate.operations.tasks.TaskBody;
 public final class QDeviceSetup {
 
   /** This node's part of it starts once the node sees the changed configuration: some 2 s. */
-  private static final int STARTING_LOOKS = 20;
+  private static final int STARTUP_POLLS = 20;
 
   private static final Duration STARTING_PAUSE = Duration.ofMillis(500);
 
@@ -117,7 +117,7 @@ public final class QDeviceSetup {
       return new Step.Manual(QnetdHost.sign(keys.request(cluster), cluster), "certificate");
     }
     if (request.manual()) {
-      return new Step.Manual(QnetdHost.tellAuthority(), "authority");
+      return new Step.Manual(QnetdHost.printCaCommand(), "authority");
     }
     return new Step.OverSsh(log -> overSsh(host, cluster, log));
   }
@@ -128,7 +128,7 @@ public final class QDeviceSetup {
       return NetworkInterface.networkInterfaces()
           .flatMap(NetworkInterface::inetAddresses)
           .map(address -> address.getHostAddress().replaceFirst("%.*", ""))
-          .filter(network::isNear)
+          .filter(network::isInSameNetwork)
           .findFirst()
           .orElseThrow(
               () -> new InvalidInput("this host has no address in " + network + ": see 'ip a'"));
@@ -140,7 +140,7 @@ public final class QDeviceSetup {
   private void overSsh(QnetdHost host, String cluster, Progress log)
       throws IOException, InterruptedException {
     log.line("asking " + host.address() + " for its authority");
-    byte[] authority = host.run(QnetdHost.tellAuthority());
+    byte[] authority = host.run(QnetdHost.printCaCommand());
     keys.begin(authority);
     log.line("having the nodes' certificate signed");
     byte[] certificate = host.run(QnetdHost.sign(keys.request(cluster), cluster));
@@ -153,7 +153,7 @@ public final class QDeviceSetup {
       throws IOException, InterruptedException {
     made.write(shared);
     configuration.change(conf -> conf.withWitness(host.address()));
-    for (int looks = 0; looks < STARTING_LOOKS && asked().exitCode() != 0; looks++) {
+    for (int looks = 0; looks < STARTUP_POLLS && asked().exitCode() != 0; looks++) {
       Thread.sleep(STARTING_PAUSE);
     }
   }

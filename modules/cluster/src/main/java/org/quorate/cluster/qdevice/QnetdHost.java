@@ -29,7 +29,7 @@ public record QnetdHost(String address, Optional<String> from) {
   }
 
   /** Prints its authority, which is made when there is none. */
-  static String tellAuthority() {
+  static String printCaCommand() {
     return "corosync-qnetd-certutil -i >/dev/null 2>&1; base64 -w0 " + AUTHORITY + "; echo";
   }
 

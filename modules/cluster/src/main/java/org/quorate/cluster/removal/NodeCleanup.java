@@ -52,7 +52,7 @@ public final class NodeCleanup {
   }
 
   /** Whether something of the node is left. */
-  public boolean hasLeft(NodeName node) throws IOException {
+  public boolean hasRemainingFiles(NodeName node) throws IOException {
     return tree.exists(directory(node));
   }
 

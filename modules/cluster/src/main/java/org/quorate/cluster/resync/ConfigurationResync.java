@@ -28,41 +28,41 @@ import org.slf4j.LoggerFactory;
 public final class ConfigurationResync {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationResync.class);
 
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
   /** Longer than a Corosync that can join takes for it, and than most of its short losses. */
-  static final Duration PATIENCE = Duration.ofSeconds(10);
+  static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
   /** Others who were off may come back at any time. */
-  static final Duration ASK_EVERY = Duration.ofSeconds(20);
+  static final Duration QUERY_INTERVAL = Duration.ofSeconds(20);
 
   /** Somebody may have added a node again that was removed. */
-  static final Duration ASK_WHEN_REMOVED = Duration.ofMinutes(5);
+  static final Duration QUERY_INTERVAL_WHEN_REMOVED = Duration.ofMinutes(5);
 
   private final ClusterFiles files;
   private final Services services;
   private final ClusterState state;
   private final MemberPoll others;
-  private final IsolationReason outside;
+  private final IsolationReason isolation;
 
   /** When the next question is due, on the monotonic clock; reset while there is quorum. */
   private long nextQuestionMs = Long.MIN_VALUE;
 
   /**
-   * @param line to the other nodes' APIs
+   * @param query to the other nodes' APIs
    * @param run where {@code pvecm status} finds what keeps this node outside
    */
   public ConfigurationResync(
-      ClusterFiles files, Services services, ClusterState state, AddressedQuery line, Path run) {
+      ClusterFiles files, Services services, ClusterState state, AddressedQuery query, Path run) {
     this.files = files;
     this.services = services;
     this.state = state;
-    this.others = new MemberPoll(line);
-    this.outside = new IsolationReason(run);
+    this.others = new MemberPoll(query);
+    this.isolation = new IsolationReason(run);
   }
 
   /** Looks once; asks and acts when it is time to. */
-  void look(long nowMs) throws InterruptedException {
+  void check(long nowMs) throws InterruptedException {
     ClusterInfo info;
     try {
       info = state.now();
@@ -72,11 +72,11 @@ public final class ConfigurationResync {
     try {
       if (!info.clustered() || info.quorate()) {
         nextQuestionMs = Long.MIN_VALUE;
-        outside.over();
+        isolation.over();
       } else if (nextQuestionMs == Long.MIN_VALUE) {
-        nextQuestionMs = nowMs + PATIENCE.toMillis();
+        nextQuestionMs = nowMs + GRACE_PERIOD.toMillis();
       } else if (nowMs >= nextQuestionMs) {
-        nextQuestionMs = nowMs + ASK_EVERY.toMillis();
+        nextQuestionMs = nowMs + QUERY_INTERVAL.toMillis();
         nextQuestionMs = nowMs + ask(info).toMillis();
       }
     } catch (IOException | InvalidInput failed) {
@@ -90,7 +90,7 @@ public final class ConfigurationResync {
     List<NodeReport> reports = others.ask(own, info);
     String versions = "corosync.conf of this node is version " + version(own.configVersion());
     switch (Renewal.judge(own, info.node(), info.nodeid(), reports)) {
-      case Verdict.Current() -> outside.over();
+      case Verdict.Current() -> isolation.over();
       case Verdict.Take(CorosyncConf newer, NodeName from) -> take(own, newer, from);
       case Verdict.Undecided(long newest, String why) ->
           say(
@@ -116,14 +116,14 @@ public final class ConfigurationResync {
                 + " host off for good, or let it join anew with 'pvecm add "
                 + from
                 + "'";
-        if (outside.becauseRemoved(sentence)) {
+        if (isolation.becauseRemoved(sentence)) {
           LOG.warn("{}", sentence);
         }
         services.stop(Services.COROSYNC);
-        return ASK_WHEN_REMOVED;
+        return QUERY_INTERVAL_WHEN_REMOVED;
       }
     }
-    return ASK_EVERY;
+    return QUERY_INTERVAL;
   }
 
   private void take(CorosyncConf own, CorosyncConf newer, NodeName from)
@@ -138,12 +138,12 @@ public final class ConfigurationResync {
         version(newer.configVersion()),
         from,
         kept);
-    outside.over();
+    isolation.over();
     services.restart(Services.COROSYNC);
   }
 
   private void say(String sentence) throws IOException {
-    if (outside.because(sentence)) {
+    if (isolation.because(sentence)) {
       LOG.warn("{}", sentence);
     }
   }
@@ -156,8 +156,8 @@ public final class ConfigurationResync {
     var unused =
         scheduler.after(
             "corosync-conf-resync",
-            LOOK_EVERY,
-            LOOK_EVERY,
-            () -> look(System.nanoTime() / 1_000_000));
+            CHECK_INTERVAL,
+            CHECK_INTERVAL,
+            () -> check(System.nanoTime() / 1_000_000));
   }
 }

@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
 final class MemberPoll {
   private static final Logger LOG = LoggerFactory.getLogger(MemberPoll.class);
 
-  private final AddressedQuery line;
+  private final AddressedQuery query;
 
-  MemberPoll(AddressedQuery line) {
-    this.line = line;
+  MemberPoll(AddressedQuery query) {
+    this.query = query;
   }
 
   /** What those said who answered. */
@@ -78,7 +78,7 @@ final class MemberPoll {
   private Optional<NodeReport> first(NodeName node, Set<String> hosts) {
     for (String host : hosts) {
       try {
-        Object answer = line.ask(host, node);
+        Object answer = query.ask(host, node);
         if (answer != null) {
           return MemberConfiguration.read(node, answer);
         }

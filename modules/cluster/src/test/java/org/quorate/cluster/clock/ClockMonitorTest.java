@@ -38,12 +38,12 @@ class ClockMonitorTest {
   @Test
   void aClockThatIsWrongIsSaidOnceAndWhenItIsRightAgain() throws Exception {
     ahead.putAll(Map.of(NODE2, 0L, NODE3, 20_000L));
-    watch.look();
-    watch.look();
+    watch.check();
+    watch.check();
     ahead.put(NODE3, 5_000L);
-    watch.look();
+    watch.check();
     ahead.put(NODE3, 10L);
-    watch.look();
+    watch.check();
     assertThat(log).hasSize(3);
     assertThat(log.get(0)).startsWith("ERROR the clock of node3 is 20.0 s ahead of node1's");
     assertThat(log.get(1)).startsWith("WARNING the clock of node3 is 5.0 s ahead of node1's");
@@ -52,7 +52,7 @@ class ClockMonitorTest {
 
   @Test
   void aNodeThatDoesNotAnswerHasNoWrongClock() throws Exception {
-    watch.look();
+    watch.check();
     assertThat(log).isEmpty();
   }
 

@@ -33,7 +33,7 @@ class JoinInformationTest {
             """
                 .formatted(FINGERPRINT));
     String copied = text.substring(0, 70) + "\r\n  " + text.substring(70) + "\n";
-    assertThat(JoinInformation.isMeant(copied)).isTrue();
+    assertThat(JoinInformation.matches(copied)).isTrue();
     JoinInformation read = JoinInformation.parse(copied);
     assertThat(read.host()).isEqualTo("10.0.1.1");
     assertThat(read.fingerprint().value()).isEqualTo(FINGERPRINT);
@@ -59,8 +59,8 @@ class JoinInformationTest {
 
   @Test
   void namesOfHostsAreNoBlocksAndCutBlocksAreRefused() {
-    assertThat(JoinInformation.isMeant("eyrie.example.org")).isFalse();
-    assertThat(JoinInformation.isMeant("10.0.1.1")).isFalse();
+    assertThat(JoinInformation.matches("eyrie.example.org")).isFalse();
+    assertThat(JoinInformation.matches("10.0.1.1")).isFalse();
     String cut = block("{\"ipAddress\":\"10.0.1.1\",\"fingerprint\":\"AB\"}").substring(0, 30);
     assertThatThrownBy(() -> JoinInformation.parse(cut))
         .isInstanceOf(InvalidInput.class)

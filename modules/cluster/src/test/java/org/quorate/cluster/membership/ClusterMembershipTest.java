@@ -105,7 +105,7 @@ class ClusterMembershipTest {
         name, links(addresses), Optional.empty(), 1, false, Optional.empty());
   }
 
-  private NodeCleanup departure() {
+  private NodeCleanup cleanup() {
     return new NodeCleanup(
         new Tree(files.etcPve(), Tree.LIMIT),
         (file, edit) -> {
@@ -115,7 +115,7 @@ class ClusterMembershipTest {
   }
 
   private Admission admission() {
-    return new Admission(files, state(), new ClusterKeys(files.etcPve()), departure());
+    return new Admission(files, state(), new ClusterKeys(files.etcPve()), cleanup());
   }
 
   @Test
@@ -149,10 +149,10 @@ class ClusterMembershipTest {
 
   @Test
   void aFullDiskIsNamedBeforeAnythingChanges() {
-    FormationState unfinished = new FormationState(files.database(), 1L << 60);
+    FormationState formation = new FormationState(files.database(), 1L << 60);
     CorosyncConf conf = CorosyncConf.create(NewCluster.of("demo", NODE1, links("10.0.1.1")));
     assertThatThrownBy(
-            () -> new ClusterCreation(files, host, state(), () -> {}, unfinished).run(conf, host))
+            () -> new ClusterCreation(files, host, state(), () -> {}, formation).run(conf, host))
         .hasMessageStartingWith("nothing was changed: the disk of " + files.database());
     assertThat(files.localConf()).doesNotExist();
     assertThat(host.services).isEmpty();
@@ -179,10 +179,10 @@ class ClusterMembershipTest {
     } catch (FakeHost.PowerCut now) {
       cut = true;
       host.untilPowerCut = -1;
-      FormationState unfinished = new FormationState(files.database());
-      LocalMembership none = new LocalMembership(files, host, state(), NODE1, () -> {}, unfinished);
+      FormationState formation = new FormationState(files.database());
+      LocalMembership none = new LocalMembership(files, host, state(), NODE1, () -> {}, formation);
       assertThat(
-              new FormationRecovery(files, host, unfinished, creation(), none)
+              new FormationRecovery(files, host, formation, creation(), none)
                   .recover(Progress.SILENT))
           .isEqualTo(Recovery.Outcome.DONE);
       assertThat(Files.exists(files.sharedConf())).isEqualTo(Files.exists(files.localConf()));
@@ -198,9 +198,9 @@ class ClusterMembershipTest {
   @Test
   void whatCannotBeEndedYetIsTriedAgain() throws Exception {
     createDemo();
-    FormationState unfinished = new FormationState(files.database());
+    FormationState formation = new FormationState(files.database());
     String backup = files.backupFor(Instant.EPOCH).toString();
-    unfinished.begin(
+    formation.begin(
         new FormationState.Work(FormationState.Kind.JOIN, "node2", Secret.of("secret"), 1, backup));
     boolean[] ready = {false};
     CertificateIssuer certificate =
@@ -210,15 +210,15 @@ class ClusterMembershipTest {
           }
         };
     LocalMembership membership =
-        new LocalMembership(files, host, state(), NODE1, certificate, unfinished);
+        new LocalMembership(files, host, state(), NODE1, certificate, formation);
     FakeHost task = new FakeHost();
-    FormationRecovery resumption =
-        new FormationRecovery(files, host, unfinished, creation(), membership);
-    assertThatThrownBy(() -> resumption.recover(task)).isInstanceOf(IllegalStateException.class);
-    assertThat(unfinished.work()).isPresent();
+    FormationRecovery recovery =
+        new FormationRecovery(files, host, formation, creation(), membership);
+    assertThatThrownBy(() -> recovery.recover(task)).isInstanceOf(IllegalStateException.class);
+    assertThat(formation.work()).isPresent();
     ready[0] = true;
-    assertThat(resumption.recover(task)).isEqualTo(Recovery.Outcome.DONE);
-    assertThat(unfinished.work()).isEmpty();
+    assertThat(recovery.recover(task)).isEqualTo(Recovery.Outcome.DONE);
+    assertThat(formation.work()).isEmpty();
     assertThat(task.log).isNotEmpty();
   }
 
@@ -236,7 +236,7 @@ class ClusterMembershipTest {
   void aJoinThatAReleasedVersionLeftIsRolledBack() throws Exception {
     Path database = Files.writeString(files.database().resolve("config.db"), "mine");
     Path backup = files.backupFor(Instant.EPOCH);
-    files.putDatabaseAway(backup);
+    files.moveDatabaseToBackup(backup);
     recover(
         "secret=%s\nbackup=%s\nkind=JOIN\nvotes=1\ntarget=10.0.1.2\n"
             .formatted("0f".repeat(32), backup));
@@ -393,11 +393,11 @@ class ClusterMembershipTest {
   void theDatabaseOfAJoinComesBackWhenItFails() throws IOException {
     Files.writeString(root.resolve("db/config.db"), "mine");
     Path backup = files.backupFor(Instant.EPOCH);
-    files.putDatabaseAway(backup);
+    files.moveDatabaseToBackup(backup);
     assertThat(root.resolve("db/config.db")).doesNotExist();
     Files.writeString(root.resolve("db/config.db"), "half");
     Files.writeString(root.resolve("db/config.db-wal"), "half");
-    files.bringDatabaseBack(backup);
+    files.restoreDatabase(backup);
     assertThat(root.resolve("db/config.db")).hasContent("mine");
     assertThat(root.resolve("db/config.db-wal")).doesNotExist();
   }

@@ -60,13 +60,13 @@ class ClusterKeysTest {
     assertThat(keys.ensure(NODE, ADDRESSES, Instant.now())).isEmpty();
 
     X509Certificate certificate = keys.readCertificate(NODE);
-    certificate.verify(keys.readAuthorityCertificate().getPublicKey());
+    certificate.verify(keys.readCaCertificate().getPublicKey());
     assertThat(CertificateNames.of(certificate))
         .contains("node1", "localhost", "127.0.0.1", "10.70.3.1", "fd00:0:0:0:0:0:0:1");
     assertThat(Fingerprint.of(certificate).value()).hasSize(95);
 
-    assertThat(keys.isAuthorityDue(Instant.now().plus(Duration.ofDays(2700)))).isFalse();
-    assertThat(keys.isAuthorityDue(Instant.now().plus(Duration.ofDays(2800)))).isTrue();
+    assertThat(keys.isCaRenewalDue(Instant.now().plus(Duration.ofDays(2700)))).isFalse();
+    assertThat(keys.isCaRenewalDue(Instant.now().plus(Duration.ofDays(2800)))).isTrue();
 
     // A new address, or the end near: another certificate of the same authority.
     assertThat(keys.ensure(NODE, List.of("10.70.3.9"), Instant.now())).isNotEmpty();
@@ -111,7 +111,7 @@ class ClusterKeysTest {
 
     assertThat(Files.readSymbolicLink(etcPve)).as("it has joined").isEqualTo(cluster);
     assertThat(before).hasSize(7).allSatisfy((file, text) -> assertThat(file).hasContent(text));
-    keys.readCertificate(NODE).verify(keys.readAuthorityCertificate().getPublicKey());
+    keys.readCertificate(NODE).verify(keys.readCaCertificate().getPublicKey());
   }
 
   @Test

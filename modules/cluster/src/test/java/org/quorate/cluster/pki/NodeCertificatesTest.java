@@ -40,13 +40,13 @@ class NodeCertificatesTest {
     company.ensure(new NodeName("www"), List.of("192.0.2.1"), Instant.now());
     bought =
         Files.readString(company.certificate(new NodeName("www")))
-            + Files.readString(company.authorityCertificate());
+            + Files.readString(company.caCertificate());
     itsKey = Files.readString(company.key(new NodeName("www")));
   }
 
   @AfterEach
   void asItWas() throws IOException {
-    certificates.removeOwn();
+    certificates.removeCustom();
   }
 
   private static String why(Refused refusal) {
@@ -74,18 +74,18 @@ class NodeCertificatesTest {
   @Test
   void oneOfYourOwnIsTakenReplacedAndRemoved() throws IOException {
     Map<String, Object> row =
-        certificates.take(bought.replace("\n", "\r\n"), Optional.of(itsKey), false);
+        certificates.installCustom(bought.replace("\n", "\r\n"), Optional.of(itsKey), false);
     assertThat(row).containsEntry("filename", "pveproxy-ssl.pem");
     assertThat(String.valueOf(row.get("subject"))).contains("/CN=www");
-    assertThat(keys.ownCertificate(NODE))
+    assertThat(keys.customCertificate(NODE))
         .hasValueSatisfying(own -> assertThat(own.chain()).hasSize(2));
     assertThat(certificates.all()).hasSize(3).last().isEqualTo(row);
 
-    assertThatThrownBy(() -> certificates.take(bought, Optional.empty(), false))
+    assertThatThrownBy(() -> certificates.installCustom(bought, Optional.empty(), false))
         .isInstanceOfSatisfying(Refused.class, no -> assertThat(why(no)).contains("force"));
-    assertThat(certificates.take(bought, Optional.empty(), true)).isEqualTo(row);
+    assertThat(certificates.installCustom(bought, Optional.empty(), true)).isEqualTo(row);
 
-    certificates.removeOwn();
+    certificates.removeCustom();
     assertThat(certificates.all()).hasSize(2);
     assertThat(keys.readShownCertificate(NODE)).isEqualTo(keys.readCertificate(NODE));
   }
@@ -93,13 +93,13 @@ class NodeCertificatesTest {
   @Test
   void whatDoesNotFitChangesNothing() throws IOException {
     String otherKey = Files.readString(keys.key(NODE));
-    assertThatThrownBy(() -> certificates.take(bought, Optional.of(otherKey), false))
+    assertThatThrownBy(() -> certificates.installCustom(bought, Optional.of(otherKey), false))
         .isInstanceOfSatisfying(
             Refused.class, no -> assertThat(why(no)).contains("key=").contains("another one's"));
-    assertThatThrownBy(() -> certificates.take(bought, Optional.empty(), false))
+    assertThatThrownBy(() -> certificates.installCustom(bought, Optional.empty(), false))
         .isInstanceOfSatisfying(
             Refused.class, no -> assertThat(why(no)).contains("no key for it yet"));
-    assertThatThrownBy(() -> certificates.take("nothing", Optional.of(itsKey), false))
+    assertThatThrownBy(() -> certificates.installCustom("nothing", Optional.of(itsKey), false))
         .isInstanceOfSatisfying(
             Refused.class, no -> assertThat(why(no)).contains("holds no certificate"));
     assertThat(certificates.all()).hasSize(2);

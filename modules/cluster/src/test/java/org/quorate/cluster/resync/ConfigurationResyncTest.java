@@ -31,8 +31,8 @@ import org.quorate.model.NodeName;
 /** node3 was off while the cluster changed its corosync.conf; the others' answers are faked. */
 class ConfigurationResyncTest {
   private static final NodeName NODE3 = new NodeName("node3");
-  private static final long LATER = ConfigurationResync.PATIENCE.toMillis();
-  private static final long AGAIN = ConfigurationResync.ASK_EVERY.toMillis();
+  private static final long LATER = ConfigurationResync.GRACE_PERIOD.toMillis();
+  private static final long AGAIN = ConfigurationResync.QUERY_INTERVAL.toMillis();
 
   private static final CorosyncConf THREE = with(with(one(), 2), 3);
   private static final CorosyncConf FOUR = with(THREE, 4);
@@ -47,14 +47,14 @@ class ConfigurationResyncTest {
   private final List<String> asked = Collections.synchronizedList(new ArrayList<>());
   private boolean quorate;
   private ClusterFiles files;
-  private IsolationReason outside;
+  private IsolationReason isolation;
   private ConfigurationResync renewal;
 
   @BeforeEach
   void aNodeWithTheOldConfiguration() throws IOException {
     files = new ClusterFiles(root.resolve("pve"), root.resolve("corosync"), root.resolve("db"));
     files.writeLocal(THREE.bytes(), new byte[] {1});
-    outside = new IsolationReason(root);
+    isolation = new IsolationReason(root);
     ClusterState state = new ClusterState(this::info, () -> quorate);
     renewal = new ConfigurationResync(files, host, state, this::ask, root);
   }
@@ -89,16 +89,16 @@ class ConfigurationResyncTest {
   @Test
   void theNewerConfigurationIsTakenOverAndTheOldOneKept() throws Exception {
     answers.put("10.0.0.1", member(1, FOUR));
-    renewal.look(0);
-    renewal.look(LATER - 1);
+    renewal.check(0);
+    renewal.check(LATER - 1);
     assertThat(asked).as("a Corosync that is just joining needs a moment").isEmpty();
-    renewal.look(LATER);
+    renewal.check(LATER);
     assertThat(files.localConf()).hasBinaryContent(FOUR.bytes());
     assertThat(root.resolve("corosync/corosync.conf.version-3")).hasBinaryContent(THREE.bytes());
     assertThat(host.services).containsExactly("restart corosync");
     assertThat(asked).as("whom only the newer one names").contains("node4@10.0.0.4");
 
-    renewal.look(LATER + AGAIN);
+    renewal.check(LATER + AGAIN);
     assertThat(host.services).as("there is nothing newer now").containsExactly("restart corosync");
   }
 
@@ -106,10 +106,10 @@ class ConfigurationResyncTest {
   void aCorosyncThatCannotBeStartedIsNoReasonToAskWithoutPause() throws Exception {
     answers.put("10.0.0.1", member(1, FOUR));
     host.corosyncStarts = false;
-    renewal.look(0);
-    renewal.look(LATER);
+    renewal.check(0);
+    renewal.check(LATER);
     int questions = asked.size();
-    renewal.look(LATER + 1);
+    renewal.check(LATER + 1);
     assertThat(asked).hasSize(questions);
     assertThat(files.localConf()).hasBinaryContent(FOUR.bytes());
   }
@@ -117,8 +117,8 @@ class ConfigurationResyncTest {
   @Test
   void aNodeIsFoundByItsNameWhenItsAddressesChanged() throws Exception {
     answers.put("node2", member(2, FOUR));
-    renewal.look(0);
-    renewal.look(LATER);
+    renewal.check(0);
+    renewal.check(LATER);
     assertThat(asked).containsSubsequence("node2@10.0.0.2", "node2@node2");
     assertThat(files.localConf()).hasBinaryContent(FOUR.bytes());
   }
@@ -126,27 +126,27 @@ class ConfigurationResyncTest {
   @Test
   void aRemovedNodeIsToldStaysOutAndDoesNotLoop() throws Exception {
     answers.put("10.0.0.1", member(1, WITHOUT_IT));
-    renewal.look(0);
-    renewal.look(LATER);
-    assertThat(outside.why().orElseThrow())
+    renewal.check(0);
+    renewal.check(LATER);
+    assertThat(isolation.why().orElseThrow())
         .startsWith("this node was removed from the cluster 'demo': corosync.conf of this node is")
         .contains("version 3, that of node1 is 4 and does not have it", "pvecm add node1");
     assertThat(host.services).containsExactly("stop corosync");
     assertThat(files.localConf()).hasBinaryContent(THREE.bytes());
 
     int questions = asked.size();
-    renewal.look(LATER + AGAIN);
+    renewal.check(LATER + AGAIN);
     assertThat(asked).as("not asked again soon").hasSize(questions);
   }
 
   @Test
   void withQuorumNobodyIsAsked() throws Exception {
-    outside.because("of something that is over");
+    isolation.because("of something that is over");
     quorate = true;
-    renewal.look(0);
-    renewal.look(LATER);
+    renewal.check(0);
+    renewal.check(LATER);
     assertThat(asked).isEmpty();
-    assertThat(outside.why()).isEmpty();
+    assertThat(isolation.why()).isEmpty();
   }
 
   @Test
@@ -163,8 +163,8 @@ class ConfigurationResyncTest {
             "corosync_conf",
             Base64.getEncoder().encodeToString("totem {".getBytes(UTF_8))));
     answers.put("10.0.0.2", "a proxy's page");
-    renewal.look(0);
-    renewal.look(LATER);
+    renewal.check(0);
+    renewal.check(LATER);
     assertThat(files.localConf()).hasBinaryContent(THREE.bytes());
     assertThat(host.services).isEmpty();
   }

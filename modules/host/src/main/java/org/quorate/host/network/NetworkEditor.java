@@ -40,6 +40,6 @@ public final class NetworkEditor {
 
   /** Discards the staged changes. */
   public synchronized void revert() throws IOException {
-    files.forget();
+    files.discard();
   }
 }

@@ -71,13 +71,13 @@ public final class NetworkFiles {
 
   public void prepare(String text) throws IOException {
     if (text.equals(applied())) {
-      forget();
+      discard();
       return;
     }
     DurableFile.write(wanted, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  void forget() throws IOException {
+  void discard() throws IOException {
     Files.deleteIfExists(wanted);
   }
 
@@ -111,7 +111,7 @@ public final class NetworkFiles {
   }
 
   /** Whether changes are being tried, or were when the daemon ended. */
-  boolean isTrying() {
+  boolean isApplying() {
     return Files.exists(before);
   }
 
@@ -135,7 +135,7 @@ public final class NetworkFiles {
 
   /** Whether a released version crashed between the two renames of its rollback. */
   boolean isHalfRestored() {
-    return isTrying() && !Files.exists(now) && Files.exists(wanted);
+    return isApplying() && !Files.exists(now) && Files.exists(wanted);
   }
 
   private void install(Path file) throws IOException {

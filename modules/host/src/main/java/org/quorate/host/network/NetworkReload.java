@@ -29,13 +29,13 @@ public final class NetworkReload {
   public static final OperationKind KIND = OperationKind.persistent("network-reload", "testing");
 
   private static final String SUBJECT = "interfaces";
-  private static final long LOOK_MS = 500;
+  private static final long POLL_MS = 500;
 
   private final Path root;
   private final NetworkFiles files;
   private final HostCommands host;
   private final Supplier<Set<NodeName>> members;
-  private final Duration patience;
+  private final Duration rejoinLimit;
   private final Reconnection guests;
   private final Journal journal;
 
@@ -47,14 +47,14 @@ public final class NetworkReload {
 
   /**
    * @param members the nodes that this one sees, itself among them; empty without quorum
-   * @param patience how long Corosync may take to find its way again
+   * @param rejoinLimit how long Corosync may take to find its way again
    */
   public NetworkReload(
       Path root,
       NetworkFiles files,
       HostCommands host,
       Supplier<Set<NodeName>> members,
-      Duration patience,
+      Duration rejoinLimit,
       Reconnection guests,
       Journal journal) {
     this.journal = journal;
@@ -63,7 +63,7 @@ public final class NetworkReload {
     this.files = files;
     this.host = host;
     this.members = members;
-    this.patience = patience;
+    this.rejoinLimit = rejoinLimit;
   }
 
   /** Refuses where nothing can apply changes without a restart of the host. */
@@ -74,7 +74,7 @@ public final class NetworkReload {
           "changes cannot be applied while the host runs: install ifupdown2, or move"
               + " /etc/network/interfaces.new over /etc/network/interfaces and restart the host");
     }
-    if (files.isTrying()) {
+    if (files.isApplying()) {
       throw new Refused("changes of the network are being applied: wait for their task");
     }
   }
@@ -110,7 +110,7 @@ public final class NetworkReload {
       }
       throw new IOException("this node no longer saw " + lost);
     } catch (IOException | InterruptedException failed) {
-      back();
+      rollBack();
       Uninterruptible.run(() -> reconnect(log));
       log.line("the configuration from before is in place again; the changes still wait");
       throw failed;
@@ -139,8 +139,8 @@ public final class NetworkReload {
    * cut off still sees the others until Corosync has missed them.
    */
   private Set<NodeName> lost(Set<NodeName> seen) throws InterruptedException {
-    Thread.sleep(patience.dividedBy(2));
-    long end = System.nanoTime() + patience.dividedBy(2).toNanos();
+    Thread.sleep(rejoinLimit.dividedBy(2));
+    long end = System.nanoTime() + rejoinLimit.dividedBy(2).toNanos();
     while (true) {
       Set<NodeName> lost = new TreeSet<>(Comparator.comparing(NodeName::value));
       lost.addAll(seen);
@@ -148,11 +148,11 @@ public final class NetworkReload {
       if (lost.isEmpty() || System.nanoTime() > end) {
         return lost;
       }
-      Thread.sleep(LOOK_MS);
+      Thread.sleep(POLL_MS);
     }
   }
 
-  private void back() throws IOException {
+  private void rollBack() throws IOException {
     // An interrupt would abort the synced writes.
     var unused =
         Uninterruptible.get(
@@ -165,7 +165,7 @@ public final class NetworkReload {
   /** Registers the recovery, and reports a reload that an earlier daemon did not finish. */
   public void registerRecovery() {
     journal.register(KIND, (operation, log) -> recover(log));
-    if (files.isTrying()) {
+    if (files.isApplying()) {
       journal.detected(KIND.of(SUBJECT));
     }
   }
@@ -173,12 +173,12 @@ public final class NetworkReload {
   /** Keeps the new configuration if the node has quorum with it; otherwise rolls back. */
   private Recovery.Outcome recover(Progress log) throws IOException, InterruptedException {
     if (files.isHalfRestored()) {
-      back();
-    } else if (files.isTrying()) {
-      Thread.sleep(patience);
+      rollBack();
+    } else if (files.isApplying()) {
+      Thread.sleep(rejoinLimit);
       if (members.get().isEmpty()) {
         log.warn("no quorum after a change of the network: the one from before is put back");
-        back();
+        rollBack();
       } else {
         files.keep();
       }

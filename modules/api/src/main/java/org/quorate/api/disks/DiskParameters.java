@@ -8,11 +8,11 @@ import org.quorate.host.disks.DiskCleanup;
 import org.quorate.host.disks.DiskOperation;
 
 /** What may be said whenever disks become something, or stop being it. */
-final class DiskOptions {
+final class DiskParameters {
   static final Permission MAY_CREATE = withStorage("add_storage");
   static final Permission MAY_REMOVE = withStorage("cleanup-config");
 
-  private DiskOptions() {}
+  private DiskParameters() {}
 
   private static Permission withStorage(String parameter) {
     return Permission.on("/", "Sys.Modify")

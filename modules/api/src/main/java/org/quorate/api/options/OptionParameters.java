@@ -20,7 +20,7 @@ import org.quorate.model.config.PropertyString;
 import org.quorate.model.tree.TextDigest;
 
 /** Which options a file may have, and how they are shown and changed. */
-final class OptionSchema {
+final class OptionParameters {
   private static final String DELETE = "delete";
   private static final String DIGEST = "digest";
 
@@ -38,12 +38,12 @@ final class OptionSchema {
   private final Parameters.Builder parameters = Parameters.builder();
   private @Nullable Pattern families;
 
-  OptionSchema(OptionView view, OptionStore store) {
+  OptionParameters(OptionView view, OptionStore store) {
     this.view = view;
     this.store = store;
   }
 
-  OptionSchema plain(String name, Type type, String description) {
+  OptionParameters plain(String name, Type type, String description) {
     known.put(name, new Option(name, type, List.of(), true));
     parameters.optional(name, type, description);
     return this;
@@ -54,21 +54,21 @@ final class OptionSchema {
    *
    * @param parts the first may stand without its key
    */
-  OptionSchema parts(String name, String description, String... parts) {
+  OptionParameters parts(String name, String description, String... parts) {
     known.put(name, new Option(name, Type.text(4096), List.of(parts), false));
     parameters.optional(name, Type.text(4096), description);
     return this;
   }
 
   /** As {@link #parts}, shown as the text that stands in the file. */
-  OptionSchema text(String name, String description, String... parts) {
+  OptionParameters text(String name, String description, String... parts) {
     known.put(name, new Option(name, Type.text(4096), List.of(parts), true));
     parameters.optional(name, Type.text(4096), description);
     return this;
   }
 
   /** Options that are kept for others, and not looked into. */
-  OptionSchema kept(String names, String description) {
+  OptionParameters kept(String names, String description) {
     families = Pattern.compile(names);
     parameters.pattern(names, Type.text(4096), description);
     return this;
