@@ -145,7 +145,7 @@ public final class ApiDaemon implements AutoCloseable {
     node.https().keepOpen(() -> dispatcher, access.sessions(), consoles);
   }
 
-  private MethodTable table() {
+  MethodTable table() {
     return table;
   }
 

@@ -92,16 +92,10 @@ class ApiDaemonTest {
 
   @Test
   void theDaemonKeepsTheReserveOfSharedFiles() throws IOException {
-    Files.writeString(etcPve.resolve("user.cfg"), "#" + "x".repeat(970 << 10) + "\n");
+    String users = "user:anna@pve:1:0::::::\nacl:1:/:anna@pve:PVEAdmin:\n";
+    Files.writeString(etcPve.resolve("user.cfg"), users + "#" + "x".repeat(970 << 10) + "\n");
     try (ApiDaemon daemon = new ApiDaemon(settings(0))) {
-      MethodSet methods =
-          () ->
-              daemon.methods().stream()
-                  .filter(one -> one.path().equals("/nodes/{node}/qemu"))
-                  .toList();
-      MethodTable table =
-          new MethodTable(
-              List.of(methods), user -> Optional.of((path, privilege) -> !path.equals("/access")));
+      MethodTable table = daemon.table();
       Caller anna = new Caller(UserId.parse("anna@pve"), "127.0.0.1", null, null, false);
 
       assertThatThrownBy(
