@@ -43,6 +43,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.journal.Journal;
@@ -210,9 +211,9 @@ class CertificateAuthorityMethodsTest {
             "nodes/node2/pve-ssl.key")) {
       assertThat(Files.mismatch(etcPve.resolve(key), exposed.resolve(key))).as(key).isNotNegative();
     }
-    assertThatThrownBy(() -> sessions(etcPve).user(ticket)).isInstanceOf(ApiException.class);
+    assertThatThrownBy(() -> sessions(etcPve).user(ticket)).isInstanceOf(Refused.class);
     assertThatThrownBy(() -> sessions(etcPve).requireCsrf(UserId.ROOT, csrf))
-        .isInstanceOf(ApiException.class);
+        .isInstanceOf(Refused.class);
     for (NodeName owner : List.of(NODE1, NODE2)) {
       Certificate[] old = {new ClusterKeys(exposed).readCertificate(owner)};
       assertThat(nodes).noneMatch(node -> node.tls.isNode(old));

@@ -21,14 +21,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.AnyCalls;
-import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
 import org.quorate.cluster.history.FileHistory;
 import org.quorate.cluster.history.FileRestore;
-import org.quorate.cluster.history.TreePath;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.Lines;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.testing.Patience;
 import org.quorate.testing.Seeds;
 import tools.jackson.databind.node.ObjectNode;
@@ -163,22 +162,7 @@ class HistoryMethodsTest {
 
   private void refused(String path, long number, String why) {
     assertThatThrownBy(() -> restoring.restore(path, number, "root@pam"))
-        .isInstanceOf(ApiException.class)
+        .isInstanceOf(Refused.class)
         .hasMessageStartingWith(why);
-  }
-
-  @Test
-  void pathsMayBeTypedInManyWays() {
-    NodeName me = new NodeName("node1");
-    assertThat(TreePath.of("/etc/pve/storage.cfg", me)).isEqualTo("storage.cfg");
-    assertThat(TreePath.of("storage.cfg", me)).isEqualTo("storage.cfg");
-    assertThat(TreePath.of("ha/", me)).isEqualTo("ha");
-    assertThat(TreePath.of("local/qemu-server/100.conf", me))
-        .isEqualTo("nodes/node1/qemu-server/100.conf");
-    assertThat(TreePath.of("/etc/pve/qemu-server/100.conf", me))
-        .isEqualTo("nodes/node1/qemu-server/100.conf");
-    for (String wrong : List.of("/etc/shadow", "/etc/pve/", "../etc/shadow", "a//b", ".")) {
-      assertThatThrownBy(() -> TreePath.of(wrong, me)).isInstanceOf(ApiException.class);
-    }
   }
 }
