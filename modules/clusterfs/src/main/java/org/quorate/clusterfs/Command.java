@@ -65,9 +65,8 @@ public sealed interface Command {
   record KeepCopy() implements Command {}
 
   /**
-   * The {@link Persist} that follows overwrites these changes, which this node had and the cluster
-   * does not keep ({@link org.quorate.clusterfs.tree.DiscardFinder}): to be kept aside, and
-   * announced.
+   * The following {@link Persist} overwrites these local changes, which the cluster does not keep
+   * ({@link org.quorate.clusterfs.tree.DiscardFinder}): save and report them.
    */
   record Discarded(List<DiscardedFile> files) implements Command {}
 

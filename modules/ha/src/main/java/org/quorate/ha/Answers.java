@@ -53,9 +53,9 @@ public record Answers(
   }
 
   /**
-   * How asking for the lock ended.
+   * The result of the lock request.
    *
-   * @throws AnswerNeeded when it was not asked yet
+   * @throws AnswerNeeded if the lock has not been requested yet
    */
   public LockAnswer lock(LockName lock, Set<NodeName> breakIfHeldBy) {
     LockAnswer answer = locks.get(lock);
@@ -68,7 +68,7 @@ public record Answers(
   /**
    * The lines taken from {@code ha/crm_commands}.
    *
-   * @throws AnswerNeeded when they were not asked for yet
+   * @throws AnswerNeeded if they have not been requested yet
    */
   public CommandBatch takenCommands() {
     if (commands == null) {

@@ -26,9 +26,9 @@ public interface GroupEvents {
   void quorum(boolean quorate, Set<Integer> members);
 
   /**
-   * How Corosync counts now; told after every {@link #quorum}, and when it changes.
+   * Corosync's current votes; reported after every {@link #quorum}, and on change.
    *
-   * @param asked the last question before they were read; see {@link CorosyncConnections#readVotes}
+   * @param asked the last request before they were read; see {@link CorosyncConnections#readVotes}
    */
   void votes(Votes votes, long asked);
 

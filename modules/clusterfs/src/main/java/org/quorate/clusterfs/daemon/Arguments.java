@@ -31,7 +31,7 @@ sealed interface Arguments {
       """;
 
   /**
-   * Reads it.
+   * Parses the command line.
    *
    * @throws StartupFailure for an unknown option
    */

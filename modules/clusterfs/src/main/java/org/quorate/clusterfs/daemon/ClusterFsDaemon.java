@@ -62,7 +62,7 @@ public final class ClusterFsDaemon {
     return new IllegalStateException(sentence);
   }
 
-  /** The one place where everything is put together; {@link ActiveDatabase} has the inner half. */
+  /** Wires up the daemon; {@link ActiveDatabase} wires the database-dependent part. */
   private FuseMount start(ClusterFsSettings settings, boolean local)
       throws StartupFailure, IOException {
     opened(InstanceLock.claim(settings.lockFile()));

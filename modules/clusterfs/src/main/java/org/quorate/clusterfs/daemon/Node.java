@@ -9,9 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node behind the mount. It runs one {@link ActiveDatabase}, and after a failed write the next,
- * as if the daemon had been restarted. Between them the mount shows what the first one had last,
- * read-only.
+ * The node behind the mount. It runs one {@link ActiveDatabase}, and after a failed write a new
+ * one, as if the daemon had been restarted. In between, the mount shows the last state read-only.
  */
 final class Node implements Recovery.Work, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);

@@ -6,8 +6,8 @@ public sealed interface LedgerCommand {
   /**
    * Run the device's agent; answer exactly once with {@link LedgerInput.AgentAnswered}.
    *
-   * @param run unique within the ledger of one daemon's life
-   * @param timeoutMs the runner ends the agent then and answers {@link AgentOutcome#UNKNOWN}
+   * @param run unique within the ledger for the lifetime of the daemon
+   * @param timeoutMs after this the runner kills the agent and answers {@link AgentOutcome#UNKNOWN}
    */
   record RunAgent(long run, String device, FenceAction action, long timeoutMs)
       implements LedgerCommand {}

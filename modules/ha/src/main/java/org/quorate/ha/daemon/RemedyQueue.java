@@ -46,7 +46,7 @@ final class RemedyQueue {
     return all;
   }
 
-  /** The LRM carries it out. */
+  /** Marks the remedy as being executed by the LRM. */
   synchronized void take(ServiceId sid) {
     for (Given its : given.values()) {
       if (its.open.remove(sid) != null) {

@@ -83,7 +83,6 @@ public final class Explainer {
     this.facts = facts;
   }
 
-  /** Explains. */
   public static Explanation of(Situation situation, ServiceId sid, Facts facts) {
     return new Explainer(situation, sid, facts).explained();
   }

@@ -23,7 +23,7 @@ public final class ProbeText {
    */
   public record Facts(HealthCheck check, Optional<PublishedHealth> seen, long actions) {}
 
-  /** For people. */
+  /** The sentences for display. */
   static List<String> of(Facts facts, long nowSeconds) {
     HealthCheck check = facts.check();
     List<String> sentences = new ArrayList<>();

@@ -67,7 +67,7 @@ public final class DecisionLogJson {
                 ServiceId.parse(Json.text(entry, "sid")),
                 Json.text(entry, "text")));
       } catch (InvalidInput other) {
-        continue; // of a version that knows more
+        continue; // written by a newer version
       }
     }
     return past;

@@ -13,7 +13,7 @@ import org.quorate.model.ServiceId;
  * Monitors the guests of one node that have a probe. A guest that has responded once and then fails
  * a number of consecutive probes ({@code strikes}), run at increasing intervals, is restarted. If
  * restarts do not help, it is relocated. Both happen only while the {@link RemedyInhibitor} is off.
- * Only a look that ended without an answer is a strike: a look that could not be made says nothing.
+ * Only a probe that got no response is a strike: a probe that could not be made says nothing.
  *
  * <p>Every legal change of a guest ({@code HealthTransitionsTest} reads this table).
  * <em>Steady</em>: started and running here, with no operation in progress.

@@ -50,7 +50,7 @@ public record HealthCheck(
   public static final int RESTARTS_MIN = 0;
 
   /**
-   * Below {@link RemedyInhibitor#GUEST_ACTIONS_MAX}, so that the brake leaves room for the
+   * Below {@link RemedyInhibitor#GUEST_ACTIONS_MAX}, so that the brake still permits the
    * relocation.
    */
   public static final int RESTARTS_MAX = 5;

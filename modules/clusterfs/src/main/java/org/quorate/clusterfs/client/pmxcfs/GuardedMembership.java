@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the HA manager of no quorum while {@link StaleQuorumGuard} has this node wait, and writes
- * down who acts. Files are written by another thread than the one that judges, since they may take
- * long.
+ * Reports no quorum to the HA manager while {@link StaleQuorumGuard} makes this node wait, and
+ * records the active nodes. Files are written on a different thread than the deciding one, since
+ * writes may be slow.
  */
 final class GuardedMembership {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedMembership.class);
