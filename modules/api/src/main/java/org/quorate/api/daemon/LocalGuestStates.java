@@ -12,40 +12,30 @@ import org.quorate.guest.GuestStatus;
 import org.quorate.guest.runtime.MisplacedGuests;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.VmId;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads the status of this node's guests for the publisher, and records it in their metrics. */
 record LocalGuestStates(GuestDriver driver, MisplacedGuests misplaced, MetricStore history)
     implements GuestStates {
-  private static final Logger LOG = LoggerFactory.getLogger(LocalGuestStates.class);
 
   @Override
-  public Map<VmId, Map<String, Object>> now() {
+  public Map<VmId, Map<String, Object>> now() throws IOException, InterruptedException {
     Map<VmId, Map<String, Object>> out = new TreeMap<>();
-    try {
-      for (GuestStatus guest : driver.list()) {
-        if (guest.run().isEmpty() && guest.reason().isPresent()) {
-          out.put(
-              guest.vmid(),
-              Map.of("status", guest.word(), GuestState.REASON, guest.reason().get()));
-        }
-        guest
-            .run()
-            .ifPresent(
-                run -> {
-                  Map<String, Object> row = row(guest, run);
-                  out.put(guest.vmid(), row);
-                  history.guest(guest.vmid(), metrics(guest, row));
-                });
+    for (GuestStatus guest : driver.list()) {
+      if (guest.run().isEmpty() && guest.reason().isPresent()) {
+        out.put(
+            guest.vmid(), Map.of("status", guest.word(), GuestState.REASON, guest.reason().get()));
       }
-      // Whoever has their configuration must not start them while they run here.
-      misplaced.find().keySet().forEach(vmid -> out.put(vmid, Map.of("status", "running")));
-    } catch (IOException unreadable) {
-      LOG.debug("guests: {}", unreadable.getMessage());
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
+      guest
+          .run()
+          .ifPresent(
+              run -> {
+                Map<String, Object> row = row(guest, run);
+                out.put(guest.vmid(), row);
+                history.guest(guest.vmid(), metrics(guest, row));
+              });
     }
+    // Whoever has their configuration must not start them while they run here.
+    misplaced.find().keySet().forEach(vmid -> out.put(vmid, Map.of("status", "running")));
     return out;
   }
 

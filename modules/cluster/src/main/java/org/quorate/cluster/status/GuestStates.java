@@ -1,5 +1,6 @@
 package org.quorate.cluster.status;
 
+import java.io.IOException;
 import java.util.Map;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.model.VmId;
@@ -13,5 +14,5 @@ public interface GuestStates {
    * @return {@code status}, and what is known of {@code cpu} (fraction of its cores), {@code mem}
    *     (bytes), {@code uptime} (seconds), and the keys of {@link GuestState}
    */
-  Map<VmId, Map<String, Object>> now();
+  Map<VmId, Map<String, Object>> now() throws IOException, InterruptedException;
 }

@@ -17,6 +17,8 @@ import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.model.VmId;
 import org.quorate.operations.schedule.Job;
 import org.quorate.operations.schedule.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Tells the other nodes every few seconds, and at each change, how this one is. */
@@ -37,6 +39,7 @@ public final class StatusPublisher {
           Set.of("status", GuestState.QMP_STATUS),
           Set.of("status"));
 
+  private static final Logger LOG = LoggerFactory.getLogger(StatusPublisher.class);
   private static final JsonMapper JSON = JsonMapper.shared();
 
   /** What is told. */
@@ -83,16 +86,31 @@ public final class StatusPublisher {
       changed.set(false);
     }
     // All is read first: its history is kept while there is nobody to tell.
-    Map<String, byte[]> state = new LinkedHashMap<>();
-    Map<VmId, Map<String, Object>> guests = sources.guests().now();
-    state.put(PublishedStatus.GUESTS, guests(guests, false));
-    state.put(PublishedStatus.WAITING, guests(guests, true));
+    Map<String, byte[]> state = new LinkedHashMap<>(guestValues(sources.guests()));
     state.put(PublishedStatus.TASKS, JSON.writeValueAsBytes(sources.tasks().get()));
     state.put(PublishedStatus.STORAGES, JSON.writeValueAsBytes(sources.storages().get()));
     state.put(PublishedStatus.NODE, JSON.writeValueAsBytes(sources.node().get()));
     for (Map.Entry<String, byte[]> one : state.entrySet()) {
       tell(one.getKey(), one.getValue());
     }
+  }
+
+  /**
+   * The status values of the guests. If they cannot be listed, the values are empty, which removes
+   * the keys: other nodes then treat the guests as unknown, not as stopped.
+   */
+  static Map<String, byte[]> guestValues(GuestStates source) throws InterruptedException {
+    Map<String, byte[]> values = new LinkedHashMap<>();
+    try {
+      Map<VmId, Map<String, Object>> guests = source.now();
+      values.put(PublishedStatus.GUESTS, guests(guests, false));
+      values.put(PublishedStatus.WAITING, guests(guests, true));
+    } catch (IOException unreadable) {
+      LOG.debug("cannot list the guests: {}", unreadable.getMessage());
+      values.put(PublishedStatus.GUESTS, new byte[0]);
+      values.put(PublishedStatus.WAITING, new byte[0]);
+    }
+    return values;
   }
 
   private static byte[] guests(Map<VmId, Map<String, Object>> guests, boolean stopped) {
