@@ -170,7 +170,7 @@ class ArchitectureTest {
       Map.ofEntries(
           Map.entry("AgentRunner", "a fence agent has its own environment and kill sequence"),
           Map.entry("BesideCommands", "the child uses the caller's terminal"),
-          Map.entry("FolderServer", "virtiofsd outlives the daemon"),
+          Map.entry("VirtiofsDaemon", "virtiofsd outlives the daemon"),
           Map.entry("HostProgram", "qm and pct must survive a restart of quorate-ha"),
           Map.entry("IpmiSession", "ipmitool stays logged in between commands"),
           Map.entry("TerminalMode", "stty needs the caller's terminal"),

@@ -41,7 +41,7 @@ class BooleanReadingTest {
           Map.entry("storage/block/LvmActivation.java", "row["), // output of dmsetup
           Map.entry("cli/pvecm/AddCommand.java", "answer"), // typed at a prompt
           Map.entry("access/users/EntryReader.java", ""), // more spellings would grant more
-          Map.entry("guest/network/Switch.java", "filtering"), // sysfs
+          Map.entry("guest/network/Bridge.java", "filtering"), // sysfs
           Map.entry("guest/network/Topology.java", "filtering"), // sysfs
           Map.entry("guest/start/HostMemory.java", "shortage"), // a mode of the kernel
           Map.entry("model/process/OomScore.java", "oom_score_adj"), // a number

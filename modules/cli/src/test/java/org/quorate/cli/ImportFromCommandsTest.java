@@ -24,7 +24,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Page;
 import org.quorate.api.Verb;
-import org.quorate.api.qemu.GuestTraces;
+import org.quorate.api.qemu.GuestRegistrations;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.tasks.TaskMethods;
 import org.quorate.guest.GuestLocks;
@@ -66,7 +66,7 @@ class ImportFromCommandsTest {
     tasks =
         TaskList.open(NODE, dir.resolve("tasks"), InstantSource.system(), () -> {}, TaskScope.NONE);
     Guests guests = new Guests(settings, new Storages(cfg, NODE));
-    var traces = new GuestTraces(new Tree(pve, Tree.LIMIT), (file, edit) -> edit.call());
+    var traces = new GuestRegistrations(new Tree(pve, Tree.LIMIT), (file, edit) -> edit.call());
     table =
         new MethodTable(
             List.of(

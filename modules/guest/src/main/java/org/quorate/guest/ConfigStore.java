@@ -150,7 +150,7 @@ public class ConfigStore {
    * locked. So a cluster that takes no changes at the moment is asked again for a while, also when
    * the task is stopped.
    */
-  public void conclude(VmId vmid, VmConfig config) throws IOException {
+  public void writeWithRetry(VmId vmid, VmConfig config) throws IOException {
     long end = System.nanoTime() + PATIENCE.toNanos();
     Uninterruptible.run(
         () -> {
@@ -211,7 +211,7 @@ public class ConfigStore {
     boolean readOnly =
         refused instanceof AccessDeniedException
             || String.valueOf(refused.getReason()).contains("Read-only");
-    return readOnly ? new NoQuorum(vmid, refused) : refused;
+    return readOnly ? new NoQuorumException(vmid, refused) : refused;
   }
 
   private Path file(NodeName owner, VmId vmid) {

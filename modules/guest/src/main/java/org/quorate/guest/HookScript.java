@@ -21,7 +21,7 @@ import org.quorate.storage.node.Storages;
  */
 public final class HookScript {
   /** When it is run. */
-  public enum Turn {
+  public enum Phase {
     PRE_START,
     POST_START,
     PRE_STOP,
@@ -44,9 +44,9 @@ public final class HookScript {
   /**
    * Runs the script if there is one.
    *
-   * @throws IOException when it cannot be run or says no; only {@link Turn#PRE_START} heeds that
+   * @throws IOException when it cannot be run or says no; only {@link Phase#PRE_START} heeds that
    */
-  public void run(VmId vmid, VmConfig config, Turn turn, Progress progress)
+  public void run(VmId vmid, VmConfig config, Phase turn, Progress progress)
       throws IOException, InterruptedException {
     Optional<String> volume = config.get("hookscript");
     if (volume.isEmpty()) {
@@ -75,7 +75,7 @@ public final class HookScript {
   }
 
   /** As {@link #run}; what goes wrong is told and changes nothing. */
-  public void tell(VmId vmid, VmConfig config, Turn turn, Progress progress)
+  public void tell(VmId vmid, VmConfig config, Phase turn, Progress progress)
       throws InterruptedException {
     try {
       run(vmid, config, turn, progress);

@@ -3,10 +3,10 @@ package org.quorate.guest;
 import java.io.IOException;
 import java.util.Optional;
 import org.quorate.guest.blocks.Mirrors;
-import org.quorate.guest.replication.Point;
-import org.quorate.guest.replication.nodes.Arrival;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
+import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.VmId;
 
@@ -26,17 +26,17 @@ record DirectReplicas(Guests there) implements ReplicaHost {
   }
 
   @Override
-  public Holding holding(VmId guest) throws IOException {
+  public ReplicaInventory holding(VmId guest) throws IOException {
     return there.replication().holding(guest);
   }
 
   @Override
-  public Mirrors.Peer open(Arrival arrival, Optional<String> network) throws IOException {
+  public Mirrors.Peer open(SyncRequest arrival, Optional<String> network) throws IOException {
     return surely(() -> there.replication().open(arrival, network));
   }
 
   @Override
-  public void keep(VmId guest, Point point) throws IOException {
+  public void keep(VmId guest, SyncPoint point) throws IOException {
     var done =
         surely(
             () -> {
@@ -46,7 +46,7 @@ record DirectReplicas(Guests there) implements ReplicaHost {
   }
 
   @Override
-  public Holding complete(VmId guest, Point point) throws IOException {
+  public ReplicaInventory complete(VmId guest, SyncPoint point) throws IOException {
     return there.replication().complete(guest, point);
   }
 

@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
-import org.quorate.guest.replication.Basis;
 import org.quorate.guest.replication.Replica;
-import org.quorate.guest.replication.nodes.CopiedDisk;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.process.Program;
@@ -56,12 +56,12 @@ public abstract class ReplicatedGuest extends TwoNodes {
     var unused = bases(to.equals(NODE1) ? source : destination);
   }
 
-  public List<Basis> bases(Guests node) throws Exception {
+  public List<SyncBase> bases(Guests node) throws Exception {
     await()
         .atMost(LIMIT)
         .until(() -> node.replication().holding(VM).replica().phase() == Replica.Phase.NOTHING);
-    Holding holding = node.replication().holding(VM);
-    return holding.disks().stream().map(CopiedDisk::basis).toList();
+    ReplicaInventory holding = node.replication().holding(VM);
+    return holding.disks().stream().map(ReplicaDisk::basis).toList();
   }
 
   /** What the HA manager does when it gives a lost node's guest to another. */

@@ -25,9 +25,9 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.migration.nodes.StreamAddress;
-import org.quorate.guest.migration.nodes.Target;
-import org.quorate.guest.migration.nodes.Target.Resumption;
-import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.guest.migration.nodes.TargetNode.Resumption;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.start.StartObstacle;
 import org.quorate.guest.vm.Guests;
@@ -61,7 +61,7 @@ public abstract class TwoNodes {
   private Guests third;
   public final Set<NodeName> offline = new HashSet<>();
   public boolean quorate = true;
-  public final AtomicReference<Target> way = new AtomicReference<>();
+  public final AtomicReference<TargetNode> way = new AtomicReference<>();
   public final List<String> log = new ArrayList<>();
 
   public final Progress progress =
@@ -134,7 +134,7 @@ public abstract class TwoNodes {
           }
 
           @Override
-          public Target target(NodeName of) {
+          public TargetNode target(NodeName of) {
             return way.get();
           }
 
@@ -146,7 +146,7 @@ public abstract class TwoNodes {
   }
 
   /** The calls between nodes without a network. */
-  public record Direct(Guests there) implements Target {
+  public record Direct(Guests there) implements TargetNode {
     @Override
     public List<String> obstacles(VmId vmid, boolean running) throws IOException {
       return surely(() -> there.launchPlanner().obstacles(vmid, running));
@@ -163,17 +163,17 @@ public abstract class TwoNodes {
     }
 
     @Override
-    public StreamAddress prepare(Migration migration, Hardware hardware, StreamOptions options)
-        throws IOException {
+    public StreamAddress prepare(
+        Migration migration, RunningHardware hardware, StreamOptions options) throws IOException {
       return surely(() -> there.liveMigration().prepare(migration, hardware, options));
     }
 
     @Override
-    public void makeRoom(Migration migration, SortedMap<String, DiskRequest> rooms)
+    public void allocateDisks(Migration migration, SortedMap<String, DiskRequest> rooms)
         throws IOException {
       surely(
           () -> {
-            there.liveMigration().makeRoom(migration, rooms);
+            there.liveMigration().allocateDisks(migration, rooms);
             return true;
           });
     }
@@ -218,29 +218,29 @@ public abstract class TwoNodes {
   }
 
   /** The way to the target, with something that happens at a moment. */
-  public static class Disturbed implements Target {
-    private final Target way;
+  public static class Disturbed implements TargetNode {
+    private final TargetNode way;
     private final Runnable prepared;
     private final Runnable resuming;
 
-    public Disturbed(Target way, Runnable prepared, Runnable resuming) {
+    public Disturbed(TargetNode way, Runnable prepared, Runnable resuming) {
       this.way = way;
       this.prepared = prepared;
       this.resuming = resuming;
     }
 
     @Override
-    public StreamAddress prepare(Migration migration, Hardware hardware, StreamOptions options)
-        throws IOException {
+    public StreamAddress prepare(
+        Migration migration, RunningHardware hardware, StreamOptions options) throws IOException {
       StreamAddress streamAddress = way.prepare(migration, hardware, options);
       prepared.run();
       return streamAddress;
     }
 
     @Override
-    public void makeRoom(Migration migration, SortedMap<String, DiskRequest> rooms)
+    public void allocateDisks(Migration migration, SortedMap<String, DiskRequest> rooms)
         throws IOException {
-      way.makeRoom(migration, rooms);
+      way.allocateDisks(migration, rooms);
     }
 
     @Override

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import org.quorate.api.MethodSet;
 import org.quorate.api.console.ConsoleTickets;
-import org.quorate.api.qemu.ClusterNodes;
+import org.quorate.api.qemu.ClusterFsQuorum;
 import org.quorate.api.qemu.ConsoleMethods;
-import org.quorate.api.qemu.GuestTraces;
+import org.quorate.api.qemu.GuestRegistrations;
+import org.quorate.api.qemu.MigrationCluster;
 import org.quorate.api.qemu.QemuMethods;
-import org.quorate.api.qemu.QuorumNow;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.guest.GuestSettings;
@@ -36,15 +36,15 @@ final class GuestWiring {
   GuestWiring(NodeContext node, Storages storages) {
     this.node = node;
     ApiSettings api = node.settings();
-    QuorumNow quorum =
-        new QuorumNow(
+    ClusterFsQuorum quorum =
+        new ClusterFsQuorum(
             new ClusterFsClient(api.clusterFsSocket(), QUORUM_LIMIT), node.cluster(), api.etcPve());
     settings = GuestSettings.of(node.name(), api.etcPve(), api.run()).withState(api.state());
     guests =
         new Guests(
             settings,
             storages,
-            new ClusterNodes(node.cluster(), node.https(), quorum),
+            new MigrationCluster(node.cluster(), node.https(), quorum),
             quorum,
             node.journal());
   }
@@ -69,7 +69,7 @@ final class GuestWiring {
             ha,
             new Protection(node.runDirectory(), SystemCalls::bootMs)::covers,
             configs::datacenterCfg,
-            new GuestTraces(node.tree(), node.lock())),
+            new GuestRegistrations(node.tree(), node.lock())),
         new ConsoleMethods(guests, consoles));
   }
 

@@ -231,7 +231,7 @@ final class AgentCommands {
 
     try {
       return guests.agents().ask(call.vmid(), command, arguments, AgentOperations.timeout(command));
-    } catch (GuestAgent.Refusal no) {
+    } catch (GuestAgent.CommandRejected no) {
       throw ApiException.failed("the guest agent refused " + command + ": " + no.getMessage());
     } catch (AgentChannel.Busy busy) {
       throw new ApiException(503, "QEMU guest agent was not asked: " + busy.getMessage());

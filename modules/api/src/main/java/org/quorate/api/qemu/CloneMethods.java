@@ -23,10 +23,10 @@ final class CloneMethods implements MethodSet {
   private static final int MAX_DESCRIPTION = 8192;
 
   private final Guests guests;
-  private final NewInPool pools;
-  private final CopySpeed speed;
+  private final PoolPlacement pools;
+  private final BandwidthLimit speed;
 
-  CloneMethods(Guests guests, NewInPool pools, CopySpeed speed) {
+  CloneMethods(Guests guests, PoolPlacement pools, BandwidthLimit speed) {
     this.speed = speed;
     this.guests = guests;
     this.pools = pools;
@@ -39,7 +39,7 @@ final class CloneMethods implements MethodSet {
             Verb.POST,
             QemuMethods.GUEST + "/clone",
             "Copy the VM; a template's disks are linked unless told otherwise.",
-            CopySpeed.declare(NewInPool.declare(Parameters.builder()))
+            BandwidthLimit.declare(PoolPlacement.declare(Parameters.builder()))
                 .required("newid", Type.VMID, "The copy's number")
                 .optional(
                     "name",
@@ -66,8 +66,8 @@ final class CloneMethods implements MethodSet {
 
   private Object copy(Call call) throws IOException {
     VmId vmid = call.vmid();
-    Clones.Wish wish =
-        new Clones.Wish(
+    Clones.Request request =
+        new Clones.Request(
             VmId.parse(call.string("newid")),
             call.optional("name"),
             call.optional("description"),
@@ -76,20 +76,20 @@ final class CloneMethods implements MethodSet {
             call.optional("format").map(DiskFormat::parse),
             call.flag("full", false),
             call.optional("target").map(NodeName::new).filter(node -> !node.equals(call.node())));
-    wish.target().ifPresent(this::requireMember);
+    request.target().ifPresent(this::requireMember);
     requireWhole(call, vmid);
 
-    Set<StorageId> storages = guests.clones().involvedStorages(vmid, wish);
-    guests.clones().check(vmid, wish);
+    Set<StorageId> storages = guests.clones().involvedStorages(vmid, request);
+    guests.clones().check(vmid, request);
     long bytesPerSecond = speed.of(call, "clone", storages);
-    NewInPool.Placement pool = pools.wanted(call, wish.vmid());
+    PoolPlacement.Placement pool = pools.wanted(call, request.vmid());
     return call.tasks()
         .start(
             "qmclone",
             vmid.toString(),
             call.user(),
             log -> {
-              guests.clones().limited(bytesPerSecond).clone(vmid, wish, log);
+              guests.clones().limited(bytesPerSecond).clone(vmid, request, log);
               pools.put(pool, log);
             })
         .toString();

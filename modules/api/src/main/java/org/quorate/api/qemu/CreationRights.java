@@ -20,7 +20,7 @@ import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 
 /** The permission rules of the three ways to a new guest: create, restore and clone. */
-record CreationRights(Guests guests, NewInPool pools) {
+record CreationRights(Guests guests, PoolPlacement pools) {
   private static final String ALLOCATE = "VM.Allocate";
   private static final String BACKUP = "VM.Backup";
   private static final String POOL = "/pool/{pool}";

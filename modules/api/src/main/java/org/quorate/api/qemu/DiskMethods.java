@@ -33,9 +33,9 @@ final class DiskMethods implements MethodSet {
   private static final String ANY_DISK = DISK + "|unused[0-9]{1,3}";
 
   private final Guests guests;
-  private final CopySpeed speed;
+  private final BandwidthLimit speed;
 
-  DiskMethods(Guests guests, CopySpeed speed) {
+  DiskMethods(Guests guests, BandwidthLimit speed) {
     this.speed = speed;
     this.guests = guests;
   }
@@ -49,7 +49,7 @@ final class DiskMethods implements MethodSet {
             QemuMethods.GUEST + "/move_disk",
             "Move a disk to another storage, or change its format, also while the VM runs; or give"
                 + " it to another VM.",
-            CopySpeed.declare(Parameters.builder())
+            BandwidthLimit.declare(Parameters.builder())
                 .required("disk", Type.matching(ANY_DISK), "The disk's option, as scsi0")
                 .optional("storage", Type.text(100), "Where it goes")
                 .optional("format", Type.oneOf("raw", "qcow2"), "What it becomes")
@@ -168,9 +168,9 @@ final class DiskMethods implements MethodSet {
 
     guests.config(taker);
     String disk = call.string("disk");
-    var from = new Reassignment.Place(call.vmid(), disk, call.optional("digest"));
+    var from = new Reassignment.DriveSlot(call.vmid(), disk, call.optional("digest"));
     var to =
-        new Reassignment.Place(
+        new Reassignment.DriveSlot(
             taker, call.optional("target-disk").orElse(disk), call.optional("target-digest"));
     guests.config(call.vmid());
     return call.tasks()

@@ -44,7 +44,7 @@ final class FeatureMethods implements MethodSet {
     VmConfig config = guests.config(call.vmid());
     boolean has =
         switch (call.string("feature")) {
-          case "snapshot" -> guests.snapshots().arePossible(call.vmid());
+          case "snapshot" -> guests.snapshots().areSupported(call.vmid());
           case "clone" -> Clones.canLink(config, call.optional("snapname"));
           default -> Clones.canCopy(config);
         };

@@ -8,7 +8,7 @@ import org.quorate.api.Call;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.disclosure.GuestView;
-import org.quorate.guest.config.OptionCheck;
+import org.quorate.guest.config.OptionValidator;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.config.VmOption;
 import org.quorate.model.InvalidInput;
@@ -76,7 +76,7 @@ final class GuestOptions {
   private static void check(String key, String value, Map<String, String> errors) {
     try {
       if (!key.equals(CDROM)) {
-        OptionCheck.normal(key, value);
+        OptionValidator.normal(key, value);
       }
     } catch (InvalidInput refused) {
       errors.put(key, String.valueOf(refused.getMessage()));

@@ -18,14 +18,14 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.migration.Forecast;
+import org.quorate.guest.migration.MigrationForecast;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.MigrationPlan;
 import org.quorate.guest.migration.MigrationRequest;
 import org.quorate.guest.migration.MigrationRequest.HaRole;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.check.MigrationPreconditions;
-import org.quorate.guest.migration.nodes.Network;
+import org.quorate.guest.migration.nodes.Cidr;
 import org.quorate.guest.qemu.CpuBaseline;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaRequests;
@@ -262,15 +262,15 @@ final class MigrateMethods {
   }
 
   private MigrationOptions transferOptions(Call call, VmConfig config) {
-    MigrationOptions terms =
+    MigrationOptions options =
         MigrationOptions.of(
             call.integer("bwlimit", -1),
             call.optional("migration_network"),
             config,
             datacenter.get());
-    terms.network().ifPresent(Network::parse);
-    return terms
-        .encrypted(call.optional(TYPE).map("secure"::equals).orElse(terms.encrypted()))
+    options.network().ifPresent(Cidr::parse);
+    return options
+        .encrypted(call.optional(TYPE).map("secure"::equals).orElse(options.encrypted()))
         .sending(call.flag("compressed", false), call.flag("auto-converge", true));
   }
 
@@ -287,7 +287,7 @@ final class MigrateMethods {
       speeds.put("1 Gbit/s", GIGABIT);
       speeds.put("10 Gbit/s", 10 * GIGABIT);
     }
-    Forecast forecast = guests.liveMigration().forecast(vmid);
+    MigrationForecast forecast = guests.liveMigration().forecast(vmid);
     List<Map<String, Object>> times = new ArrayList<>();
     speeds.forEach(
         (speed, bytes) -> {

@@ -23,9 +23,9 @@ import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.live.LiveMigration;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.StreamAddress;
-import org.quorate.guest.migration.nodes.Target.Resumption;
-import org.quorate.guest.qemu.Arrangement;
-import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.migration.nodes.TargetNode.Resumption;
+import org.quorate.guest.qemu.DeviceTopology;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
@@ -44,7 +44,7 @@ final class MigrationTargetMethods {
 
   static final String EJECTED = "ejected";
 
-  /** The source asks again, for {@link org.quorate.guest.migration.Outgoing#PATIENCE}. */
+  /** The source asks again, for {@link org.quorate.guest.migration.OutgoingState#PATIENCE}. */
   static final int NOT_YET = 503;
 
   /** The source's offer of several connections, and the target's answer. */
@@ -102,7 +102,7 @@ final class MigrationTargetMethods {
                     "storages",
                     Type.text(8192),
                     "Where they go, unless to the storage of the same name: scsi0=fast,…"),
-            this::makeRoom),
+            this::allocateDisks),
         method(
             Verb.POST,
             INCOMING + "/open",
@@ -152,7 +152,7 @@ final class MigrationTargetMethods {
     return new Migration(call.vmid(), id(call), new NodeName(call.string("source")));
   }
 
-  private @Nullable Object makeRoom(Call call) throws IOException, InterruptedException {
+  private @Nullable Object allocateDisks(Call call) throws IOException, InterruptedException {
     Map<String, String> storages = byDisk("storages", call.optional("storages").orElse(""));
     TreeMap<String, DiskRequest> rooms = new TreeMap<>();
     byDisk("disks", call.string("disks"))
@@ -164,7 +164,7 @@ final class MigrationTargetMethods {
               Optional<StorageId> to = Optional.ofNullable(storages.get(disk)).map(StorageId::new);
               rooms.put(disk, new DiskRequest(Long.parseLong(bytes), to));
             });
-    migrations.makeRoom(migration(call), rooms);
+    migrations.allocateDisks(migration(call), rooms);
     return null;
   }
 
@@ -187,12 +187,14 @@ final class MigrationTargetMethods {
     StreamAddress streamAddress =
         migrations.prepare(
             migration,
-            new Hardware(
+            new RunningHardware(
                 call.string("machine"),
                 call.flag("kvm", false),
                 Long.parseLong(call.string("memory")),
                 mtus(call.optional("mtus").orElse("")),
-                call.optional("arrangement").map(Arrangement::parse).orElse(Arrangement.FIRST),
+                call.optional("arrangement")
+                    .map(DeviceTopology::parse)
+                    .orElse(DeviceTopology.FIRST),
                 call.optional(EJECTED)
                     .map(keys -> Set.copyOf(List.of(keys.split(","))))
                     .orElse(Set.of())),

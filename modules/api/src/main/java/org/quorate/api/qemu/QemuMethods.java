@@ -25,7 +25,7 @@ import org.quorate.api.Verb;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.config.Drive;
-import org.quorate.guest.config.Pending;
+import org.quorate.guest.config.PendingChanges;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaRequests;
@@ -52,7 +52,7 @@ public final class QemuMethods implements MethodSet {
   private final HaRequests ha;
   private final Predicate<ServiceId> protectedHere;
   private final Supplier<String> datacenter;
-  private final GuestTraces traces;
+  private final GuestRegistrations traces;
 
   /**
    * @param protectedHere whether this node's quorate-ha answers for a managed guest now
@@ -63,7 +63,7 @@ public final class QemuMethods implements MethodSet {
       HaRequests ha,
       Predicate<ServiceId> protectedHere,
       Supplier<String> datacenter,
-      GuestTraces traces) {
+      GuestRegistrations traces) {
     this.guests = guests;
     this.ha = ha;
     this.protectedHere = protectedHere;
@@ -89,8 +89,8 @@ public final class QemuMethods implements MethodSet {
     return methods;
   }
 
-  private CopySpeed speed() {
-    return new CopySpeed(guests, datacenter);
+  private BandwidthLimit speed() {
+    return new BandwidthLimit(guests, datacenter);
   }
 
   private boolean mayComeUp(VmId vmid) throws IOException {
@@ -184,7 +184,8 @@ public final class QemuMethods implements MethodSet {
             GUESTS,
             "Create a VM.",
             GuestOptions.declare(
-                    FirstRun.declare(CopySpeed.declare(NewInPool.declare(Parameters.builder())))
+                    FirstStart.declare(
+                            BandwidthLimit.declare(PoolPlacement.declare(Parameters.builder())))
                         .required("vmid", Type.VMID, "The VM's number")
                         .optional("archive", Type.text(1024), "The backup that it is made from")
                         .optional("force", Type.BOOLEAN, "Replace a VM of that number")
@@ -307,7 +308,7 @@ public final class QemuMethods implements MethodSet {
 
   private Object pending(Call call) throws IOException {
     VmConfig config = guests.config(call.vmid());
-    Pending pending = config.pending();
+    PendingChanges pending = config.pending();
     SortedMap<String, Map<String, Object>> rows = new TreeMap<>();
     config.values().forEach((key, value) -> row(rows, key).put("value", value(key, value)));
     pending.values().forEach((key, value) -> row(rows, key).put("pending", value(key, value)));
@@ -327,14 +328,14 @@ public final class QemuMethods implements MethodSet {
 
   private Object create(Call call) throws IOException {
     if (call.optional("archive").isPresent()) {
-      return new RestoreCall(guests, ha, traces.pools(), speed()).start(call);
+      return new RestoreHandler(guests, ha, traces.pools(), speed()).start(call);
     }
     VmId vmid = call.vmid();
     Map<String, String> options = GuestOptions.given(call);
 
     guests.creation().check(vmid, options);
-    FirstRun first = FirstRun.of(call);
-    NewInPool.Placement pool = traces.pools().wanted(call, vmid);
+    FirstStart first = FirstStart.of(call);
+    PoolPlacement.Placement pool = traces.pools().wanted(call, vmid);
     return call.tasks()
         .start(
             "qmcreate",

@@ -13,12 +13,12 @@ import org.quorate.api.NodeForwarder;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
 import org.quorate.guest.blocks.Mirrors;
-import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
-import org.quorate.guest.replication.nodes.Arrival;
-import org.quorate.guest.replication.nodes.CopiedDisk;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.SyncPoint;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
+import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.replication.nodes.TargetUnreachable;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
@@ -42,13 +42,13 @@ public final class RemoteReplicas implements ReplicaHost {
   }
 
   @Override
-  public Holding holding(VmId guest) throws IOException {
+  public ReplicaInventory holding(VmId guest) throws IOException {
     return holding(call(Verb.GET, guest, Map.of()));
   }
 
-  private Holding holding(Map<?, ?> answer) throws IOException {
+  private ReplicaInventory holding(Map<?, ?> answer) throws IOException {
     try {
-      return new Holding(
+      return new ReplicaInventory(
           answer.get("job") instanceof Number job ? job.intValue() : 0,
           new Replica(
               point(answer, "whole"),
@@ -61,27 +61,27 @@ public final class RemoteReplicas implements ReplicaHost {
     }
   }
 
-  private static Optional<Point> point(Map<?, ?> answer, String key) {
+  private static Optional<SyncPoint> point(Map<?, ?> answer, String key) {
     return answer.get(key) instanceof String text
         ? Optional.of(ReplicaHostMethods.point(text))
         : Optional.empty();
   }
 
-  private static List<CopiedDisk> disks(Map<?, ?> answer, String key) {
+  private static List<ReplicaDisk> disks(Map<?, ?> answer, String key) {
     return answer.get(key) instanceof List<?> rows
-        ? rows.stream().map(row -> CopiedDisk.parse(String.valueOf(row))).toList()
+        ? rows.stream().map(row -> ReplicaDisk.parse(String.valueOf(row))).toList()
         : List.of();
   }
 
   @Override
-  public Mirrors.Peer open(Arrival arrival, Optional<String> network) throws IOException {
+  public Mirrors.Peer open(SyncRequest arrival, Optional<String> network) throws IOException {
     Map<String, String> parameters = new LinkedHashMap<>();
     parameters.put("source", arrival.source().value());
     parameters.put("job", Integer.toString(arrival.job()));
     parameters.put("point", ReplicaHostMethods.text(arrival.point()));
     parameters.put(
         "disks",
-        arrival.disks().stream().map(CopiedDisk::toString).collect(Collectors.joining(",")));
+        arrival.disks().stream().map(ReplicaDisk::toString).collect(Collectors.joining(",")));
     network.ifPresent(cidr -> parameters.put("network", cidr));
     Map<?, ?> answer = call(Verb.POST, arrival.guest(), parameters);
     if (answer.get("address") instanceof String address
@@ -92,16 +92,16 @@ public final class RemoteReplicas implements ReplicaHost {
   }
 
   @Override
-  public void keep(VmId guest, Point point) throws IOException {
+  public void keep(VmId guest, SyncPoint point) throws IOException {
     var unused = end(guest, point, "0");
   }
 
   @Override
-  public Holding complete(VmId guest, Point point) throws IOException {
+  public ReplicaInventory complete(VmId guest, SyncPoint point) throws IOException {
     return holding(end(guest, point, "1"));
   }
 
-  private Map<?, ?> end(VmId guest, Point point, String complete) throws IOException {
+  private Map<?, ?> end(VmId guest, SyncPoint point, String complete) throws IOException {
     return call(
         Verb.PUT, guest, Map.of("point", ReplicaHostMethods.text(point), "complete", complete));
   }

@@ -16,10 +16,10 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.blocks.Mirrors;
-import org.quorate.guest.replication.Point;
-import org.quorate.guest.replication.nodes.Arrival;
-import org.quorate.guest.replication.nodes.CopiedDisk;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.SyncPoint;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
+import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.replication.source.Replication;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -80,19 +80,19 @@ public final class ReplicaHostMethods implements MethodSet {
   }
 
   private Object open(Call call) throws IOException, InterruptedException {
-    Arrival arrival =
-        new Arrival(
+    SyncRequest arrival =
+        new SyncRequest(
             call.vmid(),
             new NodeName(call.string("source")),
             Integer.parseInt(call.string("job")),
             point(call.string("point")),
-            Arrays.stream(call.string("disks").split(",")).map(CopiedDisk::parse).toList());
+            Arrays.stream(call.string("disks").split(",")).map(ReplicaDisk::parse).toList());
     Mirrors.Peer here = replication.open(arrival, call.optional("network"));
     return Map.of("address", here.address(), "port", here.port());
   }
 
   private @Nullable Object end(Call call) throws IOException, InterruptedException {
-    Point point = point(call.string("point"));
+    SyncPoint point = point(call.string("point"));
     if (call.flag("complete", false)) {
       return answer(replication.complete(call.vmid(), point));
     }
@@ -105,27 +105,27 @@ public final class ReplicaHostMethods implements MethodSet {
     return null;
   }
 
-  static String text(Point point) {
+  static String text(SyncPoint point) {
     return point.id() + " " + point.seconds();
   }
 
-  static Point point(String text) {
+  static SyncPoint point(String text) {
     String[] words = text.split(" ", -1);
     if (words.length != 2 || !words[1].matches("[0-9]{1,12}")) {
       throw new InvalidInput("a moment is written 'ID SECONDS'");
     }
-    return new Point(words[0], Long.parseLong(words[1]));
+    return new SyncPoint(words[0], Long.parseLong(words[1]));
   }
 
-  private static Map<String, Object> answer(Holding holding) {
+  private static Map<String, Object> answer(ReplicaInventory holding) {
     Map<String, Object> answer = new LinkedHashMap<>();
     holding.replica().whole().ifPresent(point -> answer.put("whole", text(point)));
-    Optional<Point> arriving = holding.replica().arriving();
+    Optional<SyncPoint> arriving = holding.replica().arriving();
     arriving.ifPresent(point -> answer.put("arriving", text(point)));
     answer.put("job", holding.job());
     answer.put("phase", holding.replica().phase().name());
-    answer.put("disks", holding.disks().stream().map(CopiedDisk::toString).toList());
-    answer.put("next", holding.arriving().stream().map(CopiedDisk::toString).toList());
+    answer.put("disks", holding.disks().stream().map(ReplicaDisk::toString).toList());
+    answer.put("next", holding.arriving().stream().map(ReplicaDisk::toString).toList());
     return answer;
   }
 }

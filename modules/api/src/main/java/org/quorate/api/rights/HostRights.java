@@ -7,7 +7,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Mappings;
-import org.quorate.guest.config.Randomness;
+import org.quorate.guest.config.Rng;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.PropertyString;
 
@@ -59,7 +59,7 @@ public final class HostRights {
         yield !usb.get("host").orElse("").equals("spice") && !isMapped(usb, "mapping");
       }
       case "serial" -> !value.equals("socket");
-      case "rng" -> Randomness.parse(value).source().equals("/dev/hwrng");
+      case "rng" -> Rng.parse(value).source().equals("/dev/hwrng");
       default ->
           isRootOnly(key) || Drive.of(key, value).filter(HostRights::namesHostPath).isPresent();
     };

@@ -39,8 +39,8 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.StreamAddress;
-import org.quorate.guest.migration.nodes.Target;
-import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vm.VmEvacuation;
 import org.quorate.ha.manage.commands.HaRequests;
@@ -169,15 +169,15 @@ class BulkMethodsTest {
     }
 
     @Override
-    public Target target(NodeName node) {
-      return new Target() {
+    public TargetNode target(NodeName node) {
+      return new TargetNode() {
         @Override
         public List<String> obstacles(VmId vmid, boolean running) {
           return others.getOrDefault(node, List.of());
         }
 
         @Override
-        public StreamAddress prepare(Migration m, Hardware hardware, StreamOptions options) {
+        public StreamAddress prepare(Migration m, RunningHardware hardware, StreamOptions options) {
           throw new UnsupportedOperationException();
         }
 

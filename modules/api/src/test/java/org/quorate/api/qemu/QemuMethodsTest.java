@@ -128,8 +128,9 @@ class QemuMethodsTest {
             List.of(new QemuMethods(guests, ha, answeredFor::contains, () -> "", traces())));
   }
 
-  private GuestTraces traces() {
-    return new GuestTraces(new Tree(dir.resolve("pve"), Tree.LIMIT), (file, edit) -> edit.call());
+  private GuestRegistrations traces() {
+    return new GuestRegistrations(
+        new Tree(dir.resolve("pve"), Tree.LIMIT), (file, edit) -> edit.call());
   }
 
   private @Nullable Object call(Verb verb, String path, Map<String, String> parameters) {
@@ -270,9 +271,9 @@ class QemuMethodsTest {
   @Test
   void aDiskChangesItsFormat() {
     create(Map.of("scsi0", "local:0.01"));
-    Map<String, String> wish =
+    Map<String, String> request =
         Map.of("disk", "scsi0", "storage", "local", "format", "qcow2", "delete", "1");
-    assertThat(call(Verb.POST, GUESTS + "/100/move_disk", wish)).asString().contains(":qmmove:");
+    assertThat(call(Verb.POST, GUESTS + "/100/move_disk", request)).asString().contains(":qmmove:");
     assertThat(log).last().isEqualTo("TASK OK");
     assertThat(map(GUESTS + "/100/config"))
         .containsEntry("scsi0", "local:100/vm-100-disk-1.qcow2,size=11M")

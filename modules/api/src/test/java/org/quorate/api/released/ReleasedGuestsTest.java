@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.backup.Restores;
-import org.quorate.guest.replication.Basis;
-import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
-import org.quorate.guest.replication.files.StillDisks;
-import org.quorate.guest.replication.nodes.CopiedDisk;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.SyncPoint;
+import org.quorate.guest.replication.files.StoppedDiskTracker;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -40,7 +40,7 @@ class ReleasedGuestsTest {
 
   private static final VolumeId REPLICATED_DISK = VolumeId.parse("own:201/vm-201-disk-0.qcow2");
   private static final byte[] REPLICATED_CONTENT = disk(0, 0x5a);
-  private static final Point RECOVERY_POINT = new Point("3c48b02fe27078ef", 1_798_250_965);
+  private static final SyncPoint RECOVERY_POINT = new SyncPoint("3c48b02fe27078ef", 1_798_250_965);
 
   /** Has a snapshot and a backup. */
   private static final VmId SAVED = new VmId(202);
@@ -69,7 +69,10 @@ class ReleasedGuestsTest {
     guests
         .restores()
         .restore(
-            archive, restored, new Restores.Wish(Optional.empty(), false, false), Progress.SILENT);
+            archive,
+            restored,
+            new Restores.Request(Optional.empty(), false, false),
+            Progress.SILENT);
 
     assertThat(guests.config(restored).values())
         .containsEntry("name", "snap")
@@ -104,15 +107,16 @@ class ReleasedGuestsTest {
     ReleasedNode source = ReleasedNode.unpack("node1", directory.resolve("1"));
     ReleasedNode target = ReleasedNode.unpack("node2", directory.resolve("2"));
 
-    Holding record = target.guests().replication().holding(REPLICATED);
+    ReplicaInventory record = target.guests().replication().holding(REPLICATED);
 
     assertThat(record)
         .isEqualTo(
-            new Holding(
+            new ReplicaInventory(
                 0,
                 new Replica(Optional.of(RECOVERY_POINT), Optional.empty(), Replica.Phase.NOTHING),
                 List.of(
-                    new CopiedDisk(REPLICATED_DISK, DiskFormat.QCOW2, DISK_BYTES, Basis.NOTHING)),
+                    new ReplicaDisk(
+                        REPLICATED_DISK, DiskFormat.QCOW2, DISK_BYTES, SyncBase.NOTHING)),
                 List.of()));
     ReplicaLookup lookup = source.guests().replication().catalogs().lookup();
     assertThat(lookup.of(REPLICATED, new NodeName("node1")).orElseThrow().replicas().values())
@@ -137,7 +141,7 @@ class ReleasedGuestsTest {
       guests.driver().stop(REPLICATED, false, Progress.SILENT);
     }
 
-    assertThat(guests.replication().holding(REPLICATED)).isEqualTo(Holding.NONE);
+    assertThat(guests.replication().holding(REPLICATED)).isEqualTo(ReplicaInventory.NONE);
     assertContent(node, REPLICATED_DISK, REPLICATED_CONTENT);
   }
 
@@ -145,9 +149,9 @@ class ReleasedGuestsTest {
   @Test
   void anUnchangedRawDiskIsRecognized() throws Exception {
     ReleasedNode node = ReleasedNode.unpack("node1", directory);
-    StillDisks records = new StillDisks(node.state().resolve("replicas"));
+    StoppedDiskTracker records = new StoppedDiskTracker(node.state().resolve("replicas"));
     VmId guest = new VmId(301);
-    Point point = new Point("f758bbe060767346", 1_798_251_030);
+    SyncPoint point = new SyncPoint("f758bbe060767346", 1_798_251_030);
     VolumeId volume = VolumeId.parse("both:301/vm-301-disk-0.raw");
     Path disk = directory.resolve("disk.raw");
     try (RandomAccessFile file = new RandomAccessFile(disk.toFile(), "rw")) {

@@ -15,14 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.MethodTable;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.replication.Basis;
-import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.files.ReplicaRecords;
-import org.quorate.guest.replication.nodes.Arrival;
-import org.quorate.guest.replication.nodes.CopiedDisk;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
+import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
@@ -35,10 +35,10 @@ import org.quorate.storage.node.Storages;
 class RemoteReplicasTest {
   private static final VmId VM = new VmId(100);
   private static final NodeName NODE2 = new NodeName("node2");
-  private static final Point POINT = Point.of(7, 1_766_520_000);
-  private static final CopiedDisk DISK =
-      new CopiedDisk(
-          VolumeId.parse("local:100/vm-100-disk-0.raw"), DiskFormat.RAW, 1 << 20, Basis.REST);
+  private static final SyncPoint POINT = SyncPoint.of(7, 1_766_520_000);
+  private static final ReplicaDisk DISK =
+      new ReplicaDisk(
+          VolumeId.parse("local:100/vm-100-disk-0.raw"), DiskFormat.RAW, 1 << 20, SyncBase.REST);
 
   @TempDir private Path dir;
   private ReplicaRecords holdings;
@@ -70,21 +70,21 @@ class RemoteReplicasTest {
 
   @Test
   void whatANodeHasArrivesAsItIs() throws IOException {
-    assertThat(host.holding(VM)).isEqualTo(Holding.NONE);
+    assertThat(host.holding(VM)).isEqualTo(ReplicaInventory.NONE);
     Replica resting =
-        new Replica(Optional.of(POINT), Optional.of(Point.of(8, 9)), Replica.Phase.RESTING);
-    Holding kept = new Holding(3, resting, List.of(DISK), List.of(DISK, DISK));
+        new Replica(Optional.of(POINT), Optional.of(SyncPoint.of(8, 9)), Replica.Phase.RESTING);
+    ReplicaInventory kept = new ReplicaInventory(3, resting, List.of(DISK), List.of(DISK, DISK));
     holdings.write(VM, kept);
     assertThat(host.holding(VM)).isEqualTo(kept);
     assertThat(host.complete(VM, POINT)).isEqualTo(kept);
     host.keep(VM, POINT);
     host.remove(VM);
-    assertThat(host.holding(VM)).isEqualTo(Holding.NONE);
+    assertThat(host.holding(VM)).isEqualTo(ReplicaInventory.NONE);
   }
 
   @Test
   void aGuestThatIsNotItsSourcesIsRefused() {
-    Arrival arrival = new Arrival(VM, new NodeName("node1"), 0, POINT, List.of(DISK));
+    SyncRequest arrival = new SyncRequest(VM, new NodeName("node1"), 0, POINT, List.of(DISK));
     assertThatThrownBy(() -> host.open(arrival, Optional.of("127.0.0.0/8")))
         .isInstanceOf(Refused.class)
         .hasMessageContaining("VM 100 is not on node 'node1'");

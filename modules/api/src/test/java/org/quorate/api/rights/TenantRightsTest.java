@@ -31,7 +31,7 @@ import org.quorate.api.access.AccessApi;
 import org.quorate.api.access.TestAccess;
 import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.pools.PoolMethods;
-import org.quorate.api.qemu.GuestTraces;
+import org.quorate.api.qemu.GuestRegistrations;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.guest.GuestSettings;
@@ -101,7 +101,11 @@ class TenantRightsTest {
         new MethodTable(
             List.of(
                 new QemuMethods(
-                    guests, new NotManaged(), sid -> true, () -> "", new GuestTraces(tree, lock)),
+                    guests,
+                    new NotManaged(),
+                    sid -> true,
+                    () -> "",
+                    new GuestRegistrations(tree, lock)),
                 new StorageMethods(storages, NODE, tree, lock, v -> Optional.empty()),
                 new BackupMethods(backups, storages, NODE),
                 new PoolMethods(users, new PoolEditor(users), call -> List.of()),

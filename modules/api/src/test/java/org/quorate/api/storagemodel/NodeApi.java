@@ -12,8 +12,8 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.NotManaged;
 import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.ha.HaInsightMethods;
-import org.quorate.api.qemu.ClusterNodes;
-import org.quorate.api.qemu.GuestTraces;
+import org.quorate.api.qemu.GuestRegistrations;
+import org.quorate.api.qemu.MigrationCluster;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.replication.ManualScheduler;
 import org.quorate.api.replication.NodeReplicationMethods;
@@ -64,7 +64,8 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
     ClusterView view = view(daemon, cluster);
     Quorum quorum = Quorum.of(() -> view.info().quorate());
     Storages storages = new Storages(cluster.storageCfg(daemon.node()), node);
-    Guests guests = new Guests(settings, storages, new ClusterNodes(view, daemon, quorum), quorum);
+    Guests guests =
+        new Guests(settings, storages, new MigrationCluster(view, daemon, quorum), quorum);
     Tree tree = new Tree(etcPve, Tree.LIMIT);
     FileLock lock = cluster.fileLock();
     GuestConfigs configs = new GuestConfigs(etcPve);
@@ -96,7 +97,7 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
                 new NotManaged(),
                 sid -> true,
                 configs::datacenterCfg,
-                new GuestTraces(tree, lock)),
+                new GuestRegistrations(tree, lock)),
             new BackupMethods(backups, storages, node),
             new ReplicationMethods(new ReplicationConfig(jobFile, places(guests))),
             new NodeReplicationMethods(jobs),

@@ -55,7 +55,7 @@ public final class GuestAgent {
   private GuestAgent() {}
 
   /** What is done on a channel while it lasts. */
-  private interface Talk<T> {
+  private interface Conversation<T> {
     T with(SocketChannel channel) throws IOException;
   }
 
@@ -81,7 +81,7 @@ public final class GuestAgent {
    *
    * @param command as the protocol names it, {@code guest-get-osinfo}
    * @return its answer as maps, lists, texts and numbers
-   * @throws Refusal when the agent says no
+   * @throws CommandRejected when the agent says no
    * @throws IOException when nobody listens, or no answer comes within the limit
    */
   public static Object ask(Path socket, String command, Map<String, ?> arguments, Duration limit)
@@ -113,7 +113,7 @@ public final class GuestAgent {
       throw new IOException("the guest agent's answer cannot be read", garbled);
     }
     if (read.get("error") instanceof Map<?, ?> error) {
-      throw new Refusal(String.valueOf(error.get("desc")));
+      throw new CommandRejected(String.valueOf(error.get("desc")));
     }
     Object result = read.get("return");
     return result == null ? Map.of() : result;
@@ -149,15 +149,16 @@ public final class GuestAgent {
   }
 
   /** The agent answered that it did not do it. */
-  public static final class Refusal extends IOException {
+  public static final class CommandRejected extends IOException {
     private static final long serialVersionUID = 1L;
 
-    Refusal(String message) {
+    CommandRejected(String message) {
       super(message);
     }
   }
 
-  private static <T> T within(Path socket, Duration limit, Talk<T> talk) throws IOException {
+  private static <T> T within(Path socket, Duration limit, Conversation<T> talk)
+      throws IOException {
     long end = System.nanoTime() + limit.toNanos();
     try (SocketChannel channel = LocalSocket.connect(socket, limit)) {
       CompletableFuture<Void> ended = new CompletableFuture<>();

@@ -24,9 +24,9 @@ import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.BlockLayer;
+import org.quorate.guest.blocks.CompressedCopy;
 import org.quorate.guest.blocks.DurableWrites;
-import org.quorate.guest.blocks.PackedCopy;
 import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.config.Drive;
@@ -108,7 +108,7 @@ public final class Backups {
    * @param compression {@code zstd} or {@code zlib}; empty for none
    * @param bytesPerSecond at most; 0 for no limit
    */
-  public record Wish(StorageId storage, String compression, long bytesPerSecond) {}
+  public record Request(StorageId storage, String compression, long bytesPerSecond) {}
 
   /** A disk that is saved. */
   private record Disk(String key, Volume volume, Image image, boolean seen) {}
@@ -118,20 +118,20 @@ public final class Backups {
    *
    * @param now on this node's clock; names the backup
    */
-  public VolumeId take(VmId vmid, Wish wish, LocalDateTime now, Progress progress)
+  public VolumeId take(VmId vmid, Request request, LocalDateTime now, Progress progress)
       throws IOException, InterruptedException {
-    DirectoryFiles files = storages.files(wish.storage());
+    DirectoryFiles files = storages.files(request.storage());
     Running backup = lock(vmid);
     VmConfig config = backup.config;
     try {
-      String name = freeName(files, wish.storage(), vmid, now);
+      String name = freeName(files, request.storage(), vmid, now);
       try (PartialFile archive = files.receive(Content.BACKUP, name);
           FileChannel channel =
               FileChannel.open(archive.path(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
         progress.line("creating archive '" + archive.id() + "'");
         var writer = new BackupArchive.Writer(channel, now.toEpochSecond(ZoneOffset.UTC));
         writer.config(saved(config));
-        save(vmid, config, wish, new Target(writer, archive.path(), files, name), progress);
+        save(vmid, config, request, new Target(writer, archive.path(), files, name), progress);
         writer.finish(BackupVerification.reporting("computing the digest of", progress));
         archive.keep();
         // Older backups may be pruned next, so the new name has to be durable too.
@@ -230,32 +230,33 @@ public final class Backups {
               .orElseThrow(() -> new Refused(drive.key() + ": '" + id + "' does not exist"));
       new VolumeChains(storages).require(VolumeChains.Operation.BACK_UP, id);
       progress.line("include disk '" + drive.key() + "' '" + id + "' " + volume.size());
-      disks.add(new Disk(drive.key(), volume, storages.open(id), drive.bus().isGuests()));
+      disks.add(new Disk(drive.key(), volume, storages.open(id), drive.bus().isVisibleToGuest()));
     }
     return disks;
   }
 
-  private void save(VmId vmid, VmConfig config, Wish wish, Target target, Progress progress)
+  private void save(VmId vmid, VmConfig config, Request request, Target target, Progress progress)
       throws IOException, InterruptedException {
     List<Disk> disks = disks(config, progress);
     Map<String, PartialFile> aside = new HashMap<>();
     try (StorageDaemon daemon = StorageDaemon.start(settings.run())) {
       if (processes.find(vmid).isEmpty()) {
         for (Disk disk : disks) {
-          write(daemon.blocks(), opened(daemon, disk, disk.image()), disk, wish, target, progress);
+          write(
+              daemon.blocks(), opened(daemon, disk, disk.image()), disk, request, target, progress);
         }
         return;
       }
       for (Disk disk : disks) {
         aside.put(disk.key(), target.files().receive(Content.BACKUP, target.name()));
       }
-      Blocks blocks = processes.blocks(vmid);
+      BlockLayer blocks = processes.blocks(vmid);
       try (PointInTimeView moment = PointInTimeView.prepare(blocks, drives(disks, aside))) {
         take(moment, vmid, config, disks, aside, progress);
         for (Disk disk : disks) {
           if (disk.seen()) {
             try {
-              write(blocks, moment.node(disk.key()), disk, wish, target, progress);
+              write(blocks, moment.node(disk.key()), disk, request, target, progress);
             } catch (IOException failed) {
               throw moment.explain(failed);
             }
@@ -265,7 +266,7 @@ public final class Backups {
                 daemon.blocks(),
                 opened(daemon, disk, disk.image().copiedTo(copy)),
                 disk,
-                wish,
+                request,
                 target,
                 progress);
           }
@@ -343,10 +344,10 @@ public final class Backups {
   }
 
   private static void write(
-      Blocks blocks, String node, Disk disk, Wish wish, Target target, Progress progress)
+      BlockLayer blocks, String node, Disk disk, Request request, Target target, Progress progress)
       throws IOException, InterruptedException {
     IntConsumer percent = DiskCopy.percent(disk.key(), progress);
-    new PackedCopy(blocks, target.file(), wish.compression(), wish.bytesPerSecond())
+    new CompressedCopy(blocks, target.file(), request.compression(), request.bytesPerSecond())
         .write(node, disk.volume().size().bytes(), target.writer().begin(), percent);
     target.writer().end(disk.key());
   }
@@ -361,8 +362,8 @@ public final class Backups {
       }
       if (store.read(vmid).filter(Backups::isLocked).isPresent()) {
         if (processes.find(vmid).isPresent()) {
-          Blocks blocks = processes.blocks(vmid);
-          PackedCopy.release(blocks);
+          BlockLayer blocks = processes.blocks(vmid);
+          CompressedCopy.release(blocks);
           PointInTimeView.release(blocks);
         }
         unlock(vmid);

@@ -143,7 +143,7 @@ public final class Restores {
    * @param replace whether a guest of that number may be there, whose disks go then
    * @param renewed whether it gets addresses and identities of its own
    */
-  public record Wish(Optional<StorageId> storage, boolean replace, boolean renewed) {}
+  public record Request(Optional<StorageId> storage, boolean replace, boolean renewed) {}
 
   /** Where a backup lies on this node. */
   public Path file(VolumeId backup) throws IOException {
@@ -160,21 +160,21 @@ public final class Restores {
   }
 
   /** Refuses what {@link #restore} would refuse, as far as that needs no reading of disks. */
-  public void check(Path archive, VmId vmid, Wish wish) throws IOException {
+  public void check(Path archive, VmId vmid, Request request) throws IOException {
     var readable = config(archive);
     BackupVerification.requireValidDisks(archive);
-    if (wish.storage().isPresent()) {
-      storages.requireImages(wish.storage().get());
+    if (request.storage().isPresent()) {
+      storages.requireImages(request.storage().get());
     }
     if (store.everywhere().containsKey(vmid)) {
-      if (!wish.replace()) {
+      if (!request.replace()) {
         throw new Refused(
             "VM " + vmid + " already exists: choose another number, or --force 1 to replace it");
       }
       VmConfig there = store.require(vmid);
       ConfigLock.requireUnlocked(vmid, there, false);
       GuestRemoval.requireUnprotected(vmid, there, "replace");
-      guestDisks.requireNoNeed(GuestDisks.owned(vmid, there));
+      guestDisks.requireNoDependents(GuestDisks.owned(vmid, there));
       if (processes.find(vmid).isPresent()) {
         throw new Refused("VM " + vmid + " is running: shut it down to replace it");
       }
@@ -185,19 +185,19 @@ public final class Restores {
    * Verifies the archive and creates the guest. An existing guest is changed only after all new
    * disks are durable; if the restore fails before that, it stays as it was.
    */
-  public void restore(Path archive, VmId vmid, Wish wish, Progress progress)
+  public void restore(Path archive, VmId vmid, Request request, Progress progress)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
-      check(archive, vmid, wish);
+      check(archive, vmid, request);
       try {
-        restoreLocked(archive, vmid, wish, progress);
+        restoreLocked(archive, vmid, request, progress);
       } finally {
         activeVolumes.release(vmid);
       }
     }
   }
 
-  private void restoreLocked(Path archive, VmId vmid, Wish wish, Progress progress)
+  private void restoreLocked(Path archive, VmId vmid, Request request, Progress progress)
       throws IOException, InterruptedException {
     Optional<VmConfig> before = store.read(vmid);
     ReplacedGuest old = new ReplacedGuest(diskSnapshots, vmid, before.orElseGet(VmConfig::empty));
@@ -207,7 +207,7 @@ public final class Restores {
     try {
       FileVersion verified = FileVersion.of(archive);
       progress.line("archive: " + BackupVerification.verify(archive, progress).text());
-      VmConfig config = restored(archive, vmid, wish, old, allocated, progress);
+      VmConfig config = restored(archive, vmid, request, old, allocated, progress);
       replaced = old.replacedBy(BackupArchive.entries(archive), config);
       if (!FileVersion.of(archive).equals(verified)) {
         throw new IOException(
@@ -262,7 +262,12 @@ public final class Restores {
   }
 
   private VmConfig restored(
-      Path archive, VmId vmid, Wish wish, ReplacedGuest old, NewDisks allocated, Progress progress)
+      Path archive,
+      VmId vmid,
+      Request request,
+      ReplacedGuest old,
+      NewDisks allocated,
+      Progress progress)
       throws IOException, InterruptedException {
     VmConfig saved = config(archive);
     saved.problems().forEach(problem -> progress.warn("its configuration: " + problem));
@@ -278,7 +283,7 @@ public final class Restores {
       BackupArchive.Entry entry = disks.get(drive.key());
       Optional<VolumeId> was = drive.volume();
       if (drive.isSeed()) {
-        StorageId storage = target(drive.key(), was.orElseThrow(), wish);
+        StorageId storage = target(drive.key(), was.orElseThrow(), request);
         DiskFormat format = storages.format(storage, DirectoryLayout.format(was.orElseThrow()));
         Volume seed = storages.seed(storage, vmid, format, Drive.SEED_SIZE);
         if (!old.volumes().contains(seed.id())) {
@@ -286,7 +291,7 @@ public final class Restores {
         }
         values.put(drive.key(), drive.allocated(seed.id(), seed.size()).toString());
       } else if (entry != null && was.isPresent()) {
-        StorageId storage = target(drive.key(), was.get(), wish);
+        StorageId storage = target(drive.key(), was.get(), request);
         Volume made = disk(archive, entry, drive, vmid, storage, allocated, progress);
         values.put(drive.key(), drive.allocated(made.id(), made.size()).toString());
       } else if (!drive.cdrom() && (was.isEmpty() || !old.hasExcluded(drive.key(), was.get()))) {
@@ -296,7 +301,7 @@ public final class Restores {
       }
     }
     Optional<String> generation = saved.get("vmgenid");
-    if (wish.renewed()) {
+    if (request.renewed()) {
       Clones.renew(settings, values);
     }
     // The guest's operating system learns from a new generation ID that it went back in time.
@@ -310,8 +315,8 @@ public final class Restores {
     return restored;
   }
 
-  private StorageId target(String key, VolumeId was, Wish wish) throws IOException {
-    StorageId storage = wish.storage().orElse(was.storage());
+  private StorageId target(String key, VolumeId was, Request request) throws IOException {
+    StorageId storage = request.storage().orElse(was.storage());
     try {
       storages.requireImages(storage);
       return storage;
@@ -347,10 +352,11 @@ public final class Restores {
   }
 
   /** The storages that a restore writes to. */
-  public static Set<StorageId> targetStorages(VmConfig saved, Wish wish) {
+  public static Set<StorageId> targetStorages(VmConfig saved, Request request) {
     Set<StorageId> targets = new LinkedHashSet<>();
     for (Drive drive : Drive.in(saved.values())) {
-      Optional<StorageId> storage = wish.storage().or(() -> drive.volume().map(VolumeId::storage));
+      Optional<StorageId> storage =
+          request.storage().or(() -> drive.volume().map(VolumeId::storage));
       if (!drive.cdrom() && storage.isPresent()) {
         targets.add(storage.get());
       }

@@ -12,9 +12,9 @@ import tools.jackson.databind.JsonNode;
 public final class Bitmaps {
   static final int GRANULARITY = 1 << 16;
 
-  private final Blocks blocks;
+  private final BlockLayer blocks;
 
-  public Bitmaps(Blocks blocks) {
+  public Bitmaps(BlockLayer blocks) {
     this.blocks = blocks;
   }
 

@@ -119,7 +119,7 @@ public final class DurableWrites implements AutoCloseable {
    * Confirms what was written through a block node. Call it before the node is removed, and after
    * its other writers (jobs, NBD exports) have ended.
    */
-  public void confirm(Blocks blocks, String node) throws IOException, InterruptedException {
+  public void confirm(BlockLayer blocks, String node) throws IOException, InterruptedException {
     try {
       flush(blocks, node);
     } catch (IOException failed) {
@@ -134,7 +134,7 @@ public final class DurableWrites implements AutoCloseable {
    *
    * @param options with which the node was added
    */
-  public void confirmInUse(Blocks blocks, Map<String, ?> options)
+  public void confirmInUse(BlockLayer blocks, Map<String, ?> options)
       throws IOException, InterruptedException {
     try {
       blocks.execute("blockdev-reopen", Map.of("options", List.of(options)));
@@ -191,7 +191,8 @@ public final class DurableWrites implements AutoCloseable {
    * Flushes a block node that has no other writer, an NBD client too, and reads the result. QMP has
    * no command for that; a mirror job with nothing to copy flushes its target before it is ready.
    */
-  public static void flush(Blocks blocks, String node) throws IOException, InterruptedException {
+  public static void flush(BlockLayer blocks, String node)
+      throws IOException, InterruptedException {
     String name = flushName(node);
     try {
       blocks.add(Map.of("driver", "null-co", "node-name", name, "size", blocks.size(node)));
@@ -206,7 +207,8 @@ public final class DurableWrites implements AutoCloseable {
   }
 
   /** Ends a {@link #flush} of that node, also one that a killed daemon left. */
-  public static void release(Blocks blocks, String node) throws IOException, InterruptedException {
+  public static void release(BlockLayer blocks, String node)
+      throws IOException, InterruptedException {
     blocks.cancel(flushName(node) + "-job");
     blocks.remove(flushName(node));
   }

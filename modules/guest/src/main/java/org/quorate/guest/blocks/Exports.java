@@ -11,9 +11,9 @@ public final class Exports {
 
   private static final int LAST_PORT = 60_100;
 
-  private final Blocks blocks;
+  private final BlockLayer blocks;
 
-  public Exports(Blocks blocks) {
+  public Exports(BlockLayer blocks) {
     this.blocks = blocks;
   }
 

@@ -37,7 +37,7 @@ final class FleecingImages {
   private static final String LIMIT = "moment-limit-";
   private static final String FILE = "moment-file-";
 
-  private final Blocks blocks;
+  private final BlockLayer blocks;
   private final CountDownLatch ended = new CountDownLatch(1);
 
   /** Where the images are and how much stays free there; filled by {@link #create}. */
@@ -46,7 +46,7 @@ final class FleecingImages {
   /** Set once by a watching thread; every copy job is cancelled from then on. */
   private volatile boolean outOfSpace;
 
-  FleecingImages(Blocks blocks) {
+  FleecingImages(BlockLayer blocks) {
     this.blocks = blocks;
   }
 
@@ -169,7 +169,8 @@ final class FleecingImages {
   }
 
   /** Removes all images among these nodes; their filters must be gone. */
-  static void release(Blocks blocks, Set<String> nodes) throws IOException, InterruptedException {
+  static void release(BlockLayer blocks, Set<String> nodes)
+      throws IOException, InterruptedException {
     for (String layer : List.of(IMAGE, LIMIT, FILE)) {
       for (String node : nodes) {
         if (node.startsWith(layer)) {

@@ -20,9 +20,9 @@ public final class Mirrors {
   private static final String NODE = "leaving-";
   private static final Duration PAUSE = Duration.ofMillis(10);
 
-  private final Blocks blocks;
+  private final BlockLayer blocks;
 
-  public Mirrors(Blocks blocks) {
+  public Mirrors(BlockLayer blocks) {
     this.blocks = blocks;
   }
 
@@ -48,10 +48,10 @@ public final class Mirrors {
   public void start(
       String drive, Peer peer, long bytesPerSecond, BooleanSupplier there, IntConsumer percent)
       throws IOException, InterruptedException {
-    PeerDisk.requireListening(peer);
-    PeerDisk copy = new PeerDisk(blocks, NODE + drive);
+    RemoteDisk.requireListening(peer);
+    RemoteDisk copy = new RemoteDisk(blocks, NODE + drive);
     copy.open(peer, drive);
-    String own = Blocks.own(drive, blocks.nodes());
+    String own = BlockLayer.own(drive, blocks.nodes());
     String target =
         peer.zeroed().contains(drive)
             ? new ZeroFilter(blocks, JOB + drive).insert(NODE + drive)
@@ -82,7 +82,7 @@ public final class Mirrors {
         blocks.execute("block-job-cancel", Map.of("device", job, "force", false));
         while (!blocks.isOver(job)) {
           if (!there.getAsBoolean()) {
-            new PeerDisk(blocks, NODE + job.substring(JOB.length())).cut();
+            new RemoteDisk(blocks, NODE + job.substring(JOB.length())).cut();
             return false;
           }
           Thread.sleep(PAUSE);
@@ -115,7 +115,7 @@ public final class Mirrors {
       do {
         Thread.sleep(PAUSE);
       } while (there.getAsBoolean());
-      new PeerDisk(blocks, node).cut();
+      new RemoteDisk(blocks, node).cut();
     } catch (InterruptedException confirmed) {
       // Nothing waits for the other side any more.
     }
@@ -126,7 +126,7 @@ public final class Mirrors {
     Set<String> nodes = blocks.nodes();
     for (String node : nodes) {
       if (node.startsWith(NODE)) {
-        new PeerDisk(blocks, node).cut();
+        new RemoteDisk(blocks, node).cut();
         blocks.cancel(JOB + node.substring(NODE.length()));
         try {
           new ZeroFilter(blocks, JOB + node.substring(NODE.length())).remove();

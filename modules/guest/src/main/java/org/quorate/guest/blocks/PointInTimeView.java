@@ -26,13 +26,13 @@ public final class PointInTimeView implements AutoCloseable {
   private static final String NODE = "moment-of-";
   private static final String FILTER = "moment-for-";
 
-  private final Blocks blocks;
+  private final BlockLayer blocks;
   private final FleecingImages images;
 
   /** The node below each drive's filter; filled by {@link #prepare}. */
   private final SortedMap<String, String> writable = new TreeMap<>();
 
-  private PointInTimeView(Blocks blocks) {
+  private PointInTimeView(BlockLayer blocks) {
     this.blocks = blocks;
     this.images = new FleecingImages(blocks);
   }
@@ -55,7 +55,7 @@ public final class PointInTimeView implements AutoCloseable {
    *
    * @param drives by their device's id
    */
-  public static PointInTimeView prepare(Blocks blocks, SortedMap<String, Drive> drives)
+  public static PointInTimeView prepare(BlockLayer blocks, SortedMap<String, Drive> drives)
       throws IOException, InterruptedException {
     PointInTimeView moment = new PointInTimeView(blocks);
     boolean ready = false;
@@ -76,7 +76,7 @@ public final class PointInTimeView implements AutoCloseable {
     SortedMap<String, Drive> fleeced = new TreeMap<>();
     for (Map.Entry<String, Drive> drive : drives.entrySet()) {
       String key = drive.getKey();
-      String own = Blocks.own(key, nodes);
+      String own = BlockLayer.own(key, nodes);
       if (readOnly.contains(own)) {
         // A node of its own, so that a copy's filter and bitmaps disappear with it.
         blocks.add(
@@ -94,7 +94,8 @@ public final class PointInTimeView implements AutoCloseable {
   }
 
   /** The nodes that QEMU has opened read-only. */
-  public static Set<String> readOnlyNodes(Blocks blocks) throws IOException, InterruptedException {
+  public static Set<String> readOnlyNodes(BlockLayer blocks)
+      throws IOException, InterruptedException {
     Set<String> names = new HashSet<>();
     for (JsonNode node : blocks.execute("query-named-block-nodes", Map.of("flat", true))) {
       if (node.path("ro").asBoolean(false)) {
@@ -127,11 +128,11 @@ public final class PointInTimeView implements AutoCloseable {
       if (bitmap == null) {
         blocks.add(filter);
       } else {
-        filter.put("bitmap", Map.of("node", Blocks.own(key, nodes), "name", bitmap));
+        filter.put("bitmap", Map.of("node", BlockLayer.own(key, nodes), "name", bitmap));
         selective.put(key, filter);
       }
     }
-    blocks.whileStill(
+    blocks.whilePaused(
         () -> {
           // A filter copies its bitmap when it is created, so no write may come in between.
           for (Map<String, Object> filter : selective.values()) {
@@ -195,12 +196,12 @@ public final class PointInTimeView implements AutoCloseable {
   }
 
   /** Whether the guest's QEMU has nodes of a moment, taken or only prepared. */
-  public static boolean isPresent(Blocks blocks) throws IOException, InterruptedException {
+  public static boolean isPresent(BlockLayer blocks) throws IOException, InterruptedException {
     return FleecingImages.isAmong(blocks.nodes());
   }
 
   /** Removes a moment from a running guest, also one that a previous daemon left. */
-  public static void release(Blocks blocks) throws IOException, InterruptedException {
+  public static void release(BlockLayer blocks) throws IOException, InterruptedException {
     Set<String> nodes = blocks.nodes();
     for (String view : nodes) {
       if (view.startsWith(NODE)) {
@@ -211,7 +212,7 @@ public final class PointInTimeView implements AutoCloseable {
       if (filter.startsWith(FILTER)) {
         String drive = filter.substring(FILTER.length());
         if (blocks.top(drive).filter(filter::equals).isPresent()) {
-          String own = Blocks.own(drive, nodes);
+          String own = BlockLayer.own(drive, nodes);
           blocks.use(drive, readOnlyNodes(blocks).contains(own) ? below(blocks, filter) : own);
         }
         blocks.remove(filter);
@@ -224,7 +225,7 @@ public final class PointInTimeView implements AutoCloseable {
    * The node below a filter. Earlier releases left filters on the unnamed overlay of a {@code
    * snapshot=1} drive, which only the block graph identifies.
    */
-  private static String below(Blocks blocks, String filter)
+  private static String below(BlockLayer blocks, String filter)
       throws IOException, InterruptedException {
     JsonNode graph = blocks.execute("x-debug-query-block-graph", Map.of());
     Map<Long, String> names = new HashMap<>();

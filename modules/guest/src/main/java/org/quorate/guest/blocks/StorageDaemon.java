@@ -36,9 +36,9 @@ public final class StorageDaemon implements AutoCloseable {
   private static final String PID = "pid";
 
   private final Path directory;
-  private final Blocks blocks;
+  private final BlockLayer blocks;
 
-  private StorageDaemon(Path directory, Blocks blocks) {
+  private StorageDaemon(Path directory, BlockLayer blocks) {
     this.directory = directory;
     this.blocks = blocks;
   }
@@ -67,7 +67,7 @@ public final class StorageDaemon implements AutoCloseable {
       end(directory);
       throw new IOException("qemu-storage-daemon: " + result.errors());
     }
-    return new StorageDaemon(directory, new Blocks(socket));
+    return new StorageDaemon(directory, new BlockLayer(socket));
   }
 
   /**
@@ -83,7 +83,7 @@ public final class StorageDaemon implements AutoCloseable {
     return directory.resolve(PID);
   }
 
-  public Blocks blocks() {
+  public BlockLayer blocks() {
     return blocks;
   }
 

@@ -31,14 +31,14 @@ public final class ZeroFilter {
   /** A disk that needs more, 256 MiB of tables, is copied without the filter. */
   private static final long MAX_CLUSTERS = 32 << 20;
 
-  private final Blocks blocks;
+  private final BlockLayer blocks;
   private final String node;
   private final Path tables;
 
   /**
    * @param job the id of the mirror
    */
-  public ZeroFilter(Blocks blocks, String job) {
+  public ZeroFilter(BlockLayer blocks, String job) {
     this.blocks = blocks;
     node = PREFIX + job;
     tables = blocks.beside(node);
@@ -141,7 +141,7 @@ public final class ZeroFilter {
   }
 
   /** Removes the files of a QEMU that has ended. */
-  public static void removeFiles(Blocks blocks) throws IOException {
+  public static void removeFiles(BlockLayer blocks) throws IOException {
     Path pattern = blocks.beside(PREFIX + "*");
     try (DirectoryStream<Path> files =
         Files.newDirectoryStream(

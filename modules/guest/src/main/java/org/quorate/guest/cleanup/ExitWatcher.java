@@ -20,19 +20,19 @@ public final class ExitWatcher {
   private final GuestLocker locker;
   private final QemuProcesses processes;
   private final RuntimeCleanup cleanup;
-  private final MigrationRecords marks;
+  private final MigrationRecords migrationRecords;
 
   public ExitWatcher(
       PostStopHooks postStops,
       GuestLocker locker,
       QemuProcesses processes,
       RuntimeCleanup cleanup,
-      MigrationRecords marks) {
+      MigrationRecords migrationRecords) {
     this.postStops = postStops;
     this.locker = locker;
     this.processes = processes;
     this.cleanup = cleanup;
-    this.marks = marks;
+    this.migrationRecords = migrationRecords;
   }
 
   /** Tidies up when the process has ended; returns at once. */
@@ -48,7 +48,7 @@ public final class ExitWatcher {
   private void tidyAfter(VmId vmid) {
     try (GuestLocks.Held held = locker.lock(vmid)) {
       // What is on its way is tidied up by its migration, whose mark unlocks it.
-      if (processes.find(vmid).isEmpty() && !marks.has(vmid)) {
+      if (processes.find(vmid).isEmpty() && !migrationRecords.has(vmid)) {
         cleanup.afterExit(vmid);
         log.info("VM {} ended", vmid);
         postStops.tell(vmid, new LoggedProgress(vmid));

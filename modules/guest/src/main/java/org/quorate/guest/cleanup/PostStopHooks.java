@@ -39,7 +39,7 @@ public final class PostStopHooks {
     running.remove(vmid);
     Optional<VmConfig> config = store.read(vmid); // none when it moved to another node
     if (config.isPresent()) {
-      new HookScript(storages).tell(vmid, config.get(), HookScript.Turn.POST_STOP, progress);
+      new HookScript(storages).tell(vmid, config.get(), HookScript.Phase.POST_STOP, progress);
     }
   }
 }

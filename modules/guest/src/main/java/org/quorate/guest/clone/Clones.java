@@ -146,7 +146,7 @@ public final class Clones {
    *     what differs
    * @param target the node that gets the copy; empty for this one
    */
-  public record Wish(
+  public record Request(
       VmId vmid,
       Optional<String> name,
       Optional<String> description,
@@ -156,7 +156,7 @@ public final class Clones {
       boolean full,
       Optional<NodeName> target) {
     /** One that stays on its original's node. */
-    public Wish(
+    public Request(
         VmId vmid,
         Optional<String> name,
         Optional<String> description,
@@ -174,39 +174,39 @@ public final class Clones {
           && format.isEmpty()
           && snapshot.isEmpty()
           && volume.isBase()
-          && drive.bus().isGuests();
+          && drive.bus().isVisibleToGuest();
     }
   }
 
-  /** Refuses what {@link #clone(VmId, Wish, Progress)} would refuse, without doing anything. */
-  public void check(VmId vmid, Wish wish) throws IOException {
+  /** Refuses what {@link #clone(VmId, Request, Progress)} would refuse, without doing anything. */
+  public void check(VmId vmid, Request request) throws IOException {
     VmConfig config = store.require(vmid);
     ConfigLock.requireUnlocked(vmid, config, false);
-    if (store.everywhere().containsKey(wish.vmid())) {
-      throw taken(wish.vmid());
+    if (store.everywhere().containsKey(request.vmid())) {
+      throw taken(request.vmid());
     }
     if (processes.find(vmid).isPresent()) {
       throw new Refused("VM " + vmid + " is running: shut it down to clone it");
     }
-    for (Drive drive : Drive.in(values(vmid, config, wish))) {
+    for (Drive drive : Drive.in(values(vmid, config, request))) {
       if (drive.device().isPresent() && !drive.cdrom()) {
         throw new Refused(
             drive.key() + " is a device of the host, which two VMs cannot have: remove it first");
       }
     }
-    if (wish.snapshot().isPresent()) {
-      Snapshots.requireComplete(vmid, config, wish.snapshot().get());
+    if (request.snapshot().isPresent()) {
+      Snapshots.requireComplete(vmid, config, request.snapshot().get());
     }
-    if (wish.storage().isPresent()) {
-      storages.requireImages(wish.storage().get());
+    if (request.storage().isPresent()) {
+      storages.requireImages(request.storage().get());
     }
-    if (wish.target().isPresent()) {
-      requireReachable(values(vmid, config, wish), wish, wish.target().get());
+    if (request.target().isPresent()) {
+      requireReachable(values(vmid, config, request), request, request.target().get());
     }
   }
 
   /** The copy is made here and given away whole: the other node must see its disks. */
-  private void requireReachable(SortedMap<String, String> values, Wish wish, NodeName target)
+  private void requireReachable(SortedMap<String, String> values, Request request, NodeName target)
       throws IOException {
     for (Drive drive : Drive.in(values)) {
       if (drive.volume().isEmpty()) {
@@ -214,7 +214,7 @@ public final class Clones {
       }
       boolean copied = drive.isSeed() || !drive.cdrom();
       StorageId storage =
-          wish.storage().filter(wanted -> copied).orElse(drive.volume().get().storage());
+          request.storage().filter(wanted -> copied).orElse(drive.volume().get().storage());
       StorageDefinition definition = storages.definition(storage);
       if (!definition.shared()) {
         throw new Refused(
@@ -235,33 +235,33 @@ public final class Clones {
     return new Refused("VM " + vmid + " already exists: choose another number");
   }
 
-  private static SortedMap<String, String> values(VmId vmid, VmConfig config, Wish wish) {
+  private static SortedMap<String, String> values(VmId vmid, VmConfig config, Request request) {
     return Snapshots.options(
-        wish.snapshot().isPresent()
-            ? Snapshots.snapshot(vmid, config, wish.snapshot().get())
+        request.snapshot().isPresent()
+            ? Snapshots.snapshot(vmid, config, request.snapshot().get())
             : config.values());
   }
 
   /** Copies a stopped guest with its disks; the copy has addresses and identities of its own. */
-  public void clone(VmId vmid, Wish wish, Progress progress)
+  public void clone(VmId vmid, Request request, Progress progress)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
-      check(vmid, wish);
+      check(vmid, request);
       VmConfig config = store.require(vmid);
-      SortedMap<String, String> values = values(vmid, config, wish);
-      NewDisks allocated = take(vmid, wish.vmid());
+      SortedMap<String, String> values = values(vmid, config, request);
+      NewDisks allocated = take(vmid, request.vmid());
       boolean done = false;
       try {
         for (Drive drive : Drive.in(values)) {
           Optional<VolumeId> volume = drive.volume();
           if (volume.isPresent() && (drive.isSeed() || !drive.cdrom())) {
-            Volume copy = copy(drive, volume.get(), wish, allocated, progress);
+            Volume copy = copy(drive, volume.get(), request, allocated, progress);
             values.put(drive.key(), drive.allocated(copy.id(), copy.size()).toString());
           }
         }
-        identify(vmid, values, wish);
+        identify(vmid, values, request);
         VmConfig made = VmConfig.empty().withValues(values);
-        allocated.name(made.withDescription(wish.description().orElse(config.description())));
+        allocated.name(made.withDescription(request.description().orElse(config.description())));
         done = true;
         allocated.keep();
       } finally {
@@ -269,10 +269,10 @@ public final class Clones {
           allocated.undo();
         }
       }
-      progress.line("VM " + wish.vmid() + " is a clone of VM " + vmid);
-      if (wish.target().isPresent()) {
-        store.handOver(wish.vmid(), wish.target().get());
-        progress.line("it is on node '" + wish.target().get() + "'");
+      progress.line("VM " + request.vmid() + " is a clone of VM " + vmid);
+      if (request.target().isPresent()) {
+        store.handOver(request.vmid(), request.target().get());
+        progress.line("it is on node '" + request.target().get() + "'");
       }
     }
   }
@@ -286,29 +286,30 @@ public final class Clones {
   }
 
   private Volume copy(
-      Drive drive, VolumeId volume, Wish wish, NewDisks allocated, Progress progress)
+      Drive drive, VolumeId volume, Request request, NewDisks allocated, Progress progress)
       throws IOException, InterruptedException {
-    StorageId target = wish.storage().orElse(volume.storage());
+    StorageId target = request.storage().orElse(volume.storage());
     if (drive.isSeed()) { // written anew at each start
-      Volume seed = storages.seed(target, wish.vmid(), DiskFormat.RAW, Drive.SEED_SIZE);
+      Volume seed = storages.seed(target, request.vmid(), DiskFormat.RAW, Drive.SEED_SIZE);
       allocated.add(seed.id());
       return seed;
     }
-    if (wish.links(drive, volume) && storages.links(target)) {
-      Volume linked = storages.link(volume, wish.vmid());
+    if (request.links(drive, volume) && storages.links(target)) {
+      Volume linked = storages.link(volume, request.vmid());
       allocated.add(linked.id());
       progress.line(drive.key() + ": '" + linked.id() + "' is a linked clone of '" + volume + "'");
       return linked;
     }
-    if (wish.snapshot().isPresent()) {
-      requireReadable(drive, volume, wish.snapshot().get());
+    if (request.snapshot().isPresent()) {
+      requireReadable(drive, volume, request.snapshot().get());
     }
-    Optional<DiskFormat> format = drive.isRawOnly() ? Optional.of(DiskFormat.RAW) : wish.format();
+    Optional<DiskFormat> format =
+        drive.isRawOnly() ? Optional.of(DiskFormat.RAW) : request.format();
     return copies.copy(
         drive.key(),
         volume,
-        wish.snapshot(),
-        wish.vmid(),
+        request.snapshot(),
+        request.vmid(),
         target,
         format,
         allocated::add,
@@ -332,10 +333,11 @@ public final class Clones {
     }
   }
 
-  private void identify(VmId vmid, SortedMap<String, String> values, Wish wish) {
+  private void identify(VmId vmid, SortedMap<String, String> values, Request request) {
     values.remove(TEMPLATE);
     values.put(
-        "name", wish.name().orElse("Copy-of-VM-" + values.getOrDefault("name", vmid.toString())));
+        "name",
+        request.name().orElse("Copy-of-VM-" + values.getOrDefault("name", vmid.toString())));
     renew(guestSettings, values);
   }
 
@@ -408,7 +410,7 @@ public final class Clones {
           }
         }
       }
-      store.conclude(vmid, done ? template : config);
+      store.writeWithRetry(vmid, done ? template : config);
     }
     progress.line("VM " + vmid + " is a template");
   }
@@ -420,7 +422,7 @@ public final class Clones {
 
   /** Whether a volume is an ordinary disk of the guest; what firmware and TPM keep is copied. */
   private static boolean isDisk(VmId vmid, Drive drive, VolumeId volume) {
-    return drive.bus().isGuests()
+    return drive.bus().isVisibleToGuest()
         && !drive.cdrom()
         && !volume.isBase()
         && volume.owner().filter(vmid::equals).isPresent();
@@ -438,10 +440,11 @@ public final class Clones {
   }
 
   /** The storages that a clone reads from and writes to. */
-  public Set<StorageId> involvedStorages(VmId vmid, Wish wish) throws IOException {
+  public Set<StorageId> involvedStorages(VmId vmid, Request request) throws IOException {
     Set<StorageId> involved = new HashSet<>();
     for (Drive drive : Drive.in(store.require(vmid).values())) {
-      Optional<StorageId> storage = wish.storage().or(() -> drive.volume().map(VolumeId::storage));
+      Optional<StorageId> storage =
+          request.storage().or(() -> drive.volume().map(VolumeId::storage));
       if (storage.isPresent() && !drive.cdrom()) {
 
         involved.add(storage.get());

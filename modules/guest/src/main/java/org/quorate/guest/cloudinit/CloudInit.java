@@ -21,7 +21,7 @@ import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.CustomCloudInit;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.hotplug.qmp.ChangingQemu;
+import org.quorate.guest.hotplug.qmp.DeviceUpdater;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
@@ -137,7 +137,7 @@ public final class CloudInit {
         return;
       }
       try (QmpClient qmp = processes.qmp(vmid)) {
-        ChangingQemu qemu = new ChangingQemu(qmp);
+        DeviceUpdater qemu = new DeviceUpdater(qmp);
         for (Drive drive : drives) {
           qemu.medium(drive.key(), Optional.empty());
         }

@@ -48,14 +48,14 @@ public record Seed(String label, SortedMap<String, String> files) {
     SortedMap<String, String> files = new TreeMap<>();
     String network =
         custom.getOrDefault(
-            "network", Json.text(NetworkText.versionOne(cards(values), resolver(values))));
+            "network", Json.text(NetworkConfig.versionOne(cards(values), resolver(values))));
     files.put("user-data", user);
     files.put("network-config", network);
     files.put("vendor-data", custom.getOrDefault("vendor", ""));
     files.put(
         "meta-data",
         custom.getOrDefault(
-            "meta", Json.text(Map.of("instance-id", Fingerprint.of(user, network, vmid)))));
+            "meta", Json.text(Map.of("instance-id", SettingsDigest.of(user, network, vmid)))));
     return new Seed("cidata", files);
   }
 
@@ -63,9 +63,9 @@ public record Seed(String label, SortedMap<String, String> files) {
       VmId vmid, SortedMap<String, String> values, Map<String, String> custom, String user) {
     SortedMap<String, String> files = new TreeMap<>();
     String network =
-        custom.getOrDefault("network", NetworkText.interfaces(cards(values), resolver(values)));
+        custom.getOrDefault("network", NetworkConfig.interfaces(cards(values), resolver(values)));
     Map<String, Object> meta = new LinkedHashMap<>();
-    meta.put("uuid", Fingerprint.of(user, network, vmid));
+    meta.put("uuid", SettingsDigest.of(user, network, vmid));
     meta.put("hostname", name(vmid, values));
     meta.put("network_config", Map.of("content_path", "/content/0000"));
     List<String> keys = keys(values);
@@ -114,8 +114,8 @@ public record Seed(String label, SortedMap<String, String> files) {
     return SshKeys.lines(values.getOrDefault("sshkeys", ""));
   }
 
-  private static NetworkText.Resolver resolver(SortedMap<String, String> values) {
-    return new NetworkText.Resolver(
+  private static NetworkConfig.Resolver resolver(SortedMap<String, String> values) {
+    return new NetworkConfig.Resolver(
         words(values.getOrDefault("nameserver", "")),
         words(values.getOrDefault("searchdomain", "")));
   }
@@ -125,9 +125,9 @@ public record Seed(String label, SortedMap<String, String> files) {
   }
 
   /** The cards in their order; one without addresses asks for them by DHCP. */
-  private static List<NetworkText.Card> cards(SortedMap<String, String> values) {
+  private static List<NetworkConfig.Nic> cards(SortedMap<String, String> values) {
     SortedMap<Integer, IpConfig> addresses = IpConfig.in(values);
-    List<NetworkText.Card> cards = new ArrayList<>();
+    List<NetworkConfig.Nic> cards = new ArrayList<>();
     for (Net net : Net.in(values)) {
       IpConfig config = addresses.getOrDefault(net.index(), IpConfig.DHCP);
       boolean none = config.ip4().isEmpty() && config.ip6().isEmpty();
@@ -135,7 +135,7 @@ public record Seed(String label, SortedMap<String, String> files) {
           .ifPresent(
               mac ->
                   cards.add(
-                      new NetworkText.Card(
+                      new NetworkConfig.Nic(
                           "eth" + net.index(), mac, none ? IpConfig.DHCP : config)));
     }
     return cards;

@@ -37,7 +37,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
     TPMSTATE;
 
     /** Whether the guest sees a drive there. */
-    public boolean isGuests() {
+    public boolean isVisibleToGuest() {
       return this != EFIDISK && this != TPMSTATE;
     }
 
@@ -97,7 +97,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
                 + "' is no device: use /dev/disk/by-id/NAME, or a volume STORAGE:NAME");
       }
     } else if (fresh.matches()) {
-      if (bus.isGuests() && properties.get(IMPORT_FROM).isEmpty()) {
+      if (bus.isVisibleToGuest() && properties.get(IMPORT_FROM).isEmpty()) {
         DiskSize.gibibytes(fresh.group(2));
       }
       var unused = new StorageId(fresh.group(1));
@@ -153,7 +153,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
 
   /** Those of them that the guest sees. */
   public static List<Drive> seen(SortedMap<String, String> values) {
-    return in(values).stream().filter(drive -> drive.bus().isGuests()).toList();
+    return in(values).stream().filter(drive -> drive.bus().isVisibleToGuest()).toList();
   }
 
   public String key() {
@@ -179,8 +179,8 @@ public record Drive(Bus bus, int index, PropertyString properties) {
   }
 
   /** Whether what the guest writes is gone when it ends. */
-  public boolean forgets() {
-    return bus.isGuests() && !cdrom() && properties.flag("snapshot", false);
+  public boolean discardsWrites() {
+    return bus.isVisibleToGuest() && !cdrom() && properties.flag("snapshot", false);
   }
 
   /** The disk to allocate; empty when it exists or the drive is an empty CD drive. */
@@ -213,7 +213,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
         && !cdrom()
         && newDisk().isPresent()
         && fresh.matches()
-        && (Double.parseDouble(fresh.group(2)) == 0 || !bus.isGuests());
+        && (Double.parseDouble(fresh.group(2)) == 0 || !bus.isVisibleToGuest());
   }
 
   private DiskSize size(String gibibytes) {
@@ -251,7 +251,8 @@ public record Drive(Bus bus, int index, PropertyString properties) {
    */
   public static boolean isFirmwareKey(String key) {
     Matcher parts = KEY.matcher(key);
-    return parts.matches() && !Bus.valueOf(parts.group(1).toUpperCase(Locale.ROOT)).isGuests();
+    return parts.matches()
+        && !Bus.valueOf(parts.group(1).toUpperCase(Locale.ROOT)).isVisibleToGuest();
   }
 
   /** This drive with its disk allocated. */

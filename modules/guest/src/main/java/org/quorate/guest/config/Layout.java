@@ -24,7 +24,7 @@ public enum Layout {
   public static Layout of(Map<String, String> values) {
     String chosen = values.get(KEY);
     if (chosen == null) {
-      return Creation.of(values).filter(Creation::isByFirstReleases).isPresent()
+      return CreationVersion.of(values).filter(CreationVersion::isByFirstReleases).isPresent()
           ? LEGACY
           : STANDARD;
     }

@@ -128,13 +128,13 @@ public record Mappings(
   }
 
   private String directory(String key, String value) {
-    SharedFolder folder = SharedFolder.parse(key, value);
+    VirtiofsShare folder = VirtiofsShare.parse(key, value);
     String path = on(key, directories, folder.name(), "dir").getFirst().get("path").orElse("");
     if (!path.startsWith("/")) {
       throw new InvalidInput(
           key + ": mapping '" + folder.name() + "' names no directory on node '" + node + "'");
     }
-    return PropertyString.parse(value, "dirid").with(SharedFolder.PATH, path).toString();
+    return PropertyString.parse(value, "dirid").with(VirtiofsShare.PATH, path).toString();
   }
 
   private List<PropertyString> on(String key, MappingFile file, String name, String type) {
@@ -163,7 +163,7 @@ public record Mappings(
     return switch (key.replaceFirst("[0-9]+$", "")) {
       case "hostpci" -> given.get(MAPPING).map(name -> Map.entry("pci", name));
       case "usb" -> given.get(MAPPING).map(name -> Map.entry("usb", name));
-      case "virtiofs" -> Optional.of(Map.entry("dir", SharedFolder.parse(key, value).name()));
+      case "virtiofs" -> Optional.of(Map.entry("dir", VirtiofsShare.parse(key, value).name()));
       default -> Optional.empty();
     };
   }

@@ -14,7 +14,7 @@ public final class OsType {
   }
 
   /** Whether the system uses Hyper-V's synthetic timers and interrupts: Vista, 2008 and later. */
-  public static boolean knowsHyperV(Map<String, String> values) {
+  public static boolean supportsHyperV(Map<String, String> values) {
     return isWindows(values) && !BEFORE_VISTA.contains(values.get("ostype"));
   }
 }

@@ -187,7 +187,7 @@ public final class VmConfig {
     return changed;
   }
 
-  public Pending pending() {
+  public PendingChanges pending() {
     SortedMap<String, String> values =
         new TreeMap<>(section(PENDING).map(ConfigSection::values).orElseGet(TreeMap::new));
     SortedSet<String> deletes = new TreeSet<>();
@@ -204,11 +204,11 @@ public final class VmConfig {
         }
       }
     }
-    return new Pending(values, deletes, forced);
+    return new PendingChanges(values, deletes, forced);
   }
 
   /** This configuration with exactly these pending changes. */
-  public VmConfig withPending(Pending pending) {
+  public VmConfig withPending(PendingChanges pending) {
     VmConfig bare =
         new VmConfig(
             sections.stream().filter(section -> !section.name().equals(PENDING)).toList(),

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.quorate.guest.ConfigStore;
-import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.blocks.ZeroFilter;
 import org.quorate.guest.config.Drive;
@@ -47,7 +47,7 @@ public final class DiskMove {
   private final VmId vmid;
   private final Drive drive;
   private final Progress progress;
-  private final Blocks blocks;
+  private final BlockLayer blocks;
   private final String job;
   private final String fresh;
 
@@ -106,10 +106,10 @@ public final class DiskMove {
       blocks.add(BlockNode.of(drive, image, fresh));
       ZeroFilter zeros = new ZeroFilter(blocks, job);
       String first = storages.allocatesZeroed(target) ? zeros.insert(fresh) : fresh;
-      blocks.whileStill(() -> mirror(own, first, "full", bytesPerSecond));
+      blocks.whilePaused(() -> mirror(own, first, "full", bytesPerSecond));
       blocks.await(job, DiskCopy.percent(drive.key(), progress));
       if (!first.equals(fresh)) {
-        blocks.whileStill(
+        blocks.whilePaused(
             () -> {
               blocks.finishMirror(job);
               zeros.finish(fresh);
@@ -144,7 +144,7 @@ public final class DiskMove {
 
   /** Refuses a disk whose content is another one for the guest than on its volume. */
   public static void requireKept(Drive drive, String what) {
-    if (drive.forgets()) {
+    if (drive.discardsWrites()) {
       throw new Refused(drive.key() + " has snapshot=1, and the VM runs: shut it down to " + what);
     }
   }
@@ -185,7 +185,7 @@ public final class DiskMove {
       case SWITCH -> {
         return use(GuestDisks.volume(moved, drive.key()));
       }
-      case RESTORE -> store.conclude(vmid, stayed.run());
+      case RESTORE -> store.writeWithRetry(vmid, stayed.run());
       case GIVE_UP -> giveUp();
       case MOVED, STAYED, LATER -> throw new IllegalStateException("it is over");
     }
@@ -226,7 +226,7 @@ public final class DiskMove {
     try (DurableWrites writes = DurableWrites.toExisting(address)) {
       error.set(flushError(writes, node)); // most of it while the guest still runs
       if (error.get().isEmpty()) {
-        blocks.whileStill(
+        blocks.whilePaused(
             () -> {
               String last = flushError(writes, node);
               error.set(last.isEmpty() ? blocks.complete(job) : last);
@@ -251,7 +251,7 @@ public final class DiskMove {
     if (processes.find(vmid).isPresent()) {
       Uninterruptible.run(
           () -> {
-            blocks.whileStill(() -> blocks.cancel(job));
+            blocks.whilePaused(() -> blocks.cancel(job));
             new ZeroFilter(blocks, job).remove();
             blocks.remove(fresh);
           });
@@ -319,7 +319,7 @@ public final class DiskMove {
      */
     public void resolveInterrupted(VmId vmid, Consumer<String> told)
         throws IOException, InterruptedException {
-      Blocks blocks = processes.blocks(vmid);
+      BlockLayer blocks = processes.blocks(vmid);
       Set<String> jobs = blocks.jobs();
       for (Drive drive : Drive.seen(store.require(vmid).values())) {
         // A move with a filter has no job for a moment, between its two mirrors.

@@ -14,10 +14,10 @@ import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.Drive;
-import org.quorate.guest.config.Pending;
+import org.quorate.guest.config.PendingChanges;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.diskmove.Switchover;
-import org.quorate.guest.hotplug.qmp.ChangingQemu;
+import org.quorate.guest.hotplug.qmp.DeviceUpdater;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.ActiveVolumes;
@@ -165,20 +165,20 @@ public final class Disks {
       }
       if (delete) {
         Protection.requireRemovable(vmid, config, List.of(old.id()));
-        guestDisks.requireNoNeed(List.of(old.id()));
+        guestDisks.requireNoDependents(List.of(old.id()));
         storages.requireExclusive("free", old.id(), vmid);
       }
       if (running) {
         requireMovableNow(vmid, drive);
       }
-      Wish wish = new Wish(target, format, delete);
+      MoveRequest request = new MoveRequest(target, format, delete);
       NewDisks allocated = newDisksFactory.of(vmid);
       boolean done = false;
       try {
         allocated.replace(delete ? List.of(old.id()) : List.of());
         if (running) {
           moveNow(
-              vmid, config, diskMoveFactory.create(vmid, drive, progress), old, wish, allocated);
+              vmid, config, diskMoveFactory.create(vmid, drive, progress), old, request, allocated);
         } else {
           Volume fresh =
               copies.copy(
@@ -202,19 +202,24 @@ public final class Disks {
   }
 
   /** As {@link Reassignment#give}. */
-  public void give(Reassignment.Place from, Reassignment.Place to, Progress progress)
+  public void give(Reassignment.DriveSlot from, Reassignment.DriveSlot to, Progress progress)
       throws IOException, InterruptedException {
     reassignment.give(from, to, progress);
   }
 
   /** Where a disk goes, as what, and whether the old volume is freed. */
-  private record Wish(StorageId target, Optional<DiskFormat> format, boolean delete) {}
+  private record MoveRequest(StorageId target, Optional<DiskFormat> format, boolean delete) {}
 
   /** The configuration is written while both volumes are alike: whichever is used then is right. */
   private void moveNow(
-      VmId vmid, VmConfig config, DiskMove move, Volume old, Wish wish, NewDisks allocated)
+      VmId vmid,
+      VmConfig config,
+      DiskMove move,
+      Volume old,
+      MoveRequest request,
+      NewDisks allocated)
       throws IOException, InterruptedException {
-    Volume fresh = move.copy(old, wish.target(), wish.format(), bytesPerSecond, allocated);
+    Volume fresh = move.copy(old, request.target(), request.format(), bytesPerSecond, allocated);
     VmConfig moved = renamed(config, old.id(), fresh);
     Switchover end =
         move.run(Switchover.NAME, GuestDisks.withUnused(moved, old.id()), () -> config);
@@ -226,13 +231,13 @@ public final class Disks {
       throw new IOException(
           move.reason() + "; the VM writes to both volumes until this node can end the move");
     }
-    if (wish.delete()) {
+    if (request.delete()) {
       store.write(vmid, moved);
     }
   }
 
   private void requireMovableNow(VmId vmid, Drive drive) throws IOException {
-    if (!drive.bus().isGuests()) {
+    if (!drive.bus().isVisibleToGuest()) {
       throw new Refused(drive.key() + " moves only while VM " + vmid + " is shut down");
     }
   }
@@ -284,7 +289,7 @@ public final class Disks {
         throw new InvalidInput(
             key + " is " + now.size() + " large and disks only grow: give a larger size, or +SIZE");
       }
-      guestDisks.requireNoNeed(List.of(id));
+      guestDisks.requireNoDependents(List.of(id));
       if (processes.find(vmid).isPresent()) {
         Drive.of(key, config.get(key).orElse(""))
             .ifPresent(drive -> DiskMove.requireKept(drive, "make it larger"));
@@ -303,7 +308,7 @@ public final class Disks {
     Volume grown = storages.grow(now.id(), wanted, running);
     if (running) {
       try (QmpClient qmp = processes.qmp(vmid)) {
-        new ChangingQemu(qmp).size(key, grown.size().bytes());
+        new DeviceUpdater(qmp).size(key, grown.size().bytes());
       }
     }
     return grown;
@@ -316,7 +321,7 @@ public final class Disks {
       String value = renamed(option, old, now);
       changed = value.equals(option.getValue()) ? changed : changed.with(option.getKey(), value);
     }
-    Pending pending = config.pending();
+    PendingChanges pending = config.pending();
     for (Map.Entry<String, String> option : config.pending().values().entrySet()) {
       pending = pending.with(option.getKey(), renamed(option, old, now));
     }
@@ -332,7 +337,7 @@ public final class Disks {
 
   private static VolumeId growing(VmId vmid, VmConfig config, String key) {
     Drive drive = drive(vmid, config, key);
-    if (!drive.bus().isGuests()) {
+    if (!drive.bus().isVisibleToGuest()) {
       throw new InvalidInput(key + " has the size that its content needs: it cannot be changed");
     }
     return volume(drive);
@@ -373,7 +378,7 @@ public final class Disks {
       throws IOException {
     List<VolumeId> bases =
         GuestDisks.owned(vmid, config).stream().filter(VolumeId::isBase).sorted().toList();
-    guestDisks.requireNoNeed(bases);
+    guestDisks.requireNoDependents(bases);
     VmConfig changed = config;
     for (VolumeId base : bases) {
       Volume disk = storages.toDisk(base);

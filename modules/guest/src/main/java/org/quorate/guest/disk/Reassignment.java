@@ -68,12 +68,12 @@ public final class Reassignment {
    *
    * @param digest what the configuration's digest must be; empty when any will do
    */
-  public record Place(VmId vmid, String key, Optional<String> digest) {}
+  public record DriveSlot(VmId vmid, String key, Optional<String> digest) {}
 
   /**
    * @param to whose option is free
    */
-  public void give(Place from, Place to, Progress progress)
+  public void give(DriveSlot from, DriveSlot to, Progress progress)
       throws IOException, InterruptedException {
     if (from.vmid().equals(to.vmid())) {
       throw new InvalidInput("VM " + to.vmid() + " has the disk already: give another VM");
@@ -109,11 +109,11 @@ public final class Reassignment {
           store.write(from.vmid(), without);
           given = storages.give(disk, to.vmid());
         } catch (IOException | InvalidInput refused) {
-          store.conclude(from.vmid(), giver);
+          store.writeWithRetry(from.vmid(), giver);
           running.finish();
           throw refused;
         }
-        store.conclude(to.vmid(), taker.with(to.key(), value(to.key(), value, given)));
+        store.writeWithRetry(to.vmid(), taker.with(to.key(), value(to.key(), value, given)));
         running.finish();
       }
       progress.line(
@@ -191,7 +191,7 @@ public final class Reassignment {
     }
   }
 
-  private VmConfig read(Place place) throws IOException {
+  private VmConfig read(DriveSlot place) throws IOException {
     VmConfig config = store.require(place.vmid());
     ConfigChange.requireDigest(config, place.digest());
     ConfigLock.requireUnlocked(place.vmid(), config, false);
@@ -204,7 +204,7 @@ public final class Reassignment {
     return config;
   }
 
-  private static VolumeId disk(Place from, VmConfig giver, String value) {
+  private static VolumeId disk(DriveSlot from, VmConfig giver, String value) {
     VolumeId disk =
         GuestDisks.disk(from.vmid(), giver.values(), from.key())
             .orElseThrow(
@@ -217,7 +217,7 @@ public final class Reassignment {
     return disk;
   }
 
-  private static void requirePlace(Place from, Place to, VmConfig taker) {
+  private static void requirePlace(DriveSlot from, DriveSlot to, VmConfig taker) {
     boolean unused = to.key().matches(UNUSED);
     boolean drive = to.key().matches("(ide|sata|scsi|virtio)[0-9]+") || to.key().equals(from.key());
     if (!unused && !drive) {

@@ -11,7 +11,7 @@ import java.util.UUID;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.config.Creation;
+import org.quorate.guest.config.CreationVersion;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.MachineType;
 import org.quorate.guest.config.Net;
@@ -64,7 +64,7 @@ public final class GuestCreation {
       NewDisks made = take(vmid);
       boolean created = false;
       try {
-        SortedMap<String, String> all = edit.furnished(vmid, values, made::add, progress);
+        SortedMap<String, String> all = edit.withAllocations(vmid, values, made::add, progress);
         defaults(all);
         VmConfig config = VmConfig.empty();
         for (Map.Entry<String, String> option : all.entrySet()) {
@@ -99,7 +99,7 @@ public final class GuestCreation {
       values.put("vmgenid", UUID.randomUUID().toString());
     }
     String series = probe.host().version().machine();
-    values.put("meta", Creation.meta(series, Instant.now()));
+    values.put("meta", CreationVersion.meta(series, Instant.now()));
     if (OsType.isWindows(values)) {
       // Windows takes the devices of another machine version for new ones.
       values.put("machine", MachineType.pinned(values.getOrDefault("machine", ""), series));

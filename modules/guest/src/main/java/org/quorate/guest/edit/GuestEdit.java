@@ -10,11 +10,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.config.DeviceText;
+import org.quorate.guest.config.DeviceFormat;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.config.Net;
-import org.quorate.guest.config.OptionCheck;
+import org.quorate.guest.config.OptionValidator;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.config.VmOption;
 import org.quorate.guest.importing.ImportSources;
@@ -79,7 +79,7 @@ public final class GuestEdit {
       String key = cdrom ? "ide2" : entry.getKey();
       String value = entry.getValue();
       String form = cdrom && !value.contains("media=") ? value + ",media=cdrom" : value;
-      if (values.put(key, DeviceText.of(key, OptionCheck.normal(key, form))) != null) {
+      if (values.put(key, DeviceFormat.of(key, OptionValidator.normal(key, form))) != null) {
         throw new InvalidInput("option '" + key + "' is given twice");
       }
     }
@@ -152,7 +152,7 @@ public final class GuestEdit {
    *
    * @param allocated collects the volumes made, also when this fails half-way
    */
-  public SortedMap<String, String> furnished(
+  public SortedMap<String, String> withAllocations(
       VmId vmid, SortedMap<String, String> values, NewDisks.Taker allocated, Progress progress)
       throws IOException, InterruptedException {
     SortedMap<String, String> furnished = new TreeMap<>(values);

@@ -2,7 +2,7 @@ package org.quorate.guest.edit;
 
 import java.util.Collection;
 import java.util.SortedMap;
-import org.quorate.guest.qemu.Unsupported;
+import org.quorate.guest.qemu.UnsupportedOptions;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 
@@ -23,8 +23,8 @@ public final class OptionWarnings {
     for (String key : set) {
       try {
         // A warning would make the task one that clients take for failed.
-        Unsupported.refusal(key, values).ifPresent(progress::line);
-        Unsupported.warnings(key, values).forEach(progress::line);
+        UnsupportedOptions.refusal(key, values).ifPresent(progress::line);
+        UnsupportedOptions.warnings(key, values).forEach(progress::line);
       } catch (InvalidInput unreadable) {
         progress.line(String.valueOf(unreadable.getMessage()));
       }

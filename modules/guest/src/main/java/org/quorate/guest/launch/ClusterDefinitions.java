@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.CpuModels;
 import org.quorate.guest.config.Mappings;
-import org.quorate.guest.process.PciLending;
 import org.quorate.guest.process.QemuProcess;
-import org.quorate.guest.qemu.PciPart;
+import org.quorate.guest.process.VfioDevices;
+import org.quorate.guest.qemu.MediatedDevice;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -23,9 +23,9 @@ import org.quorate.model.io.ReadLimit;
 public final class ClusterDefinitions {
   private final GuestSettings settings;
   private final QemuProcesses processes;
-  private final PciLending pci;
+  private final VfioDevices pci;
 
-  public ClusterDefinitions(GuestSettings settings, QemuProcesses processes, PciLending pci) {
+  public ClusterDefinitions(GuestSettings settings, QemuProcesses processes, VfioDevices pci) {
     this.settings = settings;
     this.processes = processes;
 
@@ -105,7 +105,7 @@ public final class ClusterDefinitions {
     @Override
     public int left(String address, String part, String key) {
       try {
-        return pci.left(address, part, PciPart.id(vmid, key));
+        return pci.left(address, part, MediatedDevice.id(vmid, key));
       } catch (IOException unreadable) {
         throw new UncheckedIOException(unreadable);
       }

@@ -22,7 +22,7 @@ import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.qemu.DebianRelease;
 import org.quorate.guest.qemu.Host;
-import org.quorate.guest.qemu.Need;
+import org.quorate.guest.qemu.HostRequirement;
 import org.quorate.guest.qemu.QemuCommand;
 import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.volume.GuestImages;
@@ -140,9 +140,10 @@ public final class ConfigCheck {
     return key.matches("(hostpci|usb|virtiofs)[0-9]+") && Mappings.asked(key, value).isPresent();
   }
 
-  private List<String> unmet(List<Need> needs) {
+  private List<String> unmet(List<HostRequirement> needs) {
     return release
-        .map(debian -> needs.stream().filter(debian::lacks).map(Need::otherwise).toList())
+        .map(
+            debian -> needs.stream().filter(debian::lacks).map(HostRequirement::otherwise).toList())
         .orElseGet(() -> HostResources.missing(needs));
   }
 

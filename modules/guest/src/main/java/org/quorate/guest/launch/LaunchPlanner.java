@@ -20,13 +20,13 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.edit.GuestEdit;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.HostProbe;
-import org.quorate.guest.process.PciLending;
-import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.process.VfioDevices;
 import org.quorate.guest.qemu.Host;
-import org.quorate.guest.qemu.Launch;
-import org.quorate.guest.qemu.Need;
+import org.quorate.guest.qemu.HostRequirement;
+import org.quorate.guest.qemu.LaunchSpec;
 import org.quorate.guest.qemu.QemuCommand;
 import org.quorate.guest.qemu.RunFiles;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.volume.GuestImages;
 import org.quorate.model.InvalidInput;
@@ -55,7 +55,7 @@ public final class LaunchPlanner {
   private final HostProbe probe;
   private final ClusterDefinitions clusterDefinitions;
   private final GuestEdit edit;
-  private final PciLending pci;
+  private final VfioDevices pci;
 
   public LaunchPlanner(
       ConfigStore store,
@@ -65,7 +65,7 @@ public final class LaunchPlanner {
       HostProbe probe,
       ClusterDefinitions clusterDefinitions,
       GuestEdit edit,
-      PciLending pci) {
+      VfioDevices pci) {
     this.store = store;
     this.storages = storages;
     this.runFiles = runFiles;
@@ -83,8 +83,11 @@ public final class LaunchPlanner {
    * @param arriving what a QEMU must be like that takes a running guest over
    * @param locked whether QEMU keeps others from the guest's disks
    */
-  public Launch of(
-      VmId vmid, SortedMap<String, String> named, Optional<Hardware> arriving, boolean locked)
+  public LaunchSpec of(
+      VmId vmid,
+      SortedMap<String, String> named,
+      Optional<RunningHardware> arriving,
+      boolean locked)
       throws IOException, InterruptedException {
     SortedMap<String, String> values = clusterDefinitions.resolved(vmid, named);
     Map<String, Image> images = new GuestImages(storages, locked).of(values);
@@ -98,7 +101,7 @@ public final class LaunchPlanner {
   }
 
   /** What a start with these resolved options takes of the host; no storage is touched. */
-  public Launch withoutDisks(VmId vmid, SortedMap<String, String> values)
+  public LaunchSpec withoutDisks(VmId vmid, SortedMap<String, String> values)
       throws IOException, InterruptedException {
     Map<String, Image> images = new HashMap<>();
     Drive.in(values)
@@ -131,7 +134,7 @@ public final class LaunchPlanner {
   /**
    * Builds a usual guest's command line, and drops it: a node's first start is often a recovery.
    */
-  public void rehearse() throws IOException, InterruptedException {
+  public void warmUp() throws IOException, InterruptedException {
     SortedMap<String, String> values = VmConfig.parse(USUAL.getBytes(UTF_8)).values();
     Map<String, Image> disks = Map.of("scsi0", new Image("/dev/null", DiskFormat.RAW));
     var unused = QemuCommand.build(new VmId(100), values, disks, host(), runFiles);
@@ -184,7 +187,7 @@ public final class LaunchPlanner {
       SortedMap<String, String> values = nextStart(vmid, store.require(vmid), new ArrayList<>());
       return withoutDisks(vmid, values).needs().stream()
           .filter(need -> need.path().isEmpty())
-          .map(Need::otherwise)
+          .map(HostRequirement::otherwise)
           .toList();
     } catch (InvalidInput unresolved) {
       return List.of(); // a mapped device may be free only after the shutdown
@@ -211,7 +214,7 @@ public final class LaunchPlanner {
     List<String> missing = new ArrayList<>();
     SortedMap<String, String> values = nextStart(vmid, config, missing);
     Map<String, Image> images = new GuestImages(storages, true).expected(values, missing);
-    Launch launch = QemuCommand.build(vmid, values, images, host(), runFiles);
+    LaunchSpec launch = QemuCommand.build(vmid, values, images, host(), runFiles);
     launch.taps().stream()
         .filter(tap -> !hostTaps.bridgeExists(tap.bridge()))
         .forEach(tap -> missing.add(hostTaps.absence(tap.bridge())));

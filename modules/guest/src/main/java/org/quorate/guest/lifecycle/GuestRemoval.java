@@ -83,7 +83,7 @@ public final class GuestRemoval {
           }
         }
       }
-      guestDisks.requireNoNeed(volumes);
+      guestDisks.requireNoDependents(volumes);
       first.run();
       // Without quorum the file could not be removed: better known before the disks are gone.
       store.write(vmid, config);

@@ -15,7 +15,6 @@ import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.HookScript;
-import org.quorate.guest.LocalLocks;
 import org.quorate.guest.cleanup.PostStopHooks;
 import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.cloudinit.CloudInit;
@@ -24,19 +23,20 @@ import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.Throttle;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.edit.GuestEdit;
-import org.quorate.guest.hotplug.qmp.ChangingQemu;
+import org.quorate.guest.hotplug.qmp.DeviceUpdater;
 import org.quorate.guest.launch.LaunchPlanner;
-import org.quorate.guest.migration.Incoming;
+import org.quorate.guest.migration.IncomingState;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.qmp.ReceivingQemu;
 import org.quorate.guest.network.Taps;
-import org.quorate.guest.process.OwnScope;
-import org.quorate.guest.process.PciLending;
+import org.quorate.guest.process.KernelFileLocks;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.process.SystemdScope;
+import org.quorate.guest.process.VfioDevices;
 import org.quorate.guest.qemu.CpuFlags;
-import org.quorate.guest.qemu.Hardware;
-import org.quorate.guest.qemu.Launch;
+import org.quorate.guest.qemu.LaunchSpec;
 import org.quorate.guest.qemu.RunFiles;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.runtime.QemuProcesses;
@@ -69,7 +69,7 @@ public final class GuestStart {
   private final PostStopHooks postStops;
   private final QemuProcesses processes;
   private final RuntimeCleanup cleanup;
-  private final MigrationRecords marks;
+  private final MigrationRecords migrationRecords;
   private final CloudInit seeds;
   private final LaunchPlanner launches;
   private final Hibernation hibernation;
@@ -78,8 +78,8 @@ public final class GuestStart {
   private final SharedDiskCheck sharedDiskCheck;
   private final NewDisks.Factory newDisksFactory;
   private final GuestEdit edit;
-  private final LocalLocks locks;
-  private final PciLending pci;
+  private final KernelFileLocks locks;
+  private final VfioDevices pci;
 
   /**
    * @param locks what processes of this node have locked
@@ -93,7 +93,7 @@ public final class GuestStart {
       PostStopHooks postStops,
       QemuProcesses processes,
       RuntimeCleanup cleanup,
-      MigrationRecords marks,
+      MigrationRecords migrationRecords,
       CloudInit seeds,
       LaunchPlanner launches,
       Hibernation hibernation,
@@ -102,8 +102,8 @@ public final class GuestStart {
       SharedDiskCheck sharedDiskCheck,
       NewDisks.Factory newDisksFactory,
       GuestEdit edit,
-      LocalLocks locks,
-      PciLending pci) {
+      KernelFileLocks locks,
+      VfioDevices pci) {
     this.pci = pci;
     this.settings = settings;
     this.store = store;
@@ -113,7 +113,7 @@ public final class GuestStart {
     this.postStops = postStops;
     this.processes = processes;
     this.cleanup = cleanup;
-    this.marks = marks;
+    this.migrationRecords = migrationRecords;
     this.seeds = seeds;
     this.launches = launches;
     this.hibernation = hibernation;
@@ -216,7 +216,7 @@ public final class GuestStart {
       prepared = prepare(vmid, current, asleep, once, progress);
     }
     Optional<SavedState> state = prepared.state();
-    Optional<Hardware> hardware = state.map(SavedState::hardware);
+    Optional<RunningHardware> hardware = state.map(SavedState::hardware);
     if (!current.text().equals(config.text())) {
       newDisksFactory.drop(vmid, current, freed, progress);
     }
@@ -232,14 +232,14 @@ public final class GuestStart {
       current = woken(vmid, asleep.get(), state.orElseThrow(), progress);
     }
     seeds.note(vmid, current);
-    new HookScript(storages).tell(vmid, current, HookScript.Turn.POST_START, progress);
+    new HookScript(storages).tell(vmid, current, HookScript.Phase.POST_START, progress);
     return process;
   }
 
   /**
    * @param run the configuration without the CD images that are missing
    */
-  private record Prepared(VmConfig run, Optional<SavedState> state, Launch launch) {}
+  private record Prepared(VmConfig run, Optional<SavedState> state, LaunchSpec launch) {}
 
   /** Activates the volumes and checks that the host has all that the guest needs. */
   private Prepared prepare(
@@ -251,9 +251,9 @@ public final class GuestStart {
       throws IOException, InterruptedException {
     CloudInit.allocateMissing(storages, vmid, current);
     Optional<SavedState> state = asleep.isPresent() ? saved(asleep.get()) : Optional.empty();
-    Optional<Hardware> hardware = state.map(SavedState::hardware);
+    Optional<RunningHardware> hardware = state.map(SavedState::hardware);
     VmConfig run = current.withValues(cdImages.forRun(current.values(), progress));
-    Launch launch = launches.of(vmid, once.over(run.values()), hardware, true);
+    LaunchSpec launch = launches.of(vmid, once.over(run.values()), hardware, true);
     // Told, not counted: clients take a task that ends with warnings for one that failed.
     launch.warnings().forEach(warning -> progress.line("WARN: " + warning));
     sharedDiskCheck.of(vmid, current).forEach(shared -> progress.line("WARN: " + shared));
@@ -267,7 +267,7 @@ public final class GuestStart {
     postStops.tell(vmid, progress);
     HookScript hook = new HookScript(storages);
     try {
-      hook.run(vmid, current, HookScript.Turn.PRE_START, progress);
+      hook.run(vmid, current, HookScript.Phase.PRE_START, progress);
     } catch (IOException no) {
       throw new Refused("VM " + vmid + " is not started: " + no.getMessage());
     }
@@ -318,8 +318,8 @@ public final class GuestStart {
   private QemuProcess started(
       VmId vmid,
       VmConfig current,
-      Launch launch,
-      Optional<Hardware> hardware,
+      LaunchSpec launch,
+      Optional<RunningHardware> hardware,
       boolean recovered,
       Check permitted,
       Progress progress)
@@ -342,7 +342,7 @@ public final class GuestStart {
       progress.line(
           "the lock is left from the VM's former node, where it is proven gone:"
               + " starting without image locks");
-      Launch unlocked = launches.of(vmid, current.values(), hardware, false);
+      LaunchSpec unlocked = launches.of(vmid, current.values(), hardware, false);
       return run(vmid, unlocked, limit(current), still, progress);
     }
   }
@@ -366,13 +366,13 @@ public final class GuestStart {
    * @param config as it is there
    * @param mark makes the QEMU to come known as one that waits
    */
-  public QemuProcess await(VmId vmid, VmConfig config, Hardware hardware, Check mark)
+  public QemuProcess await(VmId vmid, VmConfig config, RunningHardware hardware, Check mark)
       throws IOException, InterruptedException {
     boolean waiting = false;
     try {
       // Only the source knows which images are in use; those are needed as disks are.
       SortedMap<String, String> values = CdImages.ejected(config.values(), hardware.ejected());
-      Launch launch = launches.of(vmid, values, Optional.of(hardware), true);
+      LaunchSpec launch = launches.of(vmid, values, Optional.of(hardware), true);
       taps.requireBridges(launch.taps());
       HostResources.require(launch.needs());
       QemuProcess process = run(vmid, launch, limit(config), mark, Progress.SILENT);
@@ -390,11 +390,11 @@ public final class GuestStart {
    * start: it never ran, unless it was just let run.
    */
   private void endWaiting(VmId vmid) throws IOException, InterruptedException {
-    if (marks.incoming(vmid).isEmpty() || processes.find(vmid).isEmpty()) {
+    if (migrationRecords.incoming(vmid).isEmpty() || processes.find(vmid).isEmpty()) {
       return;
     }
     try (QmpClient qmp = processes.qmp(vmid)) {
-      if (new ReceivingQemu(qmp).look() == Incoming.Qemu.RUNNING) {
+      if (new ReceivingQemu(qmp).look() == IncomingState.Qemu.RUNNING) {
         return;
       }
     }
@@ -406,7 +406,8 @@ public final class GuestStart {
     void run() throws IOException;
   }
 
-  private QemuProcess run(VmId vmid, Launch launch, Duration limit, Check before, Progress progress)
+  private QemuProcess run(
+      VmId vmid, LaunchSpec launch, Duration limit, Check before, Progress progress)
       throws IOException, InterruptedException {
     Files.createDirectories(settings.run());
     cleanup.removeRuntimeState(vmid);
@@ -416,7 +417,7 @@ public final class GuestStart {
       new HostResources(runFiles, pci).make(vmid, launch.beside());
       before.run();
       Program.Result result =
-          Program.run(OwnScope.argv(vmid, launch.beside().shares(), launch.argv()), limit);
+          Program.run(SystemdScope.argv(vmid, launch.beside().shares(), launch.argv()), limit);
       if (result.exitCode() != 0) {
         String failed = "start failed: " + reason(result);
         throw LOCKED.matcher(failed).find() ? new ImageLocked(failed) : new IOException(failed);
@@ -427,7 +428,7 @@ public final class GuestStart {
         for (String card : launch.unplugged()) {
           qmp.execute("set_link", Map.of("name", card, "up", false), QemuProcesses.QMP_LIMIT);
         }
-        ChangingQemu devices = new ChangingQemu(qmp);
+        DeviceUpdater devices = new DeviceUpdater(qmp);
         for (Map.Entry<String, Throttle> drive : launch.speeds().entrySet()) {
           devices.speed(drive.getKey(), drive.getValue());
         }

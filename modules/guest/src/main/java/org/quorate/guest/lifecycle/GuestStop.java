@@ -36,7 +36,7 @@ public final class GuestStop {
   private final QemuProcesses processes;
   private final RuntimeCleanup cleanup;
   private final BootQueue bootQueue;
-  private final MigrationRecords marks;
+  private final MigrationRecords migrationRecords;
 
   public GuestStop(
       GuestSettings settings,
@@ -48,7 +48,7 @@ public final class GuestStop {
       QemuProcesses processes,
       RuntimeCleanup cleanup,
       BootQueue bootQueue,
-      MigrationRecords marks) {
+      MigrationRecords migrationRecords) {
     this.settings = settings;
     this.store = store;
     this.storages = storages;
@@ -58,7 +58,7 @@ public final class GuestStop {
     this.processes = processes;
     this.cleanup = cleanup;
     this.bootQueue = bootQueue;
-    this.marks = marks;
+    this.migrationRecords = migrationRecords;
   }
 
   /**
@@ -128,7 +128,7 @@ public final class GuestStop {
   private void sayBefore(VmId vmid, Progress progress) throws IOException, InterruptedException {
     Optional<VmConfig> config = store.read(vmid);
     if (config.isPresent()) {
-      new HookScript(storages).tell(vmid, config.get(), HookScript.Turn.PRE_STOP, progress);
+      new HookScript(storages).tell(vmid, config.get(), HookScript.Phase.PRE_STOP, progress);
     }
   }
 
@@ -208,7 +208,8 @@ public final class GuestStop {
   private Optional<String> request(VmId vmid, QemuProcess process, boolean force, Progress progress)
       throws IOException, InterruptedException {
     try {
-      return new ShutdownRequest(store, runFiles, processes, marks, vmid, progress).send();
+      return new ShutdownRequest(store, runFiles, processes, migrationRecords, vmid, progress)
+          .send();
     } catch (IOException failed) {
       if (!force && process.alive()) {
         throw failed;

@@ -22,13 +22,13 @@ import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.hotplug.qmp.RunningArrangement;
-import org.quorate.guest.migration.Sending;
-import org.quorate.guest.migration.Transfer;
+import org.quorate.guest.hotplug.qmp.DeviceTopologyReader;
+import org.quorate.guest.migration.StreamState;
+import org.quorate.guest.migration.TransferStats;
 import org.quorate.guest.migration.qmp.SendingQemu;
 import org.quorate.guest.qemu.CpuFlags;
-import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qemu.RunFiles;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
@@ -137,7 +137,7 @@ public final class Hibernation {
       ConfigLock.requireUnlocked(vmid, config, false);
       processes.requireRunning(vmid);
       guestFreeze.thawBeforeMemoryIsCopied(vmid, progress);
-      Room room = room(vmid, "suspend", wanted.orElseGet(() -> storage(config)));
+      StateVolume room = room(vmid, "suspend", wanted.orElseGet(() -> storage(config)));
       boolean saved = false;
       NewDisks fresh = newDisksFactory.of(vmid);
       try (fresh) {
@@ -167,39 +167,39 @@ public final class Hibernation {
    */
   private void forget(VmId vmid, VmConfig awake, NewDisks memory) throws IOException {
     try {
-      store.conclude(vmid, awake);
+      store.writeWithRetry(vmid, awake);
     } finally {
       memory.undo();
     }
   }
 
   /** A volume for a guest's memory, and what belongs to it. */
-  public record Room(VolumeId volume, Hardware hardware, Set<String> cpuFlags) {}
+  public record StateVolume(VolumeId volume, RunningHardware hardware, Set<String> cpuFlags) {}
 
   /** Makes a volume for the memory of a running guest, where its configuration says. */
-  public Room room(VmId vmid, String name, VmConfig config)
+  public StateVolume room(VmId vmid, String name, VmConfig config)
       throws IOException, InterruptedException {
     return room(vmid, name, storage(config));
   }
 
-  private Room room(VmId vmid, String name, StorageId storage)
+  private StateVolume room(VmId vmid, String name, StorageId storage)
       throws IOException, InterruptedException {
     try (QmpClient qmp = processes.qmp(vmid)) {
       var argv = processes.find(vmid).orElseThrow().argv();
-      Hardware hardware = RunningArrangement.of(argv, qmp);
+      RunningHardware hardware = DeviceTopologyReader.of(argv, qmp);
       long modules = hardware.arrangement().dimms().stream().mapToLong(m -> (long) m << 20).sum();
       Set<String> flags =
-          hardware.kvm() && Hardware.hostCpu(argv)
+          hardware.kvm() && RunningHardware.hostCpu(argv)
               ? CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo")))
               : Set.of();
       DiskSize size = new DiskSize(hardware.memoryKibibytes() * 1024 + modules + BESIDE_MEMORY);
       String own = "vm-" + vmid + "-state-" + name;
       VolumeId volume = storages.create(storage, vmid, own, DiskFormat.RAW, size).id();
-      return new Room(volume, hardware, flags);
+      return new StateVolume(volume, hardware, flags);
     }
   }
 
-  private void save(VmId vmid, Room room, Progress progress)
+  private void save(VmId vmid, StateVolume room, Progress progress)
       throws IOException, InterruptedException {
     progress.line("saving the VM's memory to '" + room.volume() + "'");
     storages.activate(room.volume());
@@ -218,7 +218,7 @@ public final class Hibernation {
   }
 
   /** Writes a guest's memory beside what its disks hold at the same moment; then it goes on. */
-  public void keep(VmId vmid, Room room, Disks disks, Progress progress)
+  public void keep(VmId vmid, StateVolume room, Disks disks, Progress progress)
       throws IOException, InterruptedException {
     guestFreeze.thawBeforeMemoryIsCopied(vmid, progress);
     boolean runs =
@@ -264,7 +264,7 @@ public final class Hibernation {
             SendingQemu qemu = new SendingQemu(qmp);
             qemu.cancel(); // a stream that comes to its end would stop the guest again
             for (int look = 0;
-                look < LOOKS && qemu.transfer().sending() == Sending.ACTIVE;
+                look < LOOKS && qemu.transfer().sending() == StreamState.ACTIVE;
                 look++) {
               Thread.sleep(POLL);
             }
@@ -280,7 +280,8 @@ public final class Hibernation {
             () -> new InvalidInput("it is not known where to: name a storage with --statestorage"));
   }
 
-  private long save(VmId vmid, QmpClient qmp, Hardware hardware, Set<String> flags, Path volume)
+  private long save(
+      VmId vmid, QmpClient qmp, RunningHardware hardware, Set<String> flags, Path volume)
       throws IOException, InterruptedException {
     Path socket = Path.of(runFiles.state(vmid));
     Files.deleteIfExists(socket);
@@ -340,7 +341,7 @@ public final class Hibernation {
   private static void await(QmpClient qmp) throws IOException, InterruptedException {
     SendingQemu qemu = new SendingQemu(qmp);
     while (true) {
-      Transfer transfer = qemu.transfer(Program.NO_LIMIT);
+      TransferStats transfer = qemu.transfer(Program.NO_LIMIT);
       switch (transfer.sending()) {
         case COMPLETED -> {
           return;

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.quorate.guest.qemu.Arrangement;
-import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.qemu.DeviceTopology;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.Flag;
 
@@ -26,7 +26,7 @@ import org.quorate.model.config.Flag;
  * @param cpuFlags that the machine's processors have beyond what their type says
  * @param bytes of the stream
  */
-record SavedState(Hardware hardware, Set<String> cpuFlags, long bytes) {
+record SavedState(RunningHardware hardware, Set<String> cpuFlags, long bytes) {
   private static final String MARK = "quorate-state 1";
   private static final int HEAD_BYTES = 64 * 1024;
   private static final int PIECE_BYTES = 1 << 20;
@@ -36,7 +36,8 @@ record SavedState(Hardware hardware, Set<String> cpuFlags, long bytes) {
    *
    * @return how long the stream was
    */
-  static long write(Path volume, Hardware hardware, Set<String> cpuFlags, SocketChannel stream)
+  static long write(
+      Path volume, RunningHardware hardware, Set<String> cpuFlags, SocketChannel stream)
       throws IOException {
     try (FileChannel file = FileChannel.open(volume, StandardOpenOption.WRITE)) {
       long at = HEAD_BYTES;
@@ -116,12 +117,12 @@ record SavedState(Hardware hardware, Set<String> cpuFlags, long bytes) {
       throw new InvalidInput("the volume holds no complete state of a VM");
     }
     return new SavedState(
-        new Hardware(
+        new RunningHardware(
             lines.getOrDefault("machine", ""),
             Flag.parse(lines.getOrDefault("kvm", "")).orElse(false),
             number(lines.getOrDefault("memory", "")),
             mtus,
-            Arrangement.parse(lines.getOrDefault("arrangement", ""))),
+            DeviceTopology.parse(lines.getOrDefault("arrangement", ""))),
         Set.copyOf(
             Arrays.stream(lines.getOrDefault("cpu", "").split(" "))
                 .filter(flag -> !flag.isEmpty())

@@ -27,7 +27,7 @@ record ShutdownRequest(
     ConfigStore store,
     RunFiles runFiles,
     QemuProcesses processes,
-    MigrationRecords marks,
+    MigrationRecords migrationRecords,
     VmId vmid,
     Progress progress) {
   /** For the agent to answer, and to refuse; success has no answer. */
@@ -48,7 +48,8 @@ record ShutdownRequest(
         return Optional.of(PauseState.of(vmid, state).reason());
       }
       // A lock or a migration may be the reason for the pause, and then it must last.
-      boolean ours = config.filter(c -> c.get("lock").isEmpty()).isPresent() && !marks.has(vmid);
+      boolean ours =
+          config.filter(c -> c.get("lock").isEmpty()).isPresent() && !migrationRecords.has(vmid);
       if (state.equals("suspended") || (state.equals("paused") && ours)) {
         progress.line("VM " + vmid + " is " + state + ": resuming it, so that it can shut down");
         qmp.execute(state.equals("paused") ? "cont" : "system_wakeup", QemuProcesses.QMP_LIMIT);

@@ -19,18 +19,18 @@ import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.CustomCloudInit;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Memory;
-import org.quorate.guest.config.SharedFolder;
+import org.quorate.guest.config.VirtiofsShare;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.launch.ClusterDefinitions;
 import org.quorate.guest.launch.LaunchPlanner;
 import org.quorate.guest.network.Taps;
-import org.quorate.guest.process.HostLoans;
+import org.quorate.guest.process.HostReservations;
+import org.quorate.guest.qemu.HostRequirement;
 import org.quorate.guest.qemu.HugePages;
-import org.quorate.guest.qemu.Launch;
-import org.quorate.guest.qemu.Need;
+import org.quorate.guest.qemu.LaunchSpec;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.guest.replication.files.ReplicaRecords;
-import org.quorate.guest.replication.nodes.CopiedDisk;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.start.HostMemory;
@@ -82,7 +82,8 @@ public final class StartCheck {
   private final QemuProcesses processes;
   private final Predicate<VmId> hasReplica;
   private final LaunchPlanner launches;
-  private final BoundedQueries<List<Need>, List<Need>> paths = new BoundedQueries<>();
+  private final BoundedQueries<List<HostRequirement>, List<HostRequirement>> paths =
+      new BoundedQueries<>();
 
   public StartCheck(
       GuestSettings settings,
@@ -117,9 +118,9 @@ public final class StartCheck {
               ? config.values()
               : new TreeMap<>(config.pending().over(config.values()));
       if (processes.find(vmid).isEmpty()) {
-        List<Need> needs = new ArrayList<>(devices(values));
+        List<HostRequirement> needs = new ArrayList<>(devices(values));
         List<StartObstacle> ofHost = host(vmid, values, needs);
-        BoundedQueries.Pending<List<Need>> absent =
+        BoundedQueries.Pending<List<HostRequirement>> absent =
             paths.start(needs, needs, LIMIT, () -> HostResources.absent(needs));
         // A failover to a replica discards saved memory, which may be on the failed node.
         found.addAll(volumes(vmid, values, state.filter(saved -> !hasReplica.test(vmid))));
@@ -152,7 +153,7 @@ public final class StartCheck {
       throws IOException, InterruptedException {
     List<VolumeId> arriving =
         new ReplicaRecords(settings.replicas())
-            .read(vmid).arriving().stream().map(CopiedDisk::volume).toList();
+            .read(vmid).arriving().stream().map(ReplicaDisk::volume).toList();
     List<StartObstacle> found = new ArrayList<>();
     for (var probed : storages.probe().probe(needed(values, state), LIMIT).entrySet()) {
       VolumeId volume = probed.getKey();
@@ -198,22 +199,22 @@ public final class StartCheck {
     if (drive.bus() == Drive.Bus.TPMSTATE) {
       return VolumeProbe.Access.GROW;
     }
-    boolean readOnly = drive.forgets() || drive.properties().flag("ro", false);
+    boolean readOnly = drive.discardsWrites() || drive.properties().flag("ro", false);
     return readOnly ? VolumeProbe.Access.READ : VolumeProbe.Access.WRITE;
   }
 
-  private static List<Need> devices(SortedMap<String, String> values) {
-    List<Need> needs = new ArrayList<>();
+  private static List<HostRequirement> devices(SortedMap<String, String> values) {
+    List<HostRequirement> needs = new ArrayList<>();
     for (Drive drive : Drive.in(values)) {
       drive
           .device()
-          .map(path -> new Need(path, drive.key() + ": this node has no '" + path + "'"))
+          .map(path -> new HostRequirement(path, drive.key() + ": this node has no '" + path + "'"))
           .ifPresent(needs::add);
     }
     values.forEach(
         (key, path) -> {
           if (key.matches("serial[0-3]") && path.startsWith("/dev/")) {
-            needs.add(new Need(path, key + ": this node has no '" + path + "'"));
+            needs.add(new HostRequirement(path, key + ": this node has no '" + path + "'"));
           }
         });
     return needs;
@@ -224,13 +225,14 @@ public final class StartCheck {
    *
    * @param needs takes the files that have to exist
    */
-  private List<StartObstacle> host(VmId vmid, SortedMap<String, String> values, List<Need> needs)
+  private List<StartObstacle> host(
+      VmId vmid, SortedMap<String, String> values, List<HostRequirement> needs)
       throws IOException, InterruptedException {
     List<StartObstacle> found = new ArrayList<>();
     ClusterDefinitions names = launches.names();
     SortedMap<String, String> resolved =
         names.resolved(vmid, values, unmapped -> found.add(unmapped(unmapped)));
-    Launch launch;
+    LaunchSpec launch;
     try {
       launch = launches.withoutDisks(vmid, resolved);
     } catch (InvalidInput misconfigured) {
@@ -247,7 +249,7 @@ public final class StartCheck {
           .ifPresent(
               why -> found.add(new StartObstacle(StartObstacle.Kind.BRIDGE, tap.bridge(), why)));
     }
-    for (String address : launch.beside().lentPci()) {
+    for (String address : launch.beside().passthroughPci()) {
       if (!names.isFree(vmid, address)) {
         String text = "PCI device " + address + " is in use by another VM";
         found.add(new StartObstacle(StartObstacle.Kind.DEVICE, address, text));
@@ -257,11 +259,11 @@ public final class StartCheck {
     return found;
   }
 
-  private static Optional<StartObstacle> memoryRefusal(Launch launch, Memory memory)
+  private static Optional<StartObstacle> memoryRefusal(LaunchSpec launch, Memory memory)
       throws IOException {
     Optional<HugePages> pages = launch.beside().pages();
     if (pages.isPresent()) {
-      return HostMemory.read().refusal(pages.get(), HostLoans.freePages(pages.get()));
+      return HostMemory.read().refusal(pages.get(), HostReservations.freePages(pages.get()));
     }
     // Memory backends are mapped one by one, or shared, which the kernel accounts otherwise.
     boolean oneMapping = launch.argv().stream().noneMatch(w -> w.startsWith("memory-backend-"));
@@ -275,7 +277,7 @@ public final class StartCheck {
         device ? StartObstacle.Kind.DEVICE : StartObstacle.Kind.MACHINE, option(text), text);
   }
 
-  private static StartObstacle obstacle(Need need) {
+  private static StartObstacle obstacle(HostRequirement need) {
     String option = option(need.otherwise());
     StartObstacle.Kind kind;
     if (option.equalsIgnoreCase("kvm")) {
@@ -292,7 +294,7 @@ public final class StartCheck {
 
   /** Of the paths that a guest needs, shared directories are those that may be network mounts. */
   private static List<StartObstacle> silent(SortedMap<String, String> values) {
-    return SharedFolder.in(values).stream()
+    return VirtiofsShare.in(values).stream()
         .map(
             folder ->
                 new StartObstacle(

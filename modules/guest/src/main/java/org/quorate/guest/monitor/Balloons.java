@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.guest.ConfigStore;
-import org.quorate.guest.balloon.FairMemory;
+import org.quorate.guest.balloon.BalloonPolicy;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.hotplug.qmp.ChangingQemu;
+import org.quorate.guest.hotplug.qmp.DeviceUpdater;
 import org.quorate.guest.launch.LaunchPlanner;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.qmp.QmpClient;
@@ -34,15 +34,15 @@ public final class Balloons {
 
   private final ConfigStore store;
   private final QemuProcesses processes;
-  private final MigrationRecords marks;
+  private final MigrationRecords migrationRecords;
 
   /** Guests that have all of theirs as far as is known: asked again when the host is short. */
   private final Set<VmId> whole = new HashSet<>();
 
-  public Balloons(ConfigStore store, QemuProcesses processes, MigrationRecords marks) {
+  public Balloons(ConfigStore store, QemuProcesses processes, MigrationRecords migrationRecords) {
     this.store = store;
     this.processes = processes;
-    this.marks = marks;
+    this.migrationRecords = migrationRecords;
   }
 
   /** One look at the host and at the guests that lend. */
@@ -59,21 +59,21 @@ public final class Balloons {
     }
     Set<VmId> started = processes.started();
     whole.retainAll(started);
-    List<FairMemory.Guest> guests = new ArrayList<>();
+    List<BalloonPolicy.Guest> guests = new ArrayList<>();
     for (VmId vmid : started) {
       if (!whole.contains(vmid)) {
         lender(vmid).ifPresentOrElse(guests::add, () -> whole.add(vmid));
       }
     }
-    Map<VmId, Long> changes = FairMemory.divide(mebibytes << 20, used << 20, target, guests);
+    Map<VmId, Long> changes = BalloonPolicy.divide(mebibytes << 20, used << 20, target, guests);
     for (Map.Entry<VmId, Long> change : changes.entrySet()) {
       try (QmpClient qmp = processes.qmp(change.getKey())) {
-        new ChangingQemu(qmp).balloon(change.getValue());
+        new DeviceUpdater(qmp).balloon(change.getValue());
       } catch (IOException ended) {
         LOG.debug("VM {} does not hear of its memory", change.getKey(), ended);
       }
     }
-    for (FairMemory.Guest guest : guests) {
+    for (BalloonPolicy.Guest guest : guests) {
       if (guest.now() >= guest.most() && !changes.containsKey(guest.vmid())) {
         whole.add(guest.vmid());
       }
@@ -81,21 +81,24 @@ public final class Balloons {
   }
 
   /** A guest that can do with less than all of its memory. */
-  private Optional<FairMemory.Guest> lender(VmId vmid) throws InterruptedException {
+  private Optional<BalloonPolicy.Guest> lender(VmId vmid) throws InterruptedException {
     try {
       Optional<VmConfig> config = store.read(vmid);
       long most =
           config.flatMap(c -> c.get("memory")).map(Memory::parse).orElse(Memory.DEFAULT).bytes();
       long least = number(config, "balloon", 0) << 20;
       int shares = (int) number(config, "shares", SHARES);
-      if (least <= 0 || least >= most || shares == 0 || marks.incoming(vmid).isPresent()) {
+      if (least <= 0
+          || least >= most
+          || shares == 0
+          || migrationRecords.incoming(vmid).isPresent()) {
         return Optional.empty();
       }
       try (QmpClient qmp = processes.qmp(vmid)) {
         long now =
             qmp.execute("query-balloon", QemuProcesses.QMP_LIMIT).path("actual").asLong(most);
         return Optional.of(
-            new FairMemory.Guest(vmid, least, most, Math.clamp(now, least, most), shares));
+            new BalloonPolicy.Guest(vmid, least, most, Math.clamp(now, least, most), shares));
       }
     } catch (IOException | InvalidInput notNow) {
       return Optional.empty();

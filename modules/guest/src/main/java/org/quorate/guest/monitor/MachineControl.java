@@ -54,7 +54,7 @@ public final class MachineControl {
       refreshState(vmid);
     }
     if (paused) {
-      processes.blocks(vmid).forgetStill();
+      processes.blocks(vmid).forgetPause();
     }
   }
 
@@ -89,7 +89,7 @@ public final class MachineControl {
    *
    * @param target how many percent of the host's memory are to be in use
    */
-  public void divideMemory(int target) throws IOException, InterruptedException {
+  public void rebalanceMemory(int target) throws IOException, InterruptedException {
     balloons.look(target);
   }
 

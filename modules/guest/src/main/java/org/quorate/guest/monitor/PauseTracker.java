@@ -58,7 +58,7 @@ public final class PauseTracker {
   }
 
   /** What was seen of one QEMU. */
-  private record Seen(long pid, PauseState standstill) {}
+  private record Observation(long pid, PauseState standstill) {}
 
   /**
    * @param usable whether nothing is known against the storages of the failed drives
@@ -70,14 +70,14 @@ public final class PauseTracker {
   private final RunFiles runFiles;
   private final GuestLocks locks;
   private final QemuProcesses processes;
-  private final MigrationRecords marks;
+  private final MigrationRecords migrationRecords;
   private final Ownership ownership;
 
   /** Replaced by every answer of a QEMU; a guest that executes has no entry. */
-  private final Map<VmId, Seen> seen = new ConcurrentHashMap<>();
+  private final Map<VmId, Observation> seen = new ConcurrentHashMap<>();
 
   /** The faults that the listener has heard of, until the guest runs or ends. */
-  private final Map<VmId, Seen> reported = new ConcurrentHashMap<>();
+  private final Map<VmId, Observation> reported = new ConcurrentHashMap<>();
 
   /** When each guest was last resumed, until it is seen running or has ended. */
   private final Map<VmId, Long> resumedNanos = new ConcurrentHashMap<>();
@@ -91,14 +91,14 @@ public final class PauseTracker {
       RunFiles runFiles,
       GuestLocks locks,
       QemuProcesses processes,
-      MigrationRecords marks,
+      MigrationRecords migrationRecords,
       Ownership ownership) {
     this.store = store;
     this.storages = storages;
     this.runFiles = runFiles;
     this.locks = locks;
     this.processes = processes;
-    this.marks = marks;
+    this.migrationRecords = migrationRecords;
 
     this.ownership = ownership;
   }
@@ -107,7 +107,7 @@ public final class PauseTracker {
   Optional<PauseState> known(VmId vmid, QemuProcess process) {
     return Optional.ofNullable(seen.get(vmid))
         .filter(last -> last.pid() == process.pid())
-        .map(Seen::standstill);
+        .map(Observation::standstill);
   }
 
   /** Asks QEMU, and remembers the answer. */
@@ -133,7 +133,7 @@ public final class PauseTracker {
    * @return whether anything differs from the call before
    */
   public boolean poll(Listener listener) throws IOException, InterruptedException {
-    Map<VmId, Seen> before = Map.copyOf(seen);
+    Map<VmId, Observation> before = Map.copyOf(seen);
     Map<VmId, QemuProcess> running = QemuProcess.findAll(runFiles, processes.started());
     for (Map<VmId, ?> known : List.of(seen, reported, resumedNanos)) {
       known.keySet().retainAll(running.keySet());
@@ -152,20 +152,20 @@ public final class PauseTracker {
 
   private void poll(VmId vmid, QemuProcess process, Listener listener) {
     try {
-      if (marks.has(vmid)) { // a migration owns the run state, and needs the monitor
+      if (migrationRecords.has(vmid)) { // a migration owns the run state, and needs the monitor
         seen.remove(vmid);
         return;
       }
       Optional<Diagnosis> found = diagnose(vmid, process);
       if (found.isEmpty()) {
         resumedNanos.remove(vmid);
-        Seen fault = reported.remove(vmid);
+        Observation fault = reported.remove(vmid);
         if (fault != null && fault.pid() == process.pid()) {
           listener.recovered(vmid);
         }
         return;
       }
-      report(vmid, new Seen(process.pid(), found.get().standstill()), listener);
+      report(vmid, new Observation(process.pid(), found.get().standstill()), listener);
       if (found.get().usable() && isDue(vmid)) {
         resume(vmid);
       }
@@ -176,9 +176,9 @@ public final class PauseTracker {
     }
   }
 
-  private void report(VmId vmid, Seen now, Listener listener) {
+  private void report(VmId vmid, Observation now, Listener listener) {
     if (now.standstill().isFault()) {
-      Seen last = reported.put(vmid, now);
+      Observation last = reported.put(vmid, now);
       if (last == null
           || last.pid() != now.pid()
           || !last.standstill().state().equals(now.standstill().state())) {
@@ -218,7 +218,7 @@ public final class PauseTracker {
         state.equals(PauseState.IO_ERROR)
             ? ioError(vmid, failed)
             : new Diagnosis(PauseState.of(vmid, state), false);
-    seen.put(vmid, new Seen(process.pid(), found.standstill()));
+    seen.put(vmid, new Observation(process.pid(), found.standstill()));
     return Optional.of(found);
   }
 
@@ -239,7 +239,7 @@ public final class PauseTracker {
           Optional<Drive> drive = config.get(key).flatMap(value -> Drive.of(key, value));
           causes.add(cause(key, drive, full));
           drive
-              .filter(one -> !one.forgets())
+              .filter(one -> !one.discardsWrites())
               .flatMap(Drive::volume)
               .ifPresent(
                   volume ->
@@ -264,7 +264,7 @@ public final class PauseTracker {
         drive
             .flatMap(
                 one ->
-                    one.forgets() && full
+                    one.discardsWrites() && full
                         ? Optional.of("/var/tmp") // where QEMU keeps the writes of snapshot=1
                         : one.volume()
                             .map(volume -> "storage '" + volume.storage() + "'")
@@ -285,10 +285,10 @@ public final class PauseTracker {
       Optional<VmConfig> config = store.read(vmid);
       Optional<String> lock = config.flatMap(present -> present.get("lock"));
       boolean free = lock.map(ConfigLock.BACKUP::equals).orElse(held != null);
-      if (config.isEmpty() || !free || marks.has(vmid)) {
+      if (config.isEmpty() || !free || migrationRecords.has(vmid)) {
         return;
       }
-      processes.blocks(vmid).unlessStill(() -> resumeAfterIoError(vmid));
+      processes.blocks(vmid).unlessPaused(() -> resumeAfterIoError(vmid));
     }
   }
 

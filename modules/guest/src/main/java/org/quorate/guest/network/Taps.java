@@ -36,13 +36,13 @@ public final class Taps {
   /** Makes a look at the host's interfaces and the change that follows from it one step. */
   private static final ReentrantLock LOCK = new ReentrantLock();
 
-  private final BridgeAbsence absence;
+  private final MissingBridgeReason absence;
 
   /**
    * @param etcPve normally {@code /etc/pve}
    */
   public Taps(Path etcPve) {
-    absence = new BridgeAbsence(Path.of("/"), etcPve);
+    absence = new MissingBridgeReason(Path.of("/"), etcPve);
   }
 
   /** Runs work while no other thread creates or moves an interface. */
@@ -79,7 +79,7 @@ public final class Taps {
       return Optional.of(absence(tap.bridge()));
     }
     try {
-      var unused = Cabling.of(tap, Switch.of(INTERFACES, tap.bridge()));
+      var unused = TapCommands.of(tap, Bridge.of(INTERFACES, tap.bridge()));
       return Optional.empty();
     } catch (InvalidInput unfit) {
       return Optional.of(String.valueOf(unfit.getMessage()));
@@ -112,10 +112,10 @@ public final class Taps {
 
   /** Makes one more and plugs it into its bridge. */
   public void attach(Tap tap) throws IOException, InterruptedException {
-    Cabling cabling =
+    TapCommands cabling =
         exclusively(
             () -> {
-              Cabling made = Cabling.of(tap, Switch.of(INTERFACES, tap.bridge()));
+              TapCommands made = TapCommands.of(tap, Bridge.of(INTERFACES, tap.bridge()));
               connect(tap, made.links(), made.vlans());
               return made;
             });
@@ -156,7 +156,7 @@ public final class Taps {
   }
 
   private void replug(Tap tap) throws IOException, InterruptedException {
-    Cabling cabling = Cabling.of(tap, Switch.of(INTERFACES, tap.bridge()));
+    TapCommands cabling = TapCommands.of(tap, Bridge.of(INTERFACES, tap.bridge()));
     List<String> links = new ArrayList<>(List.of("link set dev " + tap.name() + " nomaster down"));
     links.addAll(cabling.moving(tap.name()));
     connect(tap, links, cabling.vlans());
@@ -186,10 +186,10 @@ public final class Taps {
     HostIsolation.apply(tap.name());
     if (tap.tag().isPresent()) {
       int tag = tap.tag().getAsInt();
-      String bridge = Cabling.vlanBridge(tap.bridge(), tag);
+      String bridge = TapCommands.vlanBridge(tap.bridge(), tag);
       if (Files.exists(INTERFACES.resolve(bridge)) && !HostIsolation.hasAddress(bridge)) {
         HostIsolation.apply(bridge);
-        for (String port : Switch.names(INTERFACES.resolve(bridge).resolve("brif"))) {
+        for (String port : Bridge.names(INTERFACES.resolve(bridge).resolve("brif"))) {
           if (port.endsWith("." + tag) && !HostIsolation.hasAddress(port)) {
             HostIsolation.apply(port);
           }
@@ -245,8 +245,9 @@ public final class Taps {
       }
       return false;
     }
-    Switch now = Switch.of(INTERFACES, bridge);
-    if (tap.tag().isPresent() && master.equals(Cabling.vlanBridge(bridge, tap.tag().getAsInt()))) {
+    Bridge now = Bridge.of(INTERFACES, bridge);
+    if (tap.tag().isPresent()
+        && master.equals(TapCommands.vlanBridge(bridge, tap.tag().getAsInt()))) {
       return repairVlanBridge(tap, master, now);
     }
     boolean switched = before.link(bridge).isPresent() && before.isAware(bridge) != now.aware();
@@ -284,7 +285,7 @@ public final class Taps {
   }
 
   /** A VLAN bridge follows the uplinks of its bridge, and goes when that becomes VLAN-aware. */
-  private boolean repairVlanBridge(Tap tap, String own, Switch bridge)
+  private boolean repairVlanBridge(Tap tap, String own, Bridge bridge)
       throws IOException, InterruptedException {
     Topology now = topology();
     List<String> uplinks = now.ports(own).stream().filter(port -> !port.startsWith(TAP)).toList();
@@ -301,7 +302,7 @@ public final class Taps {
     if (bridge.aware()) {
       replug(tap);
     } else if (!uplinks.containsAll(wanted)) {
-      connect(tap, Cabling.uplinks(tap, bridge), List.of());
+      connect(tap, TapCommands.uplinks(tap, bridge), List.of());
     } else {
       return false;
     }
@@ -322,7 +323,7 @@ public final class Taps {
   /** Removes one card's; one that is gone is fine. */
   public void detach(String tap) throws IOException, InterruptedException {
     List<String> commands = new ArrayList<>();
-    for (String name : List.of(tap, Cabling.back(tap))) {
+    for (String name : List.of(tap, TapCommands.back(tap))) {
       if (Files.exists(INTERFACES.resolve(name))) {
         commands.add("link delete dev " + name);
       }
@@ -345,14 +346,14 @@ public final class Taps {
    * @param bytesPerSecond 0 takes the limit away
    */
   public void limit(String tap, long bytesPerSecond) throws IOException, InterruptedException {
-    String back = Cabling.back(tap);
+    String back = TapCommands.back(tap);
     if (Files.exists(INTERFACES.resolve(back))) {
       batch("tc", List.of("qdisc del dev " + tap + " root", "qdisc del dev " + tap + " ingress"));
       run(List.of("link delete dev " + back));
     }
     if (bytesPerSecond > 0 && Files.exists(INTERFACES.resolve(tap))) {
-      run(Cabling.limiter(tap));
-      batch("tc", Cabling.limits(tap, bytesPerSecond));
+      run(TapCommands.limiter(tap));
+      batch("tc", TapCommands.limits(tap, bytesPerSecond));
     }
   }
 

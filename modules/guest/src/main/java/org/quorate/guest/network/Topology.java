@@ -42,7 +42,7 @@ public record Topology(Map<String, Link> links) {
    */
   static Topology of(Path all) throws IOException {
     Map<String, Link> links = new HashMap<>();
-    var names = Switch.names(all);
+    var names = Bridge.names(all);
     Set<String> addressed =
         names.stream().anyMatch(VLAN.asMatchPredicate()) ? HostIsolation.addressed() : Set.of();
     for (String name : names) {

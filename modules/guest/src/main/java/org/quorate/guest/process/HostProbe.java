@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.qemu.Host;
+import org.quorate.guest.qemu.HostCpu;
 import org.quorate.guest.qemu.HostFeatures;
-import org.quorate.guest.qemu.Processor;
 import org.quorate.guest.qemu.QemuVersion;
 import org.quorate.model.config.Flag;
 import org.quorate.model.io.ReadLimit;
@@ -72,7 +72,7 @@ public final class HostProbe {
           new Host(
               binary.toString(),
               QemuVersion.parse(result.output()),
-              Processor.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))),
+              HostCpu.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))),
               new HostFeatures(false, false, opensWithIoUring(), false),
               parts(),
               Map.of(),

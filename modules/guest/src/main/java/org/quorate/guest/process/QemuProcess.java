@@ -160,7 +160,7 @@ public final class QemuProcess {
   /** Waits for its end; false when the time is up. */
   public boolean awaitEnd(Duration limit) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
-    Polling polling = new Polling(POLL);
+    PollBackoff polling = new PollBackoff(POLL);
     while (alive()) {
       if (System.nanoTime() - end >= 0) {
         return false;

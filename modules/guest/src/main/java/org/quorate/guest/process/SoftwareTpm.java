@@ -43,7 +43,7 @@ public final class SoftwareTpm {
     }
     String capabilities =
         Program.run(List.of("/usr/bin/swtpm", "socket", "--print-capabilities"), LIMIT).output();
-    run("started", OwnScope.argv(vmid, List.of(), tpm.argv(capabilities, pid.toString())));
+    run("started", SystemdScope.argv(vmid, List.of(), tpm.argv(capabilities, pid.toString())));
   }
 
   /** In a file of its own first: when swtpm_setup fails, it removes what it was to fill. */

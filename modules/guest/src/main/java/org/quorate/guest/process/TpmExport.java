@@ -51,7 +51,7 @@ final class TpmExport {
             "--export",
             "type=fuse,id=%s,node-name=%s,writable=on,allow-other=off,mountpoint=%s"
                 .formatted(NODE, NODE, file.toString().replace(",", ",,")));
-    Program.Result result = Program.run(OwnScope.argv(vmid, List.of(), argv), LIMIT);
+    Program.Result result = Program.run(SystemdScope.argv(vmid, List.of(), argv), LIMIT);
     if (result.exitCode() != 0) {
       throw new IOException(
           "tpmstate0: cannot open the TPM state of VM " + vmid + ": " + result.errors().strip());

@@ -2,7 +2,7 @@ package org.quorate.guest.qemu;
 
 import java.util.List;
 import org.quorate.guest.config.Audio;
-import org.quorate.guest.config.Randomness;
+import org.quorate.guest.config.Rng;
 import org.quorate.guest.config.Watchdog;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
@@ -21,9 +21,10 @@ final class BoardArguments {
   private final Options options;
   private final CommandLine line;
   private final RunFiles files;
-  private final List<Need> needs;
+  private final List<HostRequirement> needs;
 
-  BoardArguments(VmId vmid, Options options, CommandLine line, RunFiles files, List<Need> needs) {
+  BoardArguments(
+      VmId vmid, Options options, CommandLine line, RunFiles files, List<HostRequirement> needs) {
     this.vmid = vmid;
     this.options = options;
     this.line = line;
@@ -79,7 +80,7 @@ final class BoardArguments {
                 throw new InvalidInput(
                     id + ": '" + Quoted.of(where) + "' is no parallel port: use /dev/parport0");
               }
-              needs.add(new Need(where, id + ": this node has no '" + where + "'"));
+              needs.add(new HostRequirement(where, id + ": this node has no '" + where + "'"));
               line.add("-chardev", "parallel,id=" + id + ",path=" + where);
               line.device("isa-parallel,chardev=" + id);
             });
@@ -108,10 +109,12 @@ final class BoardArguments {
   private void rng() {
     options
         .get("rng0")
-        .map(Randomness::parse)
+        .map(Rng::parse)
         .ifPresent(
             rng -> {
-              needs.add(new Need(rng.source(), "rng0: this node has no '" + rng.source() + "'"));
+              needs.add(
+                  new HostRequirement(
+                      rng.source(), "rng0: this node has no '" + rng.source() + "'"));
               line.add("-object", "rng-random,id=rng0,filename=" + rng.source());
               String speed =
                   rng.maxBytes() == 0

@@ -32,7 +32,8 @@ final class CommandLine {
 
   /**
    * @param bus the machine's root PCI bus
-   * @param places where devices of a guest that arrives sit, by their id; see {@link Arrangement}
+   * @param places where devices of a guest that arrives sit, by their id; see {@link
+   *     DeviceTopology}
    * @param standard empty for the legacy layout
    */
   CommandLine(String bus, Map<String, String> places, Optional<StandardSlots> standard) {

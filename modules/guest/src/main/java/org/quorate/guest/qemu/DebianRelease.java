@@ -60,7 +60,7 @@ public enum DebianRelease {
     return new Host(
         "/usr/bin/qemu-system-x86_64",
         qemu,
-        new Processor(flags, 0),
+        new HostCpu(flags, 0),
         HostFeatures.SERVER,
         parts,
         Map.of(),
@@ -69,7 +69,7 @@ public enum DebianRelease {
   }
 
   /** Whether the release cannot meet a need, whatever is installed or plugged in. */
-  public boolean lacks(Need need) {
+  public boolean lacks(HostRequirement need) {
     return need.path().isEmpty() || (this == TRIXIE && UefiFirmware.isSmallCode(need.path()));
   }
 }

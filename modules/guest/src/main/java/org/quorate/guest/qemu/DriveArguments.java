@@ -55,7 +55,7 @@ final class DriveArguments {
       if (image == null) {
         throw new InvalidInput(drive.key() + ": volume '" + drive + "' is unknown");
       }
-      if (drive.forgets()) {
+      if (drive.discardsWrites()) {
         // QEMU writes to a file of its own below /var/tmp, which has no name and goes with it.
         node = ",drive=forgetful-" + drive.key();
         line.add(

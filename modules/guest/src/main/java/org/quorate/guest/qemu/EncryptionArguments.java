@@ -19,66 +19,66 @@ final class EncryptionArguments {
 
   private static final int SNP_THREADS = 0x10000;
 
-  private final MemoryEncryption wish;
+  private final MemoryEncryption request;
   private final Host host;
 
-  EncryptionArguments(MemoryEncryption wish, Options options, Host host) {
-    this.wish = wish;
+  EncryptionArguments(MemoryEncryption request, Options options, Host host) {
+    this.request = request;
     this.host = host;
     String missing =
         !options.get("bios").orElse("").equals("ovmf")
             ? "bios: ovmf"
             : !options.flag("kvm", true)
                 ? "kvm: 1"
-                : wish.kind() == MemoryEncryption.Kind.TDX
+                : request.kind() == MemoryEncryption.Kind.TDX
                         && !options.get("cpu").orElse("host").matches("host(,.*)?")
                     ? "cpu: host"
                     : "";
     if (!missing.isEmpty()) {
-      throw new InvalidInput(wish.key() + " needs " + missing);
+      throw new InvalidInput(request.key() + " needs " + missing);
     }
   }
 
   /** For the machine itself. */
   String machine() {
     return ",confidential-guest-support=encryption0"
-        + (wish.kind() == MemoryEncryption.Kind.TDX ? ",kernel-irqchip=split" : "");
+        + (request.kind() == MemoryEncryption.Kind.TDX ? ",kernel-irqchip=split" : "");
   }
 
   /** The firmware, where it cannot be code and variables on two chips. */
   Optional<String> firmware() {
-    return wish.kind().wholeFirmware() ? Optional.of(FIRMWARE) : Optional.empty();
+    return request.kind().wholeFirmware() ? Optional.of(FIRMWARE) : Optional.empty();
   }
 
-  void add(CommandLine line, List<Need> needs) {
+  void add(CommandLine line, List<HostRequirement> needs) {
     line.add("-object", object());
-    if (wish.kind() == MemoryEncryption.Kind.TDX) {
+    if (request.kind() == MemoryEncryption.Kind.TDX) {
       needQemu("tdx-guest", "10.1", needs);
       needs.add(
-          new Need(
+          new HostRequirement(
               "/sys/module/kvm_intel/parameters/tdx",
-              wish.key()
+              request.key()
                   + ": this node cannot encrypt a VM's memory: it takes an Intel processor with TDX"
                   + " switched on in the host's firmware, and kvm_intel.tdx=1 for its kernel"));
     } else {
-      if (wish.kind() == MemoryEncryption.Kind.SNP) {
+      if (request.kind() == MemoryEncryption.Kind.SNP) {
         needQemu("sev-snp-guest", "9.1", needs);
       }
       needs.add(
-          new Need(
+          new HostRequirement(
               "/dev/sev",
-              wish.key()
+              request.key()
                   + ": this node cannot encrypt a VM's memory: it takes an EPYC processor with SEV"
                   + " switched on in the host's firmware, and kvm_amd.sev=1 for its kernel"));
     }
   }
 
-  private void needQemu(String part, String version, List<Need> needs) {
+  private void needQemu(String part, String version, List<HostRequirement> needs) {
     if (!host.parts().contains(part)) {
       needs.add(
-          new Need(
+          new HostRequirement(
               "",
-              wish.key()
+              request.key()
                   + ": this node's QEMU "
                   + host.version()
                   + " cannot do it: use "
@@ -88,36 +88,36 @@ final class EncryptionArguments {
   }
 
   private String object() {
-    if (wish.kind() == MemoryEncryption.Kind.TDX) {
+    if (request.kind() == MemoryEncryption.Kind.TDX) {
       String socket = ",quote-generation-socket.";
       return "tdx-guest,id=encryption0"
-          + (wish.properties().flag("attestation", true)
+          + (request.properties().flag("attestation", true)
               ? socket
                   + "type=vsock"
                   + socket
                   + "cid="
-                  + wish.properties().get("vsock-cid").orElse("2")
+                  + request.properties().get("vsock-cid").orElse("2")
                   + socket
                   + "port="
-                  + wish.properties().get("vsock-port").orElse("4050")
+                  + request.properties().get("vsock-port").orElse("4050")
               : "");
     }
-    boolean snp = wish.kind() == MemoryEncryption.Kind.SNP;
+    boolean snp = request.kind() == MemoryEncryption.Kind.SNP;
     int policy =
         snp
             ? SNP | set("allow-smt", true, SNP_THREADS)
             : set("no-debug", false, NO_DEBUG)
                 | set("no-key-sharing", false, NO_KEY_SHARING)
-                | (wish.kind() == MemoryEncryption.Kind.ES ? ENCRYPTED_STATE : 0);
+                | (request.kind() == MemoryEncryption.Kind.ES ? ENCRYPTED_STATE : 0);
     return (snp ? "sev-snp-guest" : "sev-guest")
         + ",id=encryption0,cbitpos="
         + host.processor().encryptionBit()
         + ",reduced-phys-bits=1,policy=0x"
         + Integer.toHexString(policy)
-        + (wish.properties().flag("kernel-hashes", false) ? ",kernel-hashes=on" : "");
+        + (request.properties().flag("kernel-hashes", false) ? ",kernel-hashes=on" : "");
   }
 
   private int set(String flag, boolean fallback, int bit) {
-    return wish.properties().flag(flag, fallback) ? bit : 0;
+    return request.properties().flag(flag, fallback) ? bit : 0;
   }
 }

@@ -42,13 +42,15 @@ final class FirmwareArguments {
     return ",pflash0=" + CODE + ",pflash1=" + node + (smm ? ",smm=on" : "");
   }
 
-  Need need() {
+  HostRequirement need() {
     return firmware.need();
   }
 
   /** The variables that a guest without a disk for them begins with each time. */
-  Optional<Copy> copy() {
-    return disk.isPresent() ? Optional.empty() : Optional.of(new Copy(firmware.variables(), spare));
+  Optional<FileCopy> copy() {
+    return disk.isPresent()
+        ? Optional.empty()
+        : Optional.of(new FileCopy(firmware.variables(), spare));
   }
 
   Optional<String> warning() {

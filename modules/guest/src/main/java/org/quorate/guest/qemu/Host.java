@@ -17,7 +17,7 @@ import java.util.Set;
 public record Host(
     String binary,
     QemuVersion version,
-    Processor processor,
+    HostCpu processor,
     HostFeatures features,
     Set<String> parts,
     Map<String, Integer> bridges,

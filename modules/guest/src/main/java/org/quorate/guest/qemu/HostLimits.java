@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import org.quorate.guest.config.Cpu;
-import org.quorate.guest.config.Creation;
+import org.quorate.guest.config.CreationVersion;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.MachineType;
 import org.quorate.model.VmId;
@@ -32,7 +32,7 @@ record HostLimits(VmId vmid, Options options, Host host) {
   }
 
   /** The other limits, as needs that the host cannot meet. */
-  List<Need> needs(MachineType machine, boolean kvm) {
+  List<HostRequirement> needs(MachineType machine, boolean kvm) {
     List<String> unmet = new ArrayList<>();
     machine(machine).ifPresent(unmet::add);
     if (options.get(ForcedCpu.KEY).isEmpty()) {
@@ -44,14 +44,14 @@ record HostLimits(VmId vmid, Options options, Host host) {
         unmet.add(drive.key() + ": io_uring is not available on this node: remove aio=io_uring");
       }
     }
-    return unmet.stream().map(reason -> new Need("", reason)).toList();
+    return unmet.stream().map(reason -> new HostRequirement("", reason)).toList();
   }
 
   /** The series of QEMU that the guest was created with, unless this host's is older. */
   Optional<String> creationSeries() {
-    return Creation.of(options.values())
+    return CreationVersion.of(options.values())
         .filter(created -> !host.version().isBefore(created.major(), created.minor()))
-        .map(Creation::series);
+        .map(CreationVersion::series);
   }
 
   private Optional<String> machine(MachineType type) {

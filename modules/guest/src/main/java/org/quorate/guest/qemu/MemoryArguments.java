@@ -28,11 +28,11 @@ final class MemoryArguments {
   private final Options options;
   private final Host host;
   private final boolean kvm;
-  private final Optional<Hardware> arriving;
+  private final Optional<RunningHardware> arriving;
   private final boolean shared;
   private final int sockets;
   private final int cores;
-  private final List<Need> needs;
+  private final List<HostRequirement> needs;
 
   /**
    * @param shared whether programs beside QEMU work in it
@@ -42,16 +42,16 @@ final class MemoryArguments {
       Options options,
       Host host,
       boolean kvm,
-      Optional<Hardware> arriving,
+      Optional<RunningHardware> arriving,
       boolean shared,
-      List<Need> needs) {
+      List<HostRequirement> needs) {
     this.options = options;
     this.host = host;
     this.kvm = kvm;
     this.arriving = arriving;
     this.shared = shared;
     this.needs = needs;
-    sockets = ProcessorArguments.sockets(options);
+    sockets = CpuArguments.sockets(options);
     cores = options.whole("cores", 1);
   }
 
@@ -77,7 +77,7 @@ final class MemoryArguments {
     arriving.ifPresent(hardware -> requireSame(hardware, atStart(), nodes.size()));
     long kibibytes =
         arriving
-            .map(Hardware::memoryKibibytes)
+            .map(RunningHardware::memoryKibibytes)
             .orElse(atStart() * MEBI + odd() * Math.max(1, nodes.size()));
     if (Hotplug.of(options.get("hotplug")).contains(Hotplug.MEMORY)) {
       line.add("-m", "size=" + kibibytes + "k,slots=" + SLOTS + ",maxmem=" + most(kibibytes) + "k");
@@ -148,7 +148,7 @@ final class MemoryArguments {
     return needed ? ODD_KIBIBYTES : 0;
   }
 
-  private static void requireSame(Hardware hardware, long mebibytes, int nodes) {
+  private static void requireSame(RunningHardware hardware, long mebibytes, int nodes) {
     long more = hardware.memoryKibibytes() - mebibytes * MEBI;
     if (more != 0 && more != (long) ODD_KIBIBYTES * Math.max(1, nodes)) {
       throw new InvalidInput(
@@ -185,7 +185,8 @@ final class MemoryArguments {
       text.append(",hugetlb=on,hugetlbsize=").append(size).append("M,prealloc=on");
       String directory = "/sys/kernel/mm/hugepages/hugepages-" + size * MEBI + "kB";
       needs.add(
-          new Need(directory, "hugepages: this host has no memory in pages of " + size + " MiB"));
+          new HostRequirement(
+              directory, "hugepages: this host has no memory in pages of " + size + " MiB"));
     }
     node.flatMap(NumaNode::policy)
         .ifPresent(
@@ -194,7 +195,7 @@ final class MemoryArguments {
                 text.append(",host-nodes=").append(range);
                 String first = range.replaceFirst("-.*", "");
                 needs.add(
-                    new Need(
+                    new HostRequirement(
                         "/sys/devices/system/node/node" + first,
                         "numa"
                             + node.get().index()

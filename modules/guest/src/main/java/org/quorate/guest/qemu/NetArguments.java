@@ -23,7 +23,7 @@ final class NetArguments {
   private final CommandLine line;
   private final Host host;
   private final boolean vhost;
-  private final Optional<Hardware> arriving;
+  private final Optional<RunningHardware> arriving;
   private final List<String> bootOrder;
   private final List<Tap> taps;
   private final List<String> warnings;
@@ -39,7 +39,7 @@ final class NetArguments {
       CommandLine line,
       Host host,
       boolean vhost,
-      Optional<Hardware> arriving,
+      Optional<RunningHardware> arriving,
       List<String> bootOrder,
       List<Tap> taps,
       List<String> warnings) {

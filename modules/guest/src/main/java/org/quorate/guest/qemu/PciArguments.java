@@ -30,9 +30,9 @@ final class PciArguments {
   private final boolean q35;
   private final Host host;
   private final List<String> bootOrder;
-  private final List<Need> needs;
+  private final List<HostRequirement> needs;
   private final List<String> lent;
-  private final List<PciPart> parts;
+  private final List<MediatedDevice> parts;
   private int taken;
 
   /**
@@ -46,9 +46,9 @@ final class PciArguments {
       boolean q35,
       Host host,
       List<String> bootOrder,
-      List<Need> needs,
+      List<HostRequirement> needs,
       List<String> lent,
-      List<PciPart> parts) {
+      List<MediatedDevice> parts) {
     this.vmid = vmid;
     this.parts = parts;
     this.line = line;
@@ -95,8 +95,8 @@ final class PciArguments {
     String function = address.contains(".") ? address : address + ".0";
     need(pci, function);
     boolean whole = host.adjustablePci().contains(function);
-    String id = whole ? "" : PciPart.id(vmid, pci.key());
-    parts.add(new PciPart(function, type, id));
+    String id = whole ? "" : MediatedDevice.id(vmid, pci.key());
+    parts.add(new MediatedDevice(function, type, id));
     line.placed(
         "vfio-pci,"
             + (whole ? "host=" + function : "sysfsdev=" + PARTS + id)
@@ -118,14 +118,14 @@ final class PciArguments {
 
   private void need(HostPci pci, String function) {
     needs.add(
-        new Need(
+        new HostRequirement(
             DEVICES + function,
             pci.key() + ": this node has no PCI device " + function + ": see 'lspci -D'"));
   }
 
   private void needIommu(HostPci pci, String function) {
     needs.add(
-        new Need(
+        new HostRequirement(
             DEVICES + function + "/iommu_group",
             pci.key()
                 + ": PCI device "
@@ -184,7 +184,9 @@ final class PciArguments {
                     pci.key() + ": romfile '" + Quoted.of(name) + "' is not a file's name");
               }
               String path = ROMS + name;
-              needs.add(new Need(path, pci.key() + ": romfile '" + path + "' does not exist here"));
+              needs.add(
+                  new HostRequirement(
+                      path, pci.key() + ": romfile '" + path + "' does not exist here"));
               text.append(",romfile=").append(path);
             });
     for (String id : List.of("vendor-id", "device-id", "sub-vendor-id", "sub-device-id")) {

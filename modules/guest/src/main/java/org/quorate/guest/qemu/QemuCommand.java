@@ -16,12 +16,12 @@ import org.quorate.guest.config.MachineType;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.MemoryEncryption;
 import org.quorate.guest.config.Net;
-import org.quorate.guest.config.OptionCheck;
+import org.quorate.guest.config.OptionValidator;
 import org.quorate.guest.config.OsType;
 import org.quorate.guest.config.SharedMemory;
+import org.quorate.guest.config.ShellWords;
 import org.quorate.guest.config.Smbios;
 import org.quorate.guest.config.Throttle;
-import org.quorate.guest.config.Words;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
@@ -42,7 +42,7 @@ public final class QemuCommand {
   private final MachineType machine;
   private final CommandLine line;
   private final boolean kvm;
-  private final Optional<Hardware> arriving;
+  private final Optional<RunningHardware> arriving;
 
   /** Whether the guest was started by a release that built machines otherwise. */
   private final boolean first;
@@ -54,9 +54,9 @@ public final class QemuCommand {
 
   private final HostLimits limits;
   private final List<Tap> taps = new ArrayList<>();
-  private final List<Need> needs = new ArrayList<>();
+  private final List<HostRequirement> needs = new ArrayList<>();
   private final List<String> lent = new ArrayList<>();
-  private final List<PciPart> parts = new ArrayList<>();
+  private final List<MediatedDevice> parts = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
 
   private QemuCommand(
@@ -64,11 +64,11 @@ public final class QemuCommand {
       SortedMap<String, String> values,
       Host host,
       RunFiles files,
-      Optional<Hardware> arriving) {
+      Optional<RunningHardware> arriving) {
     this.vmid = vmid;
     this.arriving = arriving;
     first = arriving.map(hardware -> hardware.arrangement().generation() == 1).orElse(false);
-    options = new Options(first ? FirstGeneration.of(values) : values);
+    options = new Options(first ? LegacyOptions.of(values) : values);
     this.host = host;
     this.files = files;
     standard =
@@ -87,12 +87,12 @@ public final class QemuCommand {
             standard
                 ? Optional.of(new StandardSlots(machine.q35(), singleScsi))
                 : Optional.empty());
-    kvm = arriving.map(Hardware::kvm).orElse(host.kvm() && options.flag("kvm", true));
+    kvm = arriving.map(RunningHardware::kvm).orElse(host.kvm() && options.flag("kvm", true));
     vhost =
         standard
             && kvm
             && host.features().vhostNet()
-            && options.get(Arrangement.NO_VHOST_KEY).isEmpty()
+            && options.get(DeviceTopology.NO_VHOST_KEY).isEmpty()
             && arriving.map(hardware -> hardware.arrangement().vhost()).orElse(true);
   }
 
@@ -110,7 +110,7 @@ public final class QemuCommand {
    * @param images where the volumes of the drives are, by the drive's key
    * @throws InvalidInput when an option is wrong or asks for something that is not supported
    */
-  public static Launch build(
+  public static LaunchSpec build(
       VmId vmid,
       SortedMap<String, String> values,
       Map<String, Image> images,
@@ -125,13 +125,13 @@ public final class QemuCommand {
    *
    * @param arriving what must be as in the QEMU that it leaves
    */
-  public static Launch build(
+  public static LaunchSpec build(
       VmId vmid,
       SortedMap<String, String> values,
       Map<String, Image> images,
       Host host,
       RunFiles files,
-      Optional<Hardware> arriving) {
+      Optional<RunningHardware> arriving) {
     if (arriving.isPresent() && arriving.get().kvm() && !host.kvm()) {
       throw new InvalidInput(
           "the VM runs with KVM and this node's CPU has no virtualization: enable it in the"
@@ -139,7 +139,7 @@ public final class QemuCommand {
     }
     requireValidChoices(values);
     QemuCommand command = new QemuCommand(vmid, values, host, files, arriving);
-    command.warnings.addAll(Unsupported.check(command.options.values()));
+    command.warnings.addAll(UnsupportedOptions.check(command.options.values()));
     return command.build(images);
   }
 
@@ -148,7 +148,8 @@ public final class QemuCommand {
    *
    * @throws InvalidInput when an option is wrong or asks for something that is not supported
    */
-  public static List<Need> needs(VmId vmid, SortedMap<String, String> values, Host host) {
+  public static List<HostRequirement> needs(
+      VmId vmid, SortedMap<String, String> values, Host host) {
     Map<String, Image> images = new HashMap<>();
     for (Drive drive : Drive.in(values)) {
       if (!drive.isEmpty()) {
@@ -163,21 +164,21 @@ public final class QemuCommand {
     for (String key : List.of("scsihw", "keyboard")) {
       String value = values.get(key);
       if (value != null && !value.matches("[a-z0-9][a-z0-9-]*")) {
-        var refused = OptionCheck.normal(key, value);
+        var refused = OptionValidator.normal(key, value);
       }
     }
   }
 
-  private Launch build(Map<String, Image> images) {
+  private LaunchSpec build(Map<String, Image> images) {
     List<Drive> drives = Drive.seen(options.values());
     List<Net> nets = Net.in(options.values());
-    List<HostPci> lentPci = HostPci.in(options.values());
+    List<HostPci> passthroughPci = HostPci.in(options.values());
     List<String> bootOrder = bootOrder(drives, nets);
     boolean unplugged = nets.stream().anyMatch(Net::linkDown);
     boolean stays = options.flag("freeze", false) || arriving.isPresent();
     Optional<EncryptionArguments> encryption =
         MemoryEncryption.in(options.values())
-            .map(wish -> new EncryptionArguments(wish, options, host));
+            .map(request -> new EncryptionArguments(request, options, host));
     Optional<String> rom = encryption.flatMap(EncryptionArguments::firmware);
     Optional<FirmwareArguments> uefi =
         rom.isPresent() ? Optional.empty() : uefi(encryption.isPresent());
@@ -186,7 +187,7 @@ public final class QemuCommand {
     MemoryArguments memory =
         new MemoryArguments(options, host, kvm, arriving, !directories.isEmpty(), needs);
     if (arriving.isEmpty()) { // one that arrives keeps the accelerator that it has
-      limits.accelerator().ifPresent(reason -> needs.add(new Need("", reason)));
+      limits.accelerator().ifPresent(reason -> needs.add(new HostRequirement("", reason)));
     }
     needs.addAll(limits.needs(machine, kvm));
     MachineFeatures features = new MachineFeatures(options, machine, kvm);
@@ -205,11 +206,11 @@ public final class QemuCommand {
     if (unplugged || stays) {
       line.add("-S");
     }
-    new ProcessorArguments(options, host, kvm, arriving.map(Hardware::arrangement)).add(line);
+    new CpuArguments(options, host, kvm, arriving.map(RunningHardware::arrangement)).add(line);
     memory.add(line);
-    boolean spice = !first && ScreenArguments.hasSpice(options);
-    new ScreenArguments(vmid, options, line, host, files, needs)
-        .add(lentPci.stream().noneMatch(HostPci::isScreen), spice);
+    boolean spice = !first && DisplayArguments.hasSpice(options);
+    new DisplayArguments(vmid, options, line, host, files, needs)
+        .add(passthroughPci.stream().noneMatch(HostPci::isScreen), spice);
     new BoardArguments(vmid, options, line, files, needs).add(spice, warnings);
     sharing.add(line, needs);
     if (machine.q35() && !Hotplug.of(options.get("hotplug")).isEmpty()) {
@@ -234,8 +235,8 @@ public final class QemuCommand {
     UsbArguments.add(HostUsb.in(options.values()), host, line);
     PciArguments passed =
         new PciArguments(vmid, line, machine.q35(), host, bootOrder, needs, lent, parts);
-    lentPci.forEach(passed::add);
-    List<String> extra = options.get("args").map(Words::split).orElse(List.of());
+    passthroughPci.forEach(passed::add);
+    List<String> extra = options.get("args").map(ShellWords::split).orElse(List.of());
     if (extra.stream().anyMatch(word -> word.contains("bus=ehci."))) {
       // Published command lines for keyboards of old systems count on this controller.
       usb2Controller();
@@ -243,7 +244,7 @@ public final class QemuCommand {
     List<String> argv = new ArrayList<>(line.words());
     argv.addAll(extra);
     needFiles(extra);
-    return new Launch(
+    return new LaunchSpec(
         argv,
         taps,
         needs,
@@ -252,12 +253,12 @@ public final class QemuCommand {
         unplugged && !stays,
         speeds(drives),
         balloonBytes(),
-        new Launch.Beside(
+        new LaunchSpec.HostSetup(
             uefi.flatMap(FirmwareArguments::copy),
             tpm,
             lent,
             parts,
-            ProcessorShares.of(options),
+            CpuLimits.of(options),
             affinity(),
             directories,
             memory.pages(),
@@ -275,7 +276,9 @@ public final class QemuCommand {
 
   private void readOnlyFirmware(String file) {
     line.add("-bios", file);
-    needs.add(new Need(file, "bios ovmf: '" + file + "' is missing: install the package ovmf"));
+    needs.add(
+        new HostRequirement(
+            file, "bios ovmf: '" + file + "' is missing: install the package ovmf"));
     if (options.get("efidisk0").isPresent()) {
       warnings.add("efidisk0 has no effect: the firmware of an encrypted VM stores nothing");
     }
@@ -302,9 +305,11 @@ public final class QemuCommand {
     }
     PropertyString properties = PropertyString.parse(options.get("tpmstate0").orElse(""), "file");
     boolean tpm2 = properties.get("version").orElse("v1.2").equals("v2.0");
-    needs.add(new Need("/usr/bin/swtpm", "tpmstate0: '/usr/bin/swtpm' is missing: install swtpm"));
     needs.add(
-        new Need(
+        new HostRequirement(
+            "/usr/bin/swtpm", "tpmstate0: '/usr/bin/swtpm' is missing: install swtpm"));
+    needs.add(
+        new HostRequirement(
             "/usr/bin/swtpm_setup",
             "tpmstate0: '/usr/bin/swtpm_setup' is missing: install swtpm-tools"));
     line.add("-chardev", "socket,id=tpm0-socket,path=" + escaped(files.tpm(vmid)));
@@ -313,7 +318,7 @@ public final class QemuCommand {
     Optional<Image> exported = state.isLocal() ? Optional.empty() : Optional.of(state);
     if (exported.isPresent()) {
       needs.add(
-          new Need(
+          new HostRequirement(
               "/dev/fuse",
               "tpmstate0: a TPM state on this storage needs FUSE: load the kernel module fuse"));
     }
@@ -357,10 +362,12 @@ public final class QemuCommand {
     line.add("-name", CommandLine.escaped(name) + ",debug-threads=on");
     line.add("-nodefaults", "-no-user-config", "-daemonize", "-pidfile", files.pid(vmid));
     if (!first) {
-      line.add("-chardev", Arrangement.mark(standard ? Arrangement.STANDARD : Arrangement.LEGACY));
+      line.add(
+          "-chardev",
+          DeviceTopology.mark(standard ? DeviceTopology.STANDARD : DeviceTopology.LEGACY));
     }
     if (standard && kvm && !vhost) {
-      line.add("-chardev", Arrangement.NO_VHOST_MARK);
+      line.add("-chardev", DeviceTopology.NO_VHOST_MARK);
     }
     line.add("-chardev", "socket,id=qmp,path=" + escaped(files.qmp(vmid)) + ",server=on,wait=off");
     if (host.parts().contains("monitor-qmp")) {
@@ -373,7 +380,7 @@ public final class QemuCommand {
         machine.explicit(host.version().machine())
             + (options.flag("acpi", true) ? "" : ",acpi=off")
             // Windows would poll the HPET, which keeps the host busy while the guest idles.
-            + (standard && OsType.knowsHyperV(options.values()) ? ",hpet=off" : "")
+            + (standard && OsType.supportsHyperV(options.values()) ? ",hpet=off" : "")
             + chips);
     line.add("-accel", kvm ? "kvm" : "tcg");
     Smbios smbios = Smbios.parse(options.get("smbios1").orElse(""));
@@ -426,7 +433,8 @@ public final class QemuCommand {
       String file = extra.get(i + 1);
       if (List.of("-kernel", "-initrd", "-dtb", "-bios").contains(extra.get(i))
           && file.startsWith("/")) {
-        needs.add(new Need(file, "args: file '" + file + "' does not exist on this node"));
+        needs.add(
+            new HostRequirement(file, "args: file '" + file + "' does not exist on this node"));
       }
     }
   }

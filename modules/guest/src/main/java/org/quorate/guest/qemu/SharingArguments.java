@@ -3,8 +3,8 @@ package org.quorate.guest.qemu;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.quorate.guest.config.SharedFolder;
 import org.quorate.guest.config.SharedMemory;
+import org.quorate.guest.config.VirtiofsShare;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 
@@ -26,7 +26,7 @@ final class SharingArguments {
   /** The programs that hand out the directories. */
   List<SharedDirectory> directories() {
     List<SharedDirectory> directories = new ArrayList<>();
-    for (SharedFolder folder : SharedFolder.in(options.values())) {
+    for (VirtiofsShare folder : VirtiofsShare.in(options.values())) {
       String path =
           folder
               .path()
@@ -43,15 +43,15 @@ final class SharingArguments {
     return options.get("ivshmem").map(text -> SharedMemory.parse(vmid, text));
   }
 
-  void add(CommandLine line, List<Need> needs) {
+  void add(CommandLine line, List<HostRequirement> needs) {
     for (SharedDirectory directory : directories()) {
-      SharedFolder folder = directory.folder();
+      VirtiofsShare folder = directory.folder();
       needs.add(
-          new Need(
+          new HostRequirement(
               String.join("|", SharedDirectory.PROGRAMS),
               folder.key() + ": this node has no virtiofsd: install the package virtiofsd"));
       needs.add(
-          new Need(
+          new HostRequirement(
               directory.path(),
               folder.key() + ": directory '" + directory.path() + "' does not exist here"));
       line.add(

@@ -63,14 +63,14 @@ public record UefiFirmware(String code, String variables, long bytes) {
   }
 
   /** What the host must have. */
-  public Need need() {
+  public HostRequirement need() {
     String remedy =
         isSmall()
             ? ". Debian 13's has no firmware for an efidisk0 without efitype=4m: convert the disk,"
                 + " which keeps its boot entries and keys, with 'qm set VMID --efidisk0"
                 + " STORAGE:0,efitype=4m,import-from=VOLUME'"
             : "";
-    return new Need(
+    return new HostRequirement(
         code, "bios ovmf: '" + code + "' is missing: install the package ovmf" + remedy);
   }
 }

@@ -17,14 +17,14 @@ import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.config.Pending;
+import org.quorate.guest.config.PendingChanges;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.config.VmOption;
 import org.quorate.guest.disk.Disks;
 import org.quorate.guest.edit.GuestEdit;
 import org.quorate.guest.edit.OptionWarnings;
-import org.quorate.guest.hotplug.HotChange;
-import org.quorate.guest.hotplug.HotChanges;
+import org.quorate.guest.hotplug.HotplugPlanner;
+import org.quorate.guest.hotplug.HotplugStep;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.GuestDisks;
@@ -100,7 +100,7 @@ public final class GuestChange {
     boolean running = processes.find(vmid).isPresent();
     SortedSet<VolumeId> freed = new TreeSet<>();
     NewDisks fresh = newDisksFactory.of(vmid);
-    Map<String, List<HotChange>> steps = new LinkedHashMap<>();
+    Map<String, List<HotplugStep>> steps = new LinkedHashMap<>();
     VmConfig before = config;
     VmConfig changed = reverted(config, wanted.revert());
     List<VolumeId> ordinary = new ArrayList<>();
@@ -117,7 +117,7 @@ public final class GuestChange {
                 : deleted(vmid, changed, key, wanted.force(), freed);
       }
       for (Map.Entry<String, String> entry :
-          edit.furnished(vmid, values, fresh::add, progress).entrySet()) {
+          edit.withAllocations(vmid, values, fresh::add, progress).entrySet()) {
         String key = entry.getKey();
         changed =
             running && waits(changed, key, Optional.of(entry.getValue()), steps)
@@ -125,7 +125,7 @@ public final class GuestChange {
                 : settled(edit.with(vmid, changed, key, entry.getValue()), key);
       }
       changed = running ? changed : edit.pendingApplied(vmid, changed, freed);
-      changed = nothingLost(vmid, before, changed, freed);
+      changed = keepDroppedDisks(vmid, before, changed, freed);
       disks.requireFreeable(freed);
       fresh.replace(freed);
       fresh.name(changed, config);
@@ -165,8 +165,8 @@ public final class GuestChange {
    * @param steps takes what QEMU is to be told, by option
    */
   private static boolean waits(
-      VmConfig config, String key, Optional<String> value, Map<String, List<HotChange>> steps) {
-    Optional<List<HotChange>> toTell = HotChanges.of(config.values(), key, value);
+      VmConfig config, String key, Optional<String> value, Map<String, List<HotplugStep>> steps) {
+    Optional<List<HotplugStep>> toTell = HotplugPlanner.of(config.values(), key, value);
     steps.remove(key);
     if (toTell.isPresent() && !toTell.get().isEmpty()) {
       steps.put(key, toTell.get());
@@ -187,7 +187,7 @@ public final class GuestChange {
   }
 
   /** A disk that only a pending change named is kept as unused when that change is given up. */
-  public static VmConfig nothingLost(
+  public static VmConfig keepDroppedDisks(
       VmId vmid, VmConfig before, VmConfig after, SortedSet<VolumeId> freed) {
     Set<VolumeId> named = GuestDisks.owned(vmid, after);
     freed.removeIf(volume -> named.stream().anyMatch(volume::isSameAs));
@@ -200,7 +200,7 @@ public final class GuestChange {
   }
 
   private static VmConfig reverted(VmConfig config, List<String> keys) {
-    Pending pending = config.pending();
+    PendingChanges pending = config.pending();
     for (String key : keys) {
       pending = pending.without(key);
     }
@@ -208,12 +208,12 @@ public final class GuestChange {
   }
 
   /** Tells QEMU what it can take at once; the configuration as it is then. */
-  private VmConfig carriedOut(VmId vmid, Map<String, List<HotChange>> steps, Progress progress)
+  private VmConfig carriedOut(VmId vmid, Map<String, List<HotplugStep>> steps, Progress progress)
       throws IOException, InterruptedException {
     VmConfig config = store.require(vmid);
     VmConfig changed = config;
     SortedSet<VolumeId> freed = new TreeSet<>();
-    for (Map.Entry<String, List<HotChange>> step : steps.entrySet()) {
+    for (Map.Entry<String, List<HotplugStep>> step : steps.entrySet()) {
       String key = step.getKey();
       Optional<String> obstacle = hotPlug.change(vmid, changed.values(), step.getValue());
       if (obstacle.isPresent()) {

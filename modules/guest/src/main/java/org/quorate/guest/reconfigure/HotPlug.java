@@ -9,15 +9,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.guest.config.Net;
-import org.quorate.guest.hotplug.HotChange;
-import org.quorate.guest.hotplug.Parts;
-import org.quorate.guest.hotplug.qmp.ChangingQemu;
-import org.quorate.guest.hotplug.qmp.PluggingQemu;
+import org.quorate.guest.hotplug.DeviceDiff;
+import org.quorate.guest.hotplug.HotplugStep;
+import org.quorate.guest.hotplug.qmp.DevicePlugger;
+import org.quorate.guest.hotplug.qmp.DeviceUpdater;
 import org.quorate.guest.launch.LaunchPlanner;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.QemuProcess;
-import org.quorate.guest.qemu.Hardware;
-import org.quorate.guest.qemu.Launch;
+import org.quorate.guest.qemu.LaunchSpec;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.HostResources;
@@ -58,10 +58,10 @@ public final class HotPlug {
    * @param now the options in force
    * @return why it could not be done, in words; empty when it was
    */
-  Optional<String> change(VmId vmid, SortedMap<String, String> now, List<HotChange> steps)
+  Optional<String> change(VmId vmid, SortedMap<String, String> now, List<HotplugStep> steps)
       throws InterruptedException {
     try (QmpClient qmp = processes.qmp(vmid)) {
-      for (HotChange step : steps) {
+      for (HotplugStep step : steps) {
         Optional<String> obstacle = change(vmid, now, qmp, step);
         if (obstacle.isPresent()) {
           return obstacle;
@@ -74,33 +74,33 @@ public final class HotPlug {
   }
 
   private Optional<String> change(
-      VmId vmid, SortedMap<String, String> now, QmpClient qmp, HotChange step)
+      VmId vmid, SortedMap<String, String> now, QmpClient qmp, HotplugStep step)
       throws IOException, InterruptedException {
-    ChangingQemu qemu = new ChangingQemu(qmp);
+    DeviceUpdater qemu = new DeviceUpdater(qmp);
     switch (step) {
-      case HotChange.Medium(String drive, Optional<VolumeId> volume) ->
+      case HotplugStep.Medium(String drive, Optional<VolumeId> volume) ->
           qemu.medium(
               drive, volume.isEmpty() ? Optional.empty() : Optional.of(image(volume.get())));
-      case HotChange.Speed(String drive, var limits) -> qemu.speed(drive, limits);
-      case HotChange.Link(int card, boolean up) -> {
+      case HotplugStep.Speed(String drive, var limits) -> qemu.speed(drive, limits);
+      case HotplugStep.Link(int card, boolean up) -> {
         taps.link(Tap.name(vmid, card), up);
         qemu.link(card, up);
       }
-      case HotChange.Balloon(long bytes) -> qemu.balloon(bytes);
-      case HotChange.Boot(var places) -> qemu.boot(places);
-      case HotChange.Rate(Net card) ->
+      case HotplugStep.Balloon(long bytes) -> qemu.balloon(bytes);
+      case HotplugStep.Boot(var places) -> qemu.boot(places);
+      case HotplugStep.Rate(Net card) ->
           taps.limit(Tap.name(vmid, card.index()), card.bytesPerSecond());
-      case HotChange.Plug(Net card) -> {
+      case HotplugStep.Plug(Net card) -> {
         return taps.reattach(vmid, card);
       }
-      case HotChange.Device(String key, Optional<String> value) -> {
+      case HotplugStep.Device(String key, Optional<String> value) -> {
         SortedMap<String, String> then = new TreeMap<>(now);
         then.remove(key);
         value.ifPresent(text -> then.put(key, text));
         return exchange(vmid, now, then, qmp);
       }
-      case HotChange.Processors(int count) -> new PluggingQemu(qmp).processors(count);
-      case HotChange.Memory(long mebibytes) -> new PluggingQemu(qmp).memory(mebibytes);
+      case HotplugStep.Processors(int count) -> new DevicePlugger(qmp).processors(count);
+      case HotplugStep.Memory(long mebibytes) -> new DevicePlugger(qmp).memory(mebibytes);
     }
     return Optional.empty();
   }
@@ -111,21 +111,21 @@ public final class HotPlug {
       throws IOException, InterruptedException {
     QemuProcess process =
         processes.find(vmid).orElseThrow(() -> new Refused("VM " + vmid + " is not running"));
-    Hardware running = Hardware.of(process.argv());
+    RunningHardware running = RunningHardware.of(process.argv());
     Set<String> missing = new HashSet<>(cdImages.missing(now).keySet());
-    Launch before =
+    LaunchSpec before =
         launches.of(vmid, running.over(CdImages.ejected(now, missing)), Optional.empty(), true);
     missing.removeIf(key -> !Objects.equals(now.get(key), then.get(key)));
-    Launch after =
+    LaunchSpec after =
         launches.of(vmid, running.over(CdImages.ejected(then, missing)), Optional.empty(), true);
-    Optional<Parts> parts = Parts.between(before.argv(), after.argv());
+    Optional<DeviceDiff> parts = DeviceDiff.between(before.argv(), after.argv());
     if (parts.isEmpty()) {
       return Optional.of("it changes more of the machine than can come and go");
     }
     HostResources.require(after.needs());
     List<Tap> cables = after.taps().stream().filter(t -> !before.taps().contains(t)).toList();
     taps.requireBridges(cables);
-    PluggingQemu qemu = new PluggingQemu(qmp);
+    DevicePlugger qemu = new DevicePlugger(qmp);
     qemu.unplug(parts.get().gone());
     for (Tap tap : before.taps()) {
       if (!after.taps().contains(tap)) {
@@ -146,7 +146,7 @@ public final class HotPlug {
     }
     for (Net card : Net.in(then)) {
       if (card.linkDown()) {
-        new ChangingQemu(qmp).link(card.index(), false);
+        new DeviceUpdater(qmp).link(card.index(), false);
       }
     }
     return Optional.empty();

@@ -85,7 +85,7 @@ public record InterruptedChanges(
     if (Clones.isBegun(config)) {
       clones.makeTemplate(vmid, unlocked, told);
     } else if (ConfigLock.unfinishedRollback(config).filter(snapshot::equals).isPresent()) {
-      snapshots.goBack(vmid, config, snapshot, told);
+      snapshots.applyRollback(vmid, config, snapshot, told);
     } else if (!snapshot.isEmpty()) {
       snapshots.remove(vmid, unlocked, snapshot, false, told);
     }

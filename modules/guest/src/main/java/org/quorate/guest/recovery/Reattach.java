@@ -145,7 +145,7 @@ public record Reattach(
 
   private void releaseQemu(VmId vmid, Progress findings) throws InterruptedException {
     try {
-      processes.blocks(vmid).endStill();
+      processes.blocks(vmid).endPause();
       if (PointInTimeView.isPresent(processes.blocks(vmid))) {
         guestFreeze.recoverUnmarked(vmid, store.require(vmid));
       }

@@ -15,7 +15,7 @@ import org.quorate.guest.migration.files.MigrationDiskRecords.Disk;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Move;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
 import org.quorate.guest.migration.files.MigrationRecords;
-import org.quorate.guest.migration.files.MigrationRecords.Mark;
+import org.quorate.guest.migration.files.MigrationRecords.Entry;
 import org.quorate.guest.migration.files.MigrationRecords.Phase;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.volume.Allocation;
@@ -150,12 +150,12 @@ public final class ReleasedMarkers {
   }
 
   /** Empty if the text is not that of a migration's marker file. */
-  static Optional<Mark> parseMigration(String text) {
+  static Optional<Entry> parseMigration(String text) {
     String[] words = text.strip().split(" ", -1);
     try {
       return words.length == 3
           ? Optional.of(
-              new Mark(new NodeName(words[0]), new MigrationId(words[1]), Phase.valueOf(words[2])))
+              new Entry(new NodeName(words[0]), new MigrationId(words[1]), Phase.valueOf(words[2])))
           : Optional.empty();
     } catch (IllegalArgumentException invalid) {
       return Optional.empty();

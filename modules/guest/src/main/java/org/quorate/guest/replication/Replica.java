@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param whole the moment that the replica shows; empty before the first one is there
  * @param arriving the moment that is being copied here
  */
-public record Replica(Optional<Point> whole, Optional<Point> arriving, Phase phase) {
+public record Replica(Optional<SyncPoint> whole, Optional<SyncPoint> arriving, Phase phase) {
   public static final Replica NONE = new Replica(Optional.empty(), Optional.empty(), Phase.NOTHING);
 
   /** How far it is with what arrives. */
@@ -52,7 +52,7 @@ public record Replica(Optional<Point> whole, Optional<Point> arriving, Phase pha
    * @param point of OPEN; the others are about what arrives
    * @throws IllegalStateException for an input that cannot come
    */
-  public Replica step(Input input, Optional<Point> point) {
+  public Replica step(Input input, Optional<SyncPoint> point) {
     return switch (input) {
       case OPEN -> {
         require(input, phase != Phase.COMPLETE && point.isPresent());
@@ -88,7 +88,7 @@ public record Replica(Optional<Point> whole, Optional<Point> arriving, Phase pha
     }
   }
 
-  /** With its points as {@link Point#forDisk} names them. */
+  /** With its points as {@link SyncPoint#forDisk} names them. */
   public Replica forDisk(String identity) {
     return new Replica(
         whole.map(point -> point.forDisk(identity)),
@@ -97,7 +97,7 @@ public record Replica(Optional<Point> whole, Optional<Point> arriving, Phase pha
   }
 
   /** Whether this moment will be the replica's, whatever happens. */
-  public boolean has(Point point) {
+  public boolean has(SyncPoint point) {
     return whole.filter(point::equals).isPresent()
         || phase == Phase.COMPLETE && arriving.filter(point::equals).isPresent();
   }

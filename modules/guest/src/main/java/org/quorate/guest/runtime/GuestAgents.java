@@ -42,7 +42,7 @@ public final class GuestAgents {
    *
    * @param command as its protocol names it
    * @return its answer as maps, lists, texts and numbers
-   * @throws GuestAgent.Refusal when it says no
+   * @throws GuestAgent.CommandRejected when it says no
    * @throws IOException when it does not answer
    */
   public Object ask(VmId vmid, String command, Map<String, ?> arguments, Duration limit)

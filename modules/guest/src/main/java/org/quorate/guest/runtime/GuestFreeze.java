@@ -168,7 +168,7 @@ public final class GuestFreeze {
     if (mayBeFrozen(vmid) && processes.find(vmid).isPresent()) {
       try {
         var count = ask(vmid, "guest-fsfreeze-thaw", timeouts.command());
-      } catch (GuestAgent.Refusal refused) {
+      } catch (GuestAgent.CommandRejected refused) {
         // Windows thaws by itself after 10 s and then reports an error.
         if (isFrozen(vmid)) {
           throw refused;
@@ -181,7 +181,7 @@ public final class GuestFreeze {
   private boolean isFrozen(VmId vmid) throws IOException {
     try {
       return "frozen".equals(ask(vmid, "guest-fsfreeze-status", timeouts.status()));
-    } catch (GuestAgent.Refusal unsupported) {
+    } catch (GuestAgent.CommandRejected unsupported) {
       return false;
     }
   }

@@ -8,15 +8,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.quorate.guest.process.FolderServer;
-import org.quorate.guest.process.HostLoans;
-import org.quorate.guest.process.OwnScope;
-import org.quorate.guest.process.PciLending;
+import org.quorate.guest.process.HostReservations;
 import org.quorate.guest.process.SoftwareTpm;
-import org.quorate.guest.qemu.Copy;
-import org.quorate.guest.qemu.Launch;
-import org.quorate.guest.qemu.Need;
-import org.quorate.guest.qemu.PciPart;
+import org.quorate.guest.process.SystemdScope;
+import org.quorate.guest.process.VfioDevices;
+import org.quorate.guest.process.VirtiofsDaemon;
+import org.quorate.guest.qemu.FileCopy;
+import org.quorate.guest.qemu.HostRequirement;
+import org.quorate.guest.qemu.LaunchSpec;
+import org.quorate.guest.qemu.MediatedDevice;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qemu.SharedDirectory;
 import org.quorate.model.Progress;
@@ -29,9 +29,9 @@ public final class HostResources {
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   private final RunFiles files;
-  private final PciLending pci;
+  private final VfioDevices pci;
 
-  public HostResources(RunFiles files, PciLending pci) {
+  public HostResources(RunFiles files, VfioDevices pci) {
     this.files = files;
     this.pci = pci;
   }
@@ -39,7 +39,7 @@ public final class HostResources {
   /**
    * @throws Refused names the first thing that the host lacks
    */
-  public static void require(List<Need> needs) {
+  public static void require(List<HostRequirement> needs) {
     List<String> missing = missing(needs);
     if (!missing.isEmpty()) {
       throw new Refused(missing.getFirst());
@@ -47,44 +47,45 @@ public final class HostResources {
   }
 
   /** What the host lacks, a sentence each; of a device that it has not, nothing more. */
-  public static List<String> missing(List<Need> needs) {
-    return absent(needs).stream().map(Need::otherwise).toList();
+  public static List<String> missing(List<HostRequirement> needs) {
+    return absent(needs).stream().map(HostRequirement::otherwise).toList();
   }
 
   /** As {@link #missing}, the needs themselves. */
-  public static List<Need> absent(List<Need> needs) {
-    List<Need> missing = needs.stream().filter(need -> !isHere(need)).toList();
+  public static List<HostRequirement> absent(List<HostRequirement> needs) {
+    List<HostRequirement> missing = needs.stream().filter(need -> !isHere(need)).toList();
     return missing.stream()
         .filter(need -> missing.stream().noneMatch(other -> isBelow(need, other)))
         .toList();
   }
 
-  private static boolean isBelow(Need need, Need other) {
+  private static boolean isBelow(HostRequirement need, HostRequirement other) {
     return !other.path().isEmpty() && need.path().startsWith(other.path() + "/");
   }
 
-  private static boolean isHere(Need need) {
+  private static boolean isHere(HostRequirement need) {
     return !need.path().isEmpty()
         && Stream.of(need.path().split("\\|")).anyMatch(path -> Files.exists(Path.of(path)));
   }
 
   /** Makes ready what QEMU finds when it starts. */
-  public void make(VmId vmid, Launch.Beside parts) throws IOException, InterruptedException {
-    Optional<Copy> firmware = parts.firmware();
+  public void make(VmId vmid, LaunchSpec.HostSetup parts) throws IOException, InterruptedException {
+    Optional<FileCopy> firmware = parts.firmware();
     if (firmware.isPresent()) {
       Files.copy(
           Path.of(firmware.get().from()),
           Path.of(firmware.get().to()),
           StandardCopyOption.REPLACE_EXISTING);
     }
-    for (String address : parts.lentPci()) {
+    for (String address : parts.passthroughPci()) {
       pci.lend(address);
     }
     if (parts.tpm().isPresent()) {
       SoftwareTpm.start(vmid, parts.tpm().get(), Path.of(files.tpmPid(vmid)));
     }
-    HostLoans loans = new HostLoans(Path.of(files.loans(vmid)), HostLoans.PAGES);
-    for (PciPart part : parts.pciParts()) {
+    HostReservations loans =
+        new HostReservations(Path.of(files.loans(vmid)), HostReservations.PAGES);
+    for (MediatedDevice part : parts.pciParts()) {
       loans.divide(part, pci.bus());
     }
     if (parts.pages().isPresent()) {
@@ -94,7 +95,7 @@ public final class HostResources {
       loans.share(parts.memory().get());
     }
     for (SharedDirectory directory : parts.directories()) {
-      FolderServer.start(vmid, directory);
+      VirtiofsDaemon.start(vmid, directory);
     }
   }
 
@@ -102,15 +103,15 @@ public final class HostResources {
   public static void end(RunFiles files, VmId vmid) throws IOException {
     SoftwareTpm.end(Path.of(files.tpmPid(vmid)), Path.of(files.tpmState(vmid)));
     for (int index = 0; index < RunFiles.FOLDERS; index++) {
-      FolderServer.end(files.folder(vmid, index));
+      VirtiofsDaemon.end(files.folder(vmid, index));
     }
-    new HostLoans(Path.of(files.loans(vmid)), HostLoans.PAGES).giveBack();
+    new HostReservations(Path.of(files.loans(vmid)), HostReservations.PAGES).release();
   }
 
   /** Keeps a guest that runs to its processors; threads that it begins later follow. */
-  public static void pin(long pid, Launch.Beside parts, Progress progress)
+  public static void pin(long pid, LaunchSpec.HostSetup parts, Progress progress)
       throws IOException, InterruptedException {
-    if (!parts.shares().isEmpty() && !OwnScope.isPossible()) {
+    if (!parts.shares().isEmpty() && !SystemdScope.isPossible()) {
       progress.line(
           "WARN: cpulimit and cpuunits have no effect: this host has no systemd to keep them");
     }

@@ -19,14 +19,17 @@ import org.quorate.model.VmId;
 public final class MisplacedGuests {
   private final ConfigStore store;
   private final QemuProcesses processes;
-  private final MigrationRecords marks;
+  private final MigrationRecords migrationRecords;
   private final Ownership ownership;
 
   public MisplacedGuests(
-      ConfigStore store, QemuProcesses processes, MigrationRecords marks, Ownership ownership) {
+      ConfigStore store,
+      QemuProcesses processes,
+      MigrationRecords migrationRecords,
+      Ownership ownership) {
     this.store = store;
     this.processes = processes;
-    this.marks = marks;
+    this.migrationRecords = migrationRecords;
 
     this.ownership = ownership;
   }
@@ -48,7 +51,9 @@ public final class MisplacedGuests {
 
   /** Whether it runs here and no configuration says so; one that is moving has its reasons. */
   public boolean runsWithoutFile(VmId vmid) throws IOException {
-    return store.read(vmid).isEmpty() && !marks.has(vmid) && processes.find(vmid).isPresent();
+    return store.read(vmid).isEmpty()
+        && !migrationRecords.has(vmid)
+        && processes.find(vmid).isPresent();
   }
 
   /**

@@ -10,7 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
@@ -71,8 +71,8 @@ public final class QemuProcesses {
   }
 
   /** The block layer of the guest's QEMU. */
-  public Blocks blocks(VmId vmid) {
-    return new Blocks(Path.of(files.qmp(vmid)));
+  public BlockLayer blocks(VmId vmid) {
+    return new BlockLayer(Path.of(files.qmp(vmid)));
   }
 
   /**

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.guest.ConfigStore;
-import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.disk.DiskMove;
@@ -110,7 +110,7 @@ public final class DiskSnapshots {
                 "type",
                 "blockdev-snapshot-internal-sync",
                 "data",
-                Map.of("device", Blocks.own(disk.getKey(), nodes), "name", name)));
+                Map.of("device", BlockLayer.own(disk.getKey(), nodes), "name", name)));
       } else {
         outside.add(disk.getValue());
       }
@@ -122,7 +122,7 @@ public final class DiskSnapshots {
     // Nothing is written while the guest stands still, and what it wrote is on its disks then.
     processes
         .blocks(vmid)
-        .whileStill(
+        .whilePaused(
             () -> {
               take(outside, name);
               boolean all = false;
@@ -190,8 +190,8 @@ public final class DiskSnapshots {
     for (VolumeId volume : disks.values()) {
       String key = open.get(volume);
       if (key != null && guestDisks.snapshots(volume).inside()) {
-        Blocks blocks = processes.blocks(vmid);
-        deleteOpen(vmid, Blocks.own(key, blocks.nodes()), name);
+        BlockLayer blocks = processes.blocks(vmid);
+        deleteOpen(vmid, BlockLayer.own(key, blocks.nodes()), name);
       } else if (storages.find(volume).isPresent() && guestDisks.snapshots(volume).has(name)) {
         guestDisks.snapshots(volume).delete(name);
       }

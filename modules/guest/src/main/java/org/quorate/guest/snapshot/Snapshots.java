@@ -104,7 +104,7 @@ public final class Snapshots {
   }
 
   /** Whether all disks of the guest can have snapshots. */
-  public boolean arePossible(VmId vmid) throws IOException {
+  public boolean areSupported(VmId vmid) throws IOException {
     try {
       disks.requireAble(DiskSnapshots.disks(store.require(vmid).values()));
       return true;
@@ -138,7 +138,7 @@ public final class Snapshots {
       SortedMap<String, String> copy = options(config.values());
       config.get(PARENT).ifPresent(parent -> copy.put(PARENT, parent));
       copy.put("snaptime", Long.toString(Instant.now().getEpochSecond()));
-      Optional<Hibernation.Room> room =
+      Optional<Hibernation.StateVolume> room =
           memory && processes.find(vmid).isPresent()
               ? Optional.of(hibernation.room(vmid, name, config))
               : Optional.empty();
@@ -161,7 +161,7 @@ public final class Snapshots {
           done = true;
         } finally {
           fresh.end(done);
-          store.conclude(vmid, done ? taken : config);
+          store.writeWithRetry(vmid, done ? taken : config);
         }
       }
       progress.line("snapshot '" + name + "' holds " + volumes.size() + " disks");
@@ -174,7 +174,7 @@ public final class Snapshots {
 
   private void keep(
       VmId vmid,
-      Hibernation.Room room,
+      Hibernation.StateVolume room,
       SortedMap<String, VolumeId> volumes,
       String name,
       Progress progress)
@@ -216,7 +216,7 @@ public final class Snapshots {
         requireComplete(vmid, config, name);
       }
       try (TrackedOperation tracked = track(vmid, ConfigLock.ROLLBACK)) {
-        goBack(vmid, config, name, progress);
+        applyRollback(vmid, config, name, progress);
       }
     }
   }
@@ -241,7 +241,7 @@ public final class Snapshots {
    * Rolls back, or resumes a rollback that did not end. Call with the guest's lock held. The
    * configuration stays locked for as long as the disks may be a mix of two states.
    */
-  public void goBack(VmId vmid, VmConfig found, String name, Progress progress)
+  public void applyRollback(VmId vmid, VmConfig found, String name, Progress progress)
       throws IOException, InterruptedException {
     VmConfig config = whole(found.without(LOCK), name);
     SortedMap<String, String> values = snapshot(vmid, config, name);
@@ -282,7 +282,7 @@ public final class Snapshots {
           : failed;
     } finally {
       if (!rollback.isMixed()) {
-        store.conclude(vmid, done ? changed : config);
+        store.writeWithRetry(vmid, done ? changed : config);
       }
       fresh.end(done);
     }
@@ -314,7 +314,7 @@ public final class Snapshots {
         changed = GuestDisks.withUnused(changed, disk.get());
       }
     }
-    return GuestChange.nothingLost(vmid, config, changed, new TreeSet<>());
+    return GuestChange.keepDroppedDisks(vmid, config, changed, new TreeSet<>());
   }
 
   /**
@@ -351,7 +351,7 @@ public final class Snapshots {
     }
   }
 
-  /** As {@link #goBack}, to remove one. */
+  /** As {@link #applyRollback}, to remove one. */
   public void remove(VmId vmid, VmConfig config, String name, boolean force, Progress progress)
       throws IOException, InterruptedException {
     SortedMap<String, String> values = new TreeMap<>(snapshot(vmid, config, name));
@@ -369,7 +369,7 @@ public final class Snapshots {
         delete(vmid, of, name, force, progress);
         done = true;
       } finally {
-        store.conclude(vmid, done ? without : begun);
+        store.writeWithRetry(vmid, done ? without : begun);
       }
       gone.keepAndFree(progress);
     }
@@ -413,7 +413,7 @@ public final class Snapshots {
         changed = changed.withSnapshot(other, values, changed.snapshotDescription(other));
       }
     }
-    return GuestChange.nothingLost(vmid, config, changed, freed);
+    return GuestChange.keepDroppedDisks(vmid, config, changed, freed);
   }
 
   public static SortedMap<String, String> snapshot(VmId vmid, VmConfig config, String name) {

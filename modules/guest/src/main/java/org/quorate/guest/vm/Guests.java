@@ -97,7 +97,7 @@ public final class Guests {
   /** Asking QEMU and the first command line take half a second, which no guest should wait for. */
   private void knowHost() {
     try {
-      wiring.configuration.launchPlanner.rehearse();
+      wiring.configuration.launchPlanner.warmUp();
     } catch (IOException later) {
       // Whoever needs it asks again, and hears why.
     } catch (InterruptedException ending) {

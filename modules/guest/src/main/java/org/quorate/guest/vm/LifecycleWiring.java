@@ -1,13 +1,13 @@
 package org.quorate.guest.vm;
 
 import java.nio.file.Path;
-import org.quorate.guest.LocalLocks;
 import org.quorate.guest.lifecycle.GuardedStart;
 import org.quorate.guest.lifecycle.GuestRemoval;
 import org.quorate.guest.lifecycle.GuestStart;
 import org.quorate.guest.lifecycle.GuestStop;
 import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.lifecycle.StartCheck;
+import org.quorate.guest.process.KernelFileLocks;
 
 /** Builds start, stop, hibernation and removal. */
 public final class LifecycleWiring {
@@ -37,7 +37,7 @@ public final class LifecycleWiring {
             runtime.processes,
             runtime.cleanup,
             runtime.bootQueue,
-            runtime.marks);
+            runtime.migrationRecords);
     hibernation =
         new Hibernation(
             runtime.settings,
@@ -50,7 +50,7 @@ public final class LifecycleWiring {
             volumes.diskCopy,
             volumes.newDisksFactory,
             guestStop);
-    guestStart = guestStart(new LocalLocks(Path.of("/proc/locks")));
+    guestStart = guestStart(new KernelFileLocks(Path.of("/proc/locks")));
     guardedStart =
         new GuardedStart(
             runtime.locker,
@@ -80,7 +80,7 @@ public final class LifecycleWiring {
   }
 
   /** A start that looks up the holders of image runtime.locks in {@code imageLocks}. */
-  public GuestStart guestStart(LocalLocks imageLocks) {
+  public GuestStart guestStart(KernelFileLocks imageLocks) {
     return new GuestStart(
         runtime.settings,
         runtime.store,
@@ -90,7 +90,7 @@ public final class LifecycleWiring {
         runtime.postStops,
         runtime.processes,
         runtime.cleanup,
-        runtime.marks,
+        runtime.migrationRecords,
         configuration.cloudInit,
         configuration.launchPlanner,
         hibernation,

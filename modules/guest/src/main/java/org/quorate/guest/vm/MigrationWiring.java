@@ -47,12 +47,12 @@ public final class MigrationWiring {
             runtime.store,
             runtime.storages,
             runtime.processes,
-            runtime.movedDisks,
+            runtime.diskRecords,
             volumes.diskCopy,
             volumes.receivedDisks);
-    sourceDiskCleanup = new SourceDiskCleanup(runtime.store, runtime.storages, runtime.movedDisks);
+    sourceDiskCleanup = new SourceDiskCleanup(runtime.store, runtime.storages, runtime.diskRecords);
     volumeLookup =
-        new VolumeLookup(runtime.settings, runtime.store, runtime.storages, runtime.movedDisks);
+        new VolumeLookup(runtime.settings, runtime.store, runtime.storages, runtime.diskRecords);
     incomingQemu =
         new IncomingQemu(
             runtime.store,
@@ -60,7 +60,7 @@ public final class MigrationWiring {
             runtime.locker,
             runtime.processes,
             runtime.cleanup,
-            runtime.marks,
+            runtime.migrationRecords,
             runtime.journal,
             incomingDisks,
             runtime.exitWatcher::expect);
@@ -69,7 +69,7 @@ public final class MigrationWiring {
             runtime.store,
             runtime.locker,
             runtime.processes,
-            runtime.marks,
+            runtime.migrationRecords,
             runtime.cluster,
             incomingDisks,
             incomingQemu);
@@ -80,8 +80,8 @@ public final class MigrationWiring {
             runtime.storages,
             runtime.locks,
             runtime.processes,
-            runtime.movedDisks,
-            runtime.marks,
+            runtime.diskRecords,
+            runtime.migrationRecords,
             sourceDiskCleanup,
             runtime.cluster,
             incomingDisks,
@@ -92,7 +92,7 @@ public final class MigrationWiring {
             runtime.store,
             runtime.locker,
             runtime.processes,
-            runtime.marks,
+            runtime.migrationRecords,
             configuration.cloudInit,
             lifecycle.guestStart,
             runtime.cluster,
@@ -112,7 +112,7 @@ public final class MigrationWiring {
             runtime.store,
             runtime.processes,
             runtime.cleanup,
-            runtime.marks,
+            runtime.migrationRecords,
             runtime.cluster,
             lifecycle.guestStop,
             outgoingDisksFactory,
@@ -123,7 +123,7 @@ public final class MigrationWiring {
             runtime.store,
             runtime.locker,
             runtime.processes,
-            runtime.marks,
+            runtime.migrationRecords,
             incomingDisks,
             migrationTarget,
             targetPreparation,

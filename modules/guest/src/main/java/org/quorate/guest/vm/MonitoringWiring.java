@@ -17,7 +17,7 @@ public final class MonitoringWiring {
   public final NicReconnect nicReconnect;
 
   MonitoringWiring(RuntimeWiring runtime) {
-    balloons = new Balloons(runtime.store, runtime.processes, runtime.marks);
+    balloons = new Balloons(runtime.store, runtime.processes, runtime.migrationRecords);
     pauseTracker =
         new PauseTracker(
             runtime.store,
@@ -25,7 +25,7 @@ public final class MonitoringWiring {
             runtime.runFiles,
             runtime.locks,
             runtime.processes,
-            runtime.marks,
+            runtime.migrationRecords,
             runtime.ownership);
     machineControl =
         new MachineControl(

@@ -48,14 +48,14 @@ public final class QemuDriver implements GuestDriver {
     known.addAll(wiring.runtime.store.local());
     SortedSet<VmId> running =
         new TreeSet<>(QemuProcess.findAll(wiring.runtime.runFiles, known).keySet());
-    running.removeAll(wiring.runtime.marks.allIncoming().keySet());
+    running.removeAll(wiring.runtime.migrationRecords.allIncoming().keySet());
     return running;
   }
 
   @Override
   public boolean running(VmId vmid) throws IOException {
     return wiring.runtime.processes.find(vmid).isPresent()
-        && wiring.runtime.marks.incoming(vmid).isEmpty();
+        && wiring.runtime.migrationRecords.incoming(vmid).isEmpty();
   }
 
   @Override
@@ -170,7 +170,8 @@ public final class QemuDriver implements GuestDriver {
    */
   public void cleanUp(VmId vmid) throws IOException, InterruptedException {
     try (GuestLocks.Held held = wiring.runtime.locker.lock(vmid)) {
-      if (wiring.runtime.processes.find(vmid).isPresent() || wiring.runtime.marks.has(vmid)) {
+      if (wiring.runtime.processes.find(vmid).isPresent()
+          || wiring.runtime.migrationRecords.has(vmid)) {
         throw new Refused("VM " + vmid + " is running: there is nothing to clean up");
       }
       wiring.runtime.cleanup.afterExit(vmid);

@@ -18,7 +18,7 @@ import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.HostProbe;
-import org.quorate.guest.process.PciLending;
+import org.quorate.guest.process.VfioDevices;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.GuestFreeze;
@@ -47,13 +47,13 @@ public final class RuntimeWiring {
   public final ActiveVolumes activeVolumes;
   public final RuntimeCleanup cleanup;
   public final BootQueue bootQueue;
-  public final MigrationDiskRecords movedDisks;
+  public final MigrationDiskRecords diskRecords;
   public final GuestLocks allocationLocks;
 
-  public final MigrationRecords marks;
+  public final MigrationRecords migrationRecords;
   public final Predicate<VmId> hasReplica;
   public final Ownership ownership;
-  public final PciLending pci;
+  public final VfioDevices pci;
   public final PostStopHooks postStops;
   public final ExitWatcher exitWatcher;
   public final GuestFreeze guestFreeze;
@@ -80,19 +80,20 @@ public final class RuntimeWiring {
     locker = new GuestLocker(settings, locks, lockWaiters, replicas::takeOver);
     processes = new QemuProcesses(settings, runFiles, store);
     activeVolumes = new ActiveVolumes(store, storages, processes);
-    marks = new MigrationRecords(journal, runFiles);
+    migrationRecords = new MigrationRecords(journal, runFiles);
     guestFreeze = new GuestFreeze(settings, runFiles, processes, journal);
-    cleanup = new RuntimeCleanup(runFiles, taps, processes, activeVolumes, marks, guestFreeze);
+    cleanup =
+        new RuntimeCleanup(runFiles, taps, processes, activeVolumes, migrationRecords, guestFreeze);
     bootQueue = new BootQueue(settings.run());
-    movedDisks = new MigrationDiskRecords(journal);
+    diskRecords = new MigrationDiskRecords(journal);
     allocationLocks = new GuestLocks(settings.locks().resolve("makings"));
 
     hasReplica = replicas::has;
     ownership = new Ownership(quorum);
-    pci = new PciLending(Path.of("/sys/bus/pci"));
+    pci = new VfioDevices(Path.of("/sys/bus/pci"));
     postStops = new PostStopHooks(store, storages);
-    exitWatcher = new ExitWatcher(postStops, locker, processes, cleanup, marks);
+    exitWatcher = new ExitWatcher(postStops, locker, processes, cleanup, migrationRecords);
 
-    misplacedGuests = new MisplacedGuests(store, processes, marks, ownership);
+    misplacedGuests = new MisplacedGuests(store, processes, migrationRecords, ownership);
   }
 }

@@ -163,7 +163,7 @@ public final class GuestDisks {
    * is defined nowhere any more can only be left.
    */
   public void requireFreeable(Collection<VolumeId> volumes) throws IOException {
-    requireNoNeed(volumes);
+    requireNoDependents(volumes);
     for (VolumeId volume : volumes) {
       if (isStorageKnown(volume)) {
         try {
@@ -177,7 +177,7 @@ public final class GuestDisks {
   }
 
   /** Refuses to free volumes from which linked clones were made, naming these. */
-  public void requireNoNeed(Collection<VolumeId> volumes) throws IOException {
+  public void requireNoDependents(Collection<VolumeId> volumes) throws IOException {
     for (VolumeId volume : volumes) {
       Optional<String> need;
       try {
@@ -204,7 +204,7 @@ public final class GuestDisks {
     for (VolumeId volume : volumes) {
       try {
         progress.line(
-            SlowRemoval.free(storages, volume)
+            DetachedVolumeRemoval.free(storages, volume)
                 ? "freed '" + volume + "'"
                 : "'"
                     + volume

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.NoQuorum;
+import org.quorate.guest.NoQuorumException;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -141,7 +141,7 @@ public final class NewDisks implements AutoCloseable {
     try {
       store.write(vmid, naming);
     } catch (IOException failed) {
-      if (!(failed instanceof NoQuorum)) {
+      if (!(failed instanceof NoQuorumException)) {
         restore(former, failed);
       }
       mayBeNamed = false;
@@ -156,7 +156,7 @@ public final class NewDisks implements AutoCloseable {
 
   private void restore(VmConfig former, IOException unknown) throws IOException {
     try {
-      store.conclude(vmid, former);
+      store.writeWithRetry(vmid, former);
     } catch (IOException still) { // people have to hear that it may have been done
       unknown.addSuppressed(still);
       throw unknown;
@@ -255,7 +255,7 @@ public final class NewDisks implements AutoCloseable {
         store.create(vmid, VmConfig.empty().with("lock", lock));
         taken = true;
         return made;
-      } catch (FileAlreadyExistsException | NoQuorum refused) {
+      } catch (FileAlreadyExistsException | NoQuorumException refused) {
         made.keep();
         throw refused;
       } finally {

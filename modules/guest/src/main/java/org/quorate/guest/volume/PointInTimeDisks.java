@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.blocks.PointInTimeView;
@@ -42,7 +42,7 @@ public final class PointInTimeDisks implements AutoCloseable {
   private final ActiveVolumes activeVolumes;
   private final VmId vmid;
   private final List<Disk> disks;
-  private final Optional<Blocks> guest;
+  private final Optional<BlockLayer> guest;
 
   /** Whether the guest does nothing until this is closed, although it may have a QEMU. */
   private final boolean still;
@@ -81,7 +81,7 @@ public final class PointInTimeDisks implements AutoCloseable {
   }
 
   private PointInTimeDisks(
-      Factory factory, VmId vmid, List<Disk> disks, boolean still, Optional<Blocks> guest)
+      Factory factory, VmId vmid, List<Disk> disks, boolean still, Optional<BlockLayer> guest)
       throws IOException, InterruptedException {
     this.settings = factory.settings;
     this.storages = factory.storages;
@@ -152,7 +152,7 @@ public final class PointInTimeDisks implements AutoCloseable {
   }
 
   /** The program that has the disk open. */
-  public Blocks blocks(Disk disk) throws IOException, InterruptedException {
+  public BlockLayer blocks(Disk disk) throws IOException, InterruptedException {
     return isInGuest(disk) ? guest.orElseThrow() : daemon().blocks();
   }
 
@@ -164,7 +164,7 @@ public final class PointInTimeDisks implements AutoCloseable {
     if (nodes.isEmpty()) {
       nodes = guest.orElseThrow().nodes();
     }
-    return Blocks.own(disk.key(), nodes);
+    return BlockLayer.own(disk.key(), nodes);
   }
 
   /** The node that shows it as it was; call after {@link #take}. */

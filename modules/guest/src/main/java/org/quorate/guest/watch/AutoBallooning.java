@@ -21,7 +21,10 @@ public final class AutoBallooning {
   /** * @param nodeConfig the node's options in /etc/pve */
   public static void watch(Scheduler scheduler, MachineControl machines, Path nodeConfig) {
     scheduler.after(
-        "auto-ballooning", LOOK_EVERY, LOOK_EVERY, () -> machines.divideMemory(target(nodeConfig)));
+        "auto-ballooning",
+        LOOK_EVERY,
+        LOOK_EVERY,
+        () -> machines.rebalanceMemory(target(nodeConfig)));
   }
 
   /** Percent of the node's memory that are to be in use. */

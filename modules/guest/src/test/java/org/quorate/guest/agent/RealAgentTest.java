@@ -71,7 +71,7 @@ class RealAgentTest {
             });
     assertThatThrownBy(
             () -> GuestAgent.ask(socket, "guest-file-open", Map.of("path", "/none"), LIMIT))
-        .isInstanceOf(GuestAgent.Refusal.class)
+        .isInstanceOf(GuestAgent.CommandRejected.class)
         .hasMessageContaining("No such file");
   }
 }

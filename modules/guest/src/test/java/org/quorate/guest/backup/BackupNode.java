@@ -67,8 +67,8 @@ final class BackupNode {
 
   Path backUp(VmId vmid, String storage, Progress log) throws Exception {
     now = now.plusSeconds(1);
-    Backups.Wish wish = new Backups.Wish(new StorageId(storage), "", 0);
-    return wiring.runtime.storages.path(guests.backups().take(vmid, wish, now, log));
+    Backups.Request request = new Backups.Request(new StorageId(storage), "", 0);
+    return wiring.runtime.storages.path(guests.backups().take(vmid, request, now, log));
   }
 
   Path backUp(VmId vmid) throws Exception {
@@ -78,7 +78,9 @@ final class BackupNode {
   /** Restores to the original storages, replacing a guest with that id. */
   BackupLog restore(Path archive, VmId vmid) throws Exception {
     BackupLog log = new BackupLog();
-    guests.restores().restore(archive, vmid, new Restores.Wish(Optional.empty(), true, false), log);
+    guests
+        .restores()
+        .restore(archive, vmid, new Restores.Request(Optional.empty(), true, false), log);
     return log;
   }
 

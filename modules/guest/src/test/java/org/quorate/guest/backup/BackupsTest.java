@@ -41,7 +41,8 @@ class BackupsTest {
   private static final VmId VM = new VmId(900_102);
   private static final VmId COPY = new VmId(900_103);
   private static final LocalDateTime NOW = LocalDateTime.of(2026, 12, 19, 18, 0, 7);
-  private static final Restores.Wish AS_IT_WAS = new Restores.Wish(Optional.empty(), false, false);
+  private static final Restores.Request AS_IT_WAS =
+      new Restores.Request(Optional.empty(), false, false);
 
   /** A node tidies up after a guest that ended, also while the test's files are being removed. */
   @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
@@ -80,8 +81,8 @@ class BackupsTest {
   }
 
   private Path saved(String compression) throws Exception {
-    Backups.Wish wish = new Backups.Wish(new StorageId("store"), compression, 0);
-    VolumeId made = node.guests.backups().take(VM, wish, NOW, Progress.SILENT);
+    Backups.Request request = new Backups.Request(new StorageId("store"), compression, 0);
+    VolumeId made = node.guests.backups().take(VM, request, NOW, Progress.SILENT);
     assertThat(made).hasToString("store:backup/vzdump-qemu-900102-2026_12_19-18_00_07.tar");
     assertThat(node.guests.config(VM).get("lock")).isEmpty();
     return dir.resolve("store/dump/vzdump-qemu-900102-2026_12_19-18_00_07.tar");
@@ -105,7 +106,7 @@ class BackupsTest {
         .restore(
             archive,
             COPY,
-            new Restores.Wish(Optional.of(new StorageId("other")), false, true),
+            new Restores.Request(Optional.of(new StorageId("other")), false, true),
             Progress.SILENT);
     requireContent(COPY);
     assertThat(node.guests.config(COPY).get("scsi0").orElseThrow())
@@ -132,9 +133,9 @@ class BackupsTest {
     io(disk(VM, "virtio1"), "qcow2", "read -P 8 2M 64k");
   }
 
-  private static Clones.Wish wish(VmId vmid, boolean full) {
+  private static Clones.Request wish(VmId vmid, boolean full) {
     Optional<String> same = Optional.empty();
-    return new Clones.Wish(vmid, same, same, same, Optional.empty(), Optional.empty(), full);
+    return new Clones.Request(vmid, same, same, same, Optional.empty(), Optional.empty(), full);
   }
 
   @ParameterizedTest
@@ -144,7 +145,7 @@ class BackupsTest {
     io(disk(VM, "scsi0"), "qcow2", "write -P 9 1M 64k");
     Path file = dir.resolve("pve/nodes/node1/qemu-server/" + VM + ".conf");
     Files.writeString(file, Files.readString(file) + "protection: " + spelling + "\n");
-    Restores.Wish replace = new Restores.Wish(Optional.empty(), true, false);
+    Restores.Request replace = new Restores.Request(Optional.empty(), true, false);
     assertThatThrownBy(() -> node.guests.restores().restore(archive, VM, replace, Progress.SILENT))
         .hasMessage("VM 900102 is protected: set its option 'protection' to 0 to replace it");
     assertThatThrownBy(() -> node.guests.driver().destroy(VM, true, false, Progress.SILENT))
@@ -161,7 +162,7 @@ class BackupsTest {
         .hasMessageContaining("already exists");
     node.guests
         .restores()
-        .restore(archive, VM, new Restores.Wish(Optional.empty(), true, false), Progress.SILENT);
+        .restore(archive, VM, new Restores.Request(Optional.empty(), true, false), Progress.SILENT);
     requireContent(VM);
     assertThat(node.guests.config(VM).get("scsi1").orElseThrow()).startsWith("other:900102/");
     assertThat(dir.resolve("store/images/900102")).isDirectoryContaining("glob:**disk-2.qcow2");

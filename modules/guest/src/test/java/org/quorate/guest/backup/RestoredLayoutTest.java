@@ -31,7 +31,7 @@ class RestoredLayoutTest {
     node.wiring.runtime.store.write(VM, option == null ? config : config.with(Layout.KEY, option));
     Path archive = node.backUp(VM);
     node.restore(archive, VM);
-    Restores.Wish unique = new Restores.Wish(Optional.empty(), false, true);
+    Restores.Request unique = new Restores.Request(Optional.empty(), false, true);
     node.guests.restores().restore(archive, COPY, unique, Progress.SILENT);
     assertThat(Layout.of(node.guests.config(VM).values())).isEqualTo(expected);
     assertThat(Layout.of(node.guests.config(COPY).values())).isEqualTo(expected);

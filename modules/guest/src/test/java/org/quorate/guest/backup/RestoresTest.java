@@ -87,7 +87,7 @@ class RestoresTest {
           }
         };
     List<String> files = node.files(VM);
-    Restores.Wish replace = new Restores.Wish(Optional.empty(), true, false);
+    Restores.Request replace = new Restores.Request(Optional.empty(), true, false);
     assertThatThrownBy(() -> node.guests.restores().restore(archive, VM, replace, swapping))
         .hasMessageContaining("changed during the restore");
     assertThat(node.files(VM)).isEqualTo(files);
@@ -101,8 +101,8 @@ class RestoresTest {
       Files.copy(in, archive);
     }
     BackupLog log = new BackupLog();
-    var wish = new Restores.Wish(Optional.of(new StorageId("store")), false, false);
-    node.guests.restores().restore(archive, COPY, wish, log);
+    var request = new Restores.Request(Optional.of(new StorageId("store")), false, false);
+    node.guests.restores().restore(archive, COPY, request, log);
     assertThat(log.lines).anyMatch(line -> line.contains("no digests, not verified"));
     assertThat(log.warnings).as("clients take a task with warnings for failed").isEmpty();
     FailingTargets.run("tar", "-C", dir.toString(), "-xf", archive.toString());
@@ -119,7 +119,7 @@ class RestoresTest {
     assertThat(node.option(VM, "vmgenid")).hasSameSizeAs(generation).isNotEqualTo(generation);
     assertThat(node.option(VM, "smbios1")).isEqualTo(smbios);
     set(Map.of("vmgenid", "0"));
-    var unique = new Restores.Wish(Optional.empty(), false, true);
+    var unique = new Restores.Request(Optional.empty(), false, true);
     node.guests.restores().restore(node.backUp(VM), COPY, unique, Progress.SILENT);
     assertThat(node.option(COPY, "vmgenid")).isEqualTo("0");
   }

@@ -23,7 +23,7 @@ import org.quorate.guest.NodeKeys;
 import org.quorate.guest.ScriptedAgent;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.Bitmaps;
-import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.clone.Clones;
@@ -87,7 +87,7 @@ class RunningBackupTest {
     List<Disk> disks = new ArrayList<>();
     for (Drive drive : Drive.in(node.guests.config(VM).values())) {
       Volume volume = node.wiring.runtime.storages.find(drive.volume().orElseThrow()).orElseThrow();
-      disks.add(new Disk(drive.key(), volume, drive.bus().isGuests()));
+      disks.add(new Disk(drive.key(), volume, drive.bus().isVisibleToGuest()));
     }
     return disks;
   }
@@ -97,7 +97,7 @@ class RunningBackupTest {
     Disk disk = disks().getFirst();
     Path file = Files.createTempFile(dir, "copy", ".raw");
     FailingTargets.run("truncate", "-s", "" + disk.volume().size().bytes(), file.toString());
-    Blocks blocks = open.blocks(disk);
+    BlockLayer blocks = open.blocks(disk);
     blocks.add(Map.of("driver", "file", "node-name", "copy", "filename", file.toString()));
     Map<String, Object> job = new HashMap<>(Map.of("device", open.shown(disk), "target", "copy"));
     job.put("speed", bytesPerSecond);
@@ -139,7 +139,7 @@ class RunningBackupTest {
     create(Map.of("scsi0", "store:0.004," + options, "scsi1", "store:0.004"));
     node.io(VM, "scsi0", "write -P 1 0 1M");
     node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
-    Blocks blocks = node.wiring.runtime.processes.blocks(VM);
+    BlockLayer blocks = node.wiring.runtime.processes.blocks(VM);
     var nodes = blocks.nodes();
     var top = blocks.top("scsi0");
     if (options.startsWith("snapshot")) {
@@ -158,7 +158,7 @@ class RunningBackupTest {
   void aFilterThatAnEarlierReleaseLeftOnASnapshotDriveIsRemoved() throws Exception {
     create(Map.of("scsi0", "store:0.004,snapshot=1"));
     node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
-    Blocks blocks = node.wiring.runtime.processes.blocks(VM);
+    BlockLayer blocks = node.wiring.runtime.processes.blocks(VM);
     String overlay = blocks.top("scsi0").orElseThrow();
     blocks.add(
         Map.of("driver", "null-co", "node-name", "moment-old-scsi0", "size", blocks.size(overlay)));
@@ -237,7 +237,8 @@ class RunningBackupTest {
     node.io(VM, "scsi0", "write -P 1 0 1M");
     node.guests.clones().template(VM, Progress.SILENT);
     Optional<String> same = Optional.empty();
-    var linked = new Clones.Wish(COPY, same, same, same, Optional.empty(), Optional.empty(), false);
+    var linked =
+        new Clones.Request(COPY, same, same, same, Optional.empty(), Optional.empty(), false);
     node.guests.clones().clone(VM, linked, Progress.SILENT);
     node.guests.driver().start(COPY, StartOptions.DEFAULT, Progress.SILENT);
     assertThat(node.backUp(VM)).exists();

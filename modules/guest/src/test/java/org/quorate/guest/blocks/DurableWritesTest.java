@@ -78,7 +78,7 @@ class DurableWritesTest {
     run("qemu-img", "compare", "-f", "raw", "-F", format, source, target);
   }
 
-  private static void open(Blocks blocks, String node, String format, String file)
+  private static void open(BlockLayer blocks, String node, String format, String file)
       throws Exception {
     String driver = file.startsWith("/dev/") ? "host_device" : "file";
     blocks.add(
@@ -91,7 +91,7 @@ class DurableWritesTest {
   private void copyThroughNode(String format, String target) throws Exception {
     try (StorageDaemon daemon = StorageDaemon.start(dir);
         DurableWrites writes = DurableWrites.toNew(target)) {
-      Blocks blocks = daemon.blocks();
+      BlockLayer blocks = daemon.blocks();
       open(blocks, "source", "raw", source);
       open(blocks, NODE, format, target);
       Map<String, String> copy = Map.of("device", "source", "target", NODE, "sync", "full");
@@ -124,7 +124,7 @@ class DurableWritesTest {
   private void copyOverNbd(String target) throws Exception {
     String socket = dir.resolve("nbd").toString();
     try (StorageDaemon daemon = StorageDaemon.start(dir)) {
-      Blocks blocks = daemon.blocks();
+      BlockLayer blocks = daemon.blocks();
       open(blocks, NODE, "raw", target);
       blocks.execute(
           "nbd-server-start",

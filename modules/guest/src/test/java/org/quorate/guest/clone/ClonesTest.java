@@ -58,8 +58,8 @@ class ClonesTest {
     return dir.resolve(storage).resolve("images").resolve(name);
   }
 
-  private static Clones.Wish wish(Optional<String> storage, Optional<DiskFormat> format) {
-    return new Clones.Wish(
+  private static Clones.Request wish(Optional<String> storage, Optional<DiskFormat> format) {
+    return new Clones.Request(
         COPY,
         Optional.empty(),
         Optional.empty(),
@@ -69,16 +69,16 @@ class ClonesTest {
         false);
   }
 
-  private static final Clones.Wish SAME = wish(Optional.empty(), Optional.empty());
+  private static final Clones.Request SAME = wish(Optional.empty(), Optional.empty());
 
-  private void copy(Clones.Wish wish) throws Exception {
-    node.guests.clones().clone(VM, wish, Progress.SILENT);
+  private void copy(Clones.Request request) throws Exception {
+    node.guests.clones().clone(VM, request, Progress.SILENT);
   }
 
   @Test
   void aCopyForAnotherNodeNeedsDisksThatItSees() {
-    Clones.Wish there =
-        new Clones.Wish(
+    Clones.Request there =
+        new Clones.Request(
             COPY,
             Optional.empty(),
             Optional.empty(),

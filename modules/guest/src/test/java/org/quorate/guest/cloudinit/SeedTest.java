@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.quorate.guest.config.OptionCheck;
+import org.quorate.guest.config.OptionValidator;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
@@ -96,12 +96,12 @@ class SeedTest {
 
   @Test
   void aPasswordIsKeptAsItsHashAndAWrongAddressIsRefused() {
-    String kept = OptionCheck.normal("cipassword", "secret");
+    String kept = OptionValidator.normal("cipassword", "secret");
     assertThat(kept).startsWith("$5$").doesNotContain("secret");
-    assertThat(OptionCheck.normal("cipassword", kept)).isEqualTo(kept);
+    assertThat(OptionValidator.normal("cipassword", kept)).isEqualTo(kept);
     for (String wrong :
         new String[] {"ip=10.0.0.5", "ip=10.0.0.300/8", "gw=10.0.0.1", "ip6=1/2", "x=1"}) {
-      assertThatThrownBy(() -> OptionCheck.normal("ipconfig0", wrong))
+      assertThatThrownBy(() -> OptionValidator.normal("ipconfig0", wrong))
           .as(wrong)
           .isInstanceOf(InvalidInput.class);
     }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.quorate.guest.qemu.Unsupported;
+import org.quorate.guest.qemu.UnsupportedOptions;
 
 /** Options that take a boolean beside other values read every spelling of it. */
 class BooleanSpellingTest {
@@ -16,8 +16,8 @@ class BooleanSpellingTest {
     assertThat(Hotplug.parse(word)).isEqualTo(Hotplug.parse(digit));
     assertThat(MachineType.parse("q35,enable-s3=" + word)).isEqualTo(new MachineType("q35"));
     for (String key : new String[] {"autostart", "keephugepages"}) {
-      assertThat(Unsupported.warnings(key, new TreeMap<>(Map.of(key, word))))
-          .isEqualTo(Unsupported.warnings(key, new TreeMap<>(Map.of(key, digit))));
+      assertThat(UnsupportedOptions.warnings(key, new TreeMap<>(Map.of(key, word))))
+          .isEqualTo(UnsupportedOptions.warnings(key, new TreeMap<>(Map.of(key, digit))));
     }
   }
 }

@@ -42,7 +42,7 @@ class OptionsTest {
         "unused255|local:100/vm-100-disk-9.raw|local:100/vm-100-disk-9.raw",
       })
   void rightValuesAreKept(String key, String value, String kept) {
-    assertThat(OptionCheck.normal(key, value)).isEqualTo(kept);
+    assertThat(OptionValidator.normal(key, value)).isEqualTo(kept);
   }
 
   @ParameterizedTest
@@ -80,7 +80,7 @@ class OptionsTest {
         "boot|order=floppy0|boot: 'floppy0' is not a device",
       })
   void wrongValuesAreRefusedWithASentence(String key, String value, String message) {
-    assertThatThrownBy(() -> OptionCheck.normal(key, value))
+    assertThatThrownBy(() -> OptionValidator.normal(key, value))
         .isInstanceOf(InvalidInput.class)
         .hasMessageContaining(message);
   }
@@ -97,8 +97,8 @@ class OptionsTest {
         "name|web|web",
       })
   void devicesAreWrittenAsOtherProgramsReadThem(String key, String given, String written) {
-    assertThat(DeviceText.of(key, OptionCheck.normal(key, given))).isEqualTo(written);
-    assertThat(DeviceText.of(key, written)).isEqualTo(written);
+    assertThat(DeviceFormat.of(key, OptionValidator.normal(key, given))).isEqualTo(written);
+    assertThat(DeviceFormat.of(key, written)).isEqualTo(written);
   }
 
   @ParameterizedTest
@@ -111,7 +111,7 @@ class OptionsTest {
         "-----BEGIN OPENSSH PRIVATE KEY-----\nsecret\n-----END OPENSSH PRIVATE KEY-----\n"
       })
   void whatIsNoPublicKeyIsRefusedWithoutRepeatingIt(String text) {
-    assertThatThrownBy(() -> OptionCheck.normal("sshkeys", text))
+    assertThatThrownBy(() -> OptionValidator.normal("sshkeys", text))
         .isInstanceOf(InvalidInput.class)
         .hasMessageStartingWith("sshkeys ")
         .hasMessageNotContaining("secret");
@@ -146,7 +146,7 @@ class OptionsTest {
   @Test
   void wordsAreSplitAsAShellQuotesThem() {
     assertThat(
-            Words.split(
+            ShellWords.split(
                 "-kernel /boot/vmlinuz  -append 'console=ttyS0 quiet' \"a\\\"b $x\" c\\ d ''"))
         .containsExactly(
             "-kernel", "/boot/vmlinuz", "-append", "console=ttyS0 quiet", "a\"b $x", "c d", "");
@@ -155,7 +155,7 @@ class OptionsTest {
   @ParameterizedTest
   @ValueSource(strings = {"'", "\"", "a\\", "\"a\\"})
   void openQuotesAreRefused(String text) {
-    assertThatThrownBy(() -> Words.split(text)).isInstanceOf(InvalidInput.class);
+    assertThatThrownBy(() -> ShellWords.split(text)).isInstanceOf(InvalidInput.class);
   }
 
   @Test
@@ -184,7 +184,7 @@ class OptionsTest {
   @Property
   void anyTextIsWordsOrARefusal(@ForAll("texts") String text) {
     try {
-      assertThat(Words.split(text)).doesNotContainNull();
+      assertThat(ShellWords.split(text)).doesNotContainNull();
     } catch (InvalidInput refused) {
       assertThat(refused).hasMessageContaining("has no end");
     }
@@ -193,15 +193,15 @@ class OptionsTest {
   @Property
   void quotedWordsComeBack(@ForAll List<String> words) {
     List<String> quoted = words.stream().map(w -> "'" + w.replace("'", "'\\''") + "'").toList();
-    assertThat(Words.split(String.join(" ", quoted))).isEqualTo(words);
+    assertThat(ShellWords.split(String.join(" ", quoted))).isEqualTo(words);
   }
 
   @Property
   void anyValueOfAnyOptionIsKeptStablyOrRefused(
       @ForAll("keys") String key, @ForAll("texts") String value) {
     try {
-      String kept = OptionCheck.normal(key, value);
-      assertThat(OptionCheck.normal(key, kept)).isEqualTo(kept);
+      String kept = OptionValidator.normal(key, value);
+      assertThat(OptionValidator.normal(key, kept)).isEqualTo(kept);
     } catch (InvalidInput refused) {
       assertThat(refused.getMessage()).isNotBlank();
     }

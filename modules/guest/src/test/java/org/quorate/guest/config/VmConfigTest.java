@@ -97,8 +97,8 @@ class VmConfigTest {
   @Test
   void pendingChangesHaveTheirSection() {
     VmConfig plain = parse("cores: 1\n\n[snap]\ncores: 1\n");
-    Pending pending =
-        new Pending(new TreeMap<>(Map.of("memory", "64")), new TreeSet<>(List.of("vga")));
+    PendingChanges pending =
+        new PendingChanges(new TreeMap<>(Map.of("memory", "64")), new TreeSet<>(List.of("vga")));
     VmConfig waiting = plain.withPending(pending);
     assertThat(waiting.text())
         .isEqualTo("cores: 1\n\n[PENDING]\ndelete: vga\nmemory: 64\n\n[snap]\ncores: 1\n");

@@ -217,8 +217,8 @@ class DisksTest {
     node.guests
         .disks()
         .give(
-            new Reassignment.Place(VM, key, Optional.empty()),
-            new Reassignment.Place(taker, target, Optional.empty()),
+            new Reassignment.DriveSlot(VM, key, Optional.empty()),
+            new Reassignment.DriveSlot(taker, target, Optional.empty()),
             Progress.SILENT);
   }
 

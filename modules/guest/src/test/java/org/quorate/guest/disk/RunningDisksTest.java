@@ -24,7 +24,7 @@ import org.quorate.guest.BootSector;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
-import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.snapshot.DiskSnapshots;
@@ -212,7 +212,7 @@ class RunningDisksTest {
   }
 
   private void anErrorThatQemuForgotIsMetAgain(Path copy) throws Exception {
-    Blocks blocks = node.wiring().runtime.processes.blocks(VM);
+    BlockLayer blocks = node.wiring().runtime.processes.blocks(VM);
     blocks.start(
         "full",
         "drive-mirror",
@@ -230,7 +230,7 @@ class RunningDisksTest {
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> blocks.execute("query-jobs", Map.of()).toString().contains("paused"));
-    blocks.whileStill(() -> {});
+    blocks.whilePaused(() -> {});
     assertThatThrownBy(() -> blocks.await("full", percent -> {}))
         .hasMessageContaining("No space left");
     blocks.cancel("full");
@@ -296,15 +296,15 @@ class RunningDisksTest {
         .runtime
         .processes
         .blocks(VM)
-        .whileStill(
+        .whilePaused(
             () -> {
               assertThat(state()).isEqualTo("paused");
-              node.wiring().runtime.processes.blocks(VM).endStill();
+              node.wiring().runtime.processes.blocks(VM).endPause();
               assertThat(state()).isEqualTo("running");
             });
     node.guests.machines().pause(VM, true, false);
-    node.wiring().runtime.processes.blocks(VM).whileStill(() -> {});
-    node.wiring().runtime.processes.blocks(VM).endStill();
+    node.wiring().runtime.processes.blocks(VM).whilePaused(() -> {});
+    node.wiring().runtime.processes.blocks(VM).endPause();
     assertThat(state()).isEqualTo("paused");
   }
 
@@ -314,7 +314,7 @@ class RunningDisksTest {
         .runtime
         .processes
         .blocks(VM)
-        .whileStill(() -> node.guests.machines().pause(VM, true, false));
+        .whilePaused(() -> node.guests.machines().pause(VM, true, false));
     assertThat(state()).isEqualTo("paused");
   }
 

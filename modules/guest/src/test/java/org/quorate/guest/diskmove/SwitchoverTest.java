@@ -119,13 +119,16 @@ class SwitchoverTest {
             row ->
                 assertThat(Switchover.valueOf(row.get(0)).after(Outcome.valueOf(row.get(1))))
                     .hasToString(row.get(2)));
-    assertThat(table(Leftover.class))
+    assertThat(table(OrphanedDiskAction.class))
         .hasSize(10)
         .allSatisfy(
             row -> {
-              Leftover.Whereabouts guest = Leftover.Whereabouts.valueOf(row.get(1));
+              OrphanedDiskAction.GuestLocation guest =
+                  OrphanedDiskAction.GuestLocation.valueOf(row.get(1));
               assertThat(
-                      row.get(0).equals("left") ? Leftover.left(guest) : Leftover.arriving(guest))
+                      row.get(0).equals("left")
+                          ? OrphanedDiskAction.left(guest)
+                          : OrphanedDiskAction.arriving(guest))
                   .hasToString(row.get(2));
             });
   }

@@ -29,7 +29,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.Host;
-import org.quorate.guest.qemu.Launch;
+import org.quorate.guest.qemu.LaunchSpec;
 import org.quorate.guest.qemu.QemuCommand;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qemu.SampleNode;
@@ -118,7 +118,7 @@ class PublishedConfigsTest {
   private Optional<String> refusal(VmId vmid, SortedMap<String, String> values) throws Exception {
     RunFiles files = new RunFiles(directory.toString());
     Host host = PROBE.host();
-    Launch launch = QemuCommand.build(vmid, values, images(values), host, files);
+    LaunchSpec launch = QemuCommand.build(vmid, values, images(values), host, files);
     HostResources.require(launch.needs());
     List<String> argv = new ArrayList<>(launch.argv());
     argv.add("-S");

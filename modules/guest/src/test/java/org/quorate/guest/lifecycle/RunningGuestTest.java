@@ -25,12 +25,12 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.GuestStatus;
-import org.quorate.guest.LocalLocks;
 import org.quorate.guest.Quorum;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.agent.AgentChannel;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.process.KernelFileLocks;
 import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vm.Guests;
@@ -253,7 +253,7 @@ class RunningGuestTest {
         };
     // A file system's server would know the lock, this node's kernel would not.
     Path none = Files.createFile(dir.resolve("locks"));
-    GuestStart another = wiring.lifecycle.guestStart(new LocalLocks(none));
+    GuestStart another = wiring.lifecycle.guestStart(new KernelFileLocks(none));
     assertThatThrownBy(
             () -> another.start(VM, false, false, StartOverrides.NOTHING, () -> {}, progress))
         .hasMessageContaining("lock");

@@ -3,8 +3,8 @@ package org.quorate.guest.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.quorate.guest.diskmove.Leftover;
-import org.quorate.guest.diskmove.Leftover.Whereabouts;
+import org.quorate.guest.diskmove.OrphanedDiskAction;
+import org.quorate.guest.diskmove.OrphanedDiskAction.GuestLocation;
 
 /** A disk that only the source has, and its copy, in the world of {@link PairTest}. */
 final class PairDisks {
@@ -27,7 +27,7 @@ final class PairDisks {
 
   private boolean locked = true;
 
-  void makeRoom() {
+  void allocateDisks() {
     copy = EMPTY;
     arriving = true;
   }
@@ -71,15 +71,17 @@ final class PairDisks {
     assertThat(Math.max(source, copy)).as("a volume has every block").isEqualTo(written);
   }
 
-  private Whereabouts guest(boolean here) {
+  private GuestLocation guest(boolean here) {
     if (here) {
-      return locked ? Whereabouts.HERE_MOVING : Whereabouts.HERE;
+      return locked ? GuestLocation.HERE_MOVING : GuestLocation.HERE;
     }
-    return locked ? Whereabouts.AWAY_MOVING : named ? Whereabouts.AWAY_WITH_COPY : Whereabouts.AWAY;
+    return locked
+        ? GuestLocation.AWAY_MOVING
+        : named ? GuestLocation.AWAY_WITH_COPY : GuestLocation.AWAY;
   }
 
   void targetLooks(boolean fileThere) {
-    switch (arriving ? Leftover.arriving(guest(fileThere)) : Leftover.WAIT) {
+    switch (arriving ? OrphanedDiskAction.arriving(guest(fileThere)) : OrphanedDiskAction.WAIT) {
       case NAME -> {
         assertThat(copy).as("what is named is whole").isEqualTo(written);
         named = true;
@@ -94,7 +96,7 @@ final class PairDisks {
 
   void sourceLooks(boolean fileThere) {
     locked &= fileThere; // a daemon unlocks its guest whose move is over
-    switch (Leftover.left(guest(!fileThere))) {
+    switch (OrphanedDiskAction.left(guest(!fileThere))) {
       case NAME, FORGET -> leaving = false;
       case FREE -> free();
       case WAIT -> {}

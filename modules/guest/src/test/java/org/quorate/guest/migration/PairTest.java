@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.quorate.guest.migration.Incoming.Qemu;
+import org.quorate.guest.migration.IncomingState.Qemu;
 import org.quorate.testing.Seeds;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
@@ -70,15 +70,15 @@ class PairTest {
     /** The source's QEMU: it runs until the stream is complete. */
     boolean sourceRuns = true;
 
-    Sending sending = Sending.NONE;
-    @Nullable Outgoing machine = Outgoing.begin(0);
+    StreamState sending = StreamState.NONE;
+    @Nullable OutgoingState machine = OutgoingState.begin(0);
     boolean outgoingMark = true;
     boolean sourceQemu = true;
 
     Qemu target = Qemu.GONE;
     boolean mark;
     boolean targetApi = true;
-    Contact contact = new Contact(true, 0);
+    SourceLiveness contact = new SourceLiveness(true, 0);
 
     /** When the source last knew that it was heard. */
     long told;
@@ -117,44 +117,47 @@ class PairTest {
     }
 
     /** The effect of a call happens; its answer may get lost. */
-    Answer told(Answer answer) {
+    StageOutcome told(StageOutcome answer) {
       boolean lost = answerLost;
       answerLost = false;
-      return lost ? Answer.UNKNOWN : answer;
+      return lost ? StageOutcome.UNKNOWN : answer;
     }
 
     void sourceStep() {
-      Outgoing at = machine;
+      OutgoingState at = machine;
       if (at == null || at.over()) {
         return;
       }
-      Answer answer = work(at.stage());
+      StageOutcome answer = work(at.stage());
       machine = at.answered(answer, "why", now);
       if (machine.over()) {
         outgoingMark = false;
       }
     }
 
-    private Answer work(Stage stage) {
+    private StageOutcome work(Stage stage) {
       return switch (stage) {
         case ASK -> prepare();
         case SEND -> {
-          sending = target == Qemu.LOADING ? Sending.ACTIVE : Sending.FAILED;
-          yield Answer.DONE;
+          sending = target == Qemu.LOADING ? StreamState.ACTIVE : StreamState.FAILED;
+          yield StageOutcome.DONE;
         }
         case WATCH -> {
-          boolean silent = Outgoing.silent(told, now, !sourceRuns);
-          yield sending == Sending.ACTIVE && silent
-              ? Answer.SILENT
-              : stream(Answer.DONE, Answer.NOT_DONE);
+          boolean silent = OutgoingState.silent(told, now, !sourceRuns);
+          yield sending == StreamState.ACTIVE && silent
+              ? StageOutcome.SILENT
+              : stream(StageOutcome.DONE, StageOutcome.NOT_DONE);
         }
         case CANCEL -> {
-          if (sending == Sending.ACTIVE) {
+          if (sending == StreamState.ACTIVE) {
             breaks();
           }
-          yield sending == Sending.COMPLETED ? Answer.DONE : Answer.NOT_DONE;
+          yield sending == StreamState.COMPLETED ? StageOutcome.DONE : StageOutcome.NOT_DONE;
         }
-        case CHECK -> !sourceQemu ? Answer.ENDED : sourceRuns ? Answer.DONE : Answer.NOT_DONE;
+        case CHECK ->
+            !sourceQemu
+                ? StageOutcome.ENDED
+                : sourceRuns ? StageOutcome.DONE : StageOutcome.NOT_DONE;
         case COMMIT -> commit();
         case SETTLE -> settle();
         case RECLAIM -> reclaim();
@@ -165,45 +168,45 @@ class PairTest {
             disks.free();
           }
           sourceQemu = false;
-          yield Answer.DONE;
+          yield StageOutcome.DONE;
         }
         case RELEASE -> {
           if (reaches()) {
             drop();
           }
-          yield Answer.DONE;
+          yield StageOutcome.DONE;
         }
         case MOVED, STAYED, LEFT -> throw new IllegalStateException("over");
       };
     }
 
-    private Answer prepare() {
+    private StageOutcome prepare() {
       if (!reaches()) {
-        return Answer.NOT_DONE;
+        return StageOutcome.NOT_DONE;
       }
-      disks.makeRoom();
+      disks.allocateDisks();
       target = Qemu.LOADING;
       mark = true;
-      contact = new Contact(true, now);
+      contact = new SourceLiveness(true, now);
       told = now;
-      return told(Answer.DONE);
+      return told(StageOutcome.DONE);
     }
 
-    private Answer stream(Answer done, Answer broken) {
-      if (sending == Sending.ACTIVE && target == Qemu.GONE) {
+    private StageOutcome stream(StageOutcome done, StageOutcome broken) {
+      if (sending == StreamState.ACTIVE && target == Qemu.GONE) {
         breaks();
       }
       return switch (sending) {
         case COMPLETED -> done;
-        case ACTIVE -> Answer.GOING_ON;
+        case ACTIVE -> StageOutcome.GOING_ON;
         case NONE, FAILED, ENDED -> broken;
       };
     }
 
     /** The source's QEMU lets the guest run on by itself; the target may have everything. */
     void breaks() {
-      if (sending == Sending.ACTIVE) {
-        sending = Sending.FAILED;
+      if (sending == StreamState.ACTIVE) {
+        sending = StreamState.FAILED;
         diverged |= !sourceRuns;
         sourceRuns = true;
         if (target == Qemu.LOADING) {
@@ -214,14 +217,14 @@ class PairTest {
 
     void completes() {
       loads();
-      if (sending == Sending.ACTIVE && target == Qemu.COMPLETE) {
-        sending = Sending.COMPLETED;
+      if (sending == StreamState.ACTIVE && target == Qemu.COMPLETE) {
+        sending = StreamState.COMPLETED;
       }
     }
 
     /** The target has everything; its word is on its way while the guest stands still. */
     void loads() {
-      if (sending == Sending.ACTIVE && target == Qemu.LOADING) {
+      if (sending == StreamState.ACTIVE && target == Qemu.LOADING) {
         sourceRuns = false;
         target = Qemu.COMPLETE;
         disks.finish();
@@ -242,38 +245,38 @@ class PairTest {
       }
     }
 
-    private Incoming.File file() {
+    private IncomingState.File file() {
       return !seesFile()
-          ? (disks.isLocked() ? Incoming.File.ELSEWHERE : Incoming.File.RELEASED)
-          : brought ? Incoming.File.BROUGHT : Incoming.File.GIVEN;
+          ? (disks.isLocked() ? IncomingState.File.ELSEWHERE : IncomingState.File.RELEASED)
+          : brought ? IncomingState.File.BROUGHT : IncomingState.File.GIVEN;
     }
 
-    private Answer commit() {
+    private StageOutcome commit() {
       if (!quorum) {
-        return Answer.NOT_DONE;
+        return StageOutcome.NOT_DONE;
       }
-      if (!Outgoing.mayCommit(told, now) && !heard()) {
-        return Answer.NOT_DONE;
+      if (!OutgoingState.mayCommit(told, now) && !heard()) {
+        return StageOutcome.NOT_DONE;
       }
       disks.note();
       fileThere = true;
       boolean unknown = renameUnknown;
       renameUnknown = false;
-      return unknown ? Answer.UNKNOWN : Answer.DONE;
+      return unknown ? StageOutcome.UNKNOWN : StageOutcome.DONE;
     }
 
-    private Answer settle() {
+    private StageOutcome settle() {
       if (!quorum) {
-        return sourceQemu ? Answer.UNKNOWN : Answer.ENDED;
+        return sourceQemu ? StageOutcome.UNKNOWN : StageOutcome.ENDED;
       }
-      return fileThere ? Answer.THERE : Answer.HERE;
+      return fileThere ? StageOutcome.THERE : StageOutcome.HERE;
     }
 
-    private Answer reclaim() {
+    private StageOutcome reclaim() {
       if (!reaches()) {
-        return sourceQemu ? Answer.UNKNOWN : Answer.ENDED;
+        return sourceQemu ? StageOutcome.UNKNOWN : StageOutcome.ENDED;
       }
-      return told(drop() ? Answer.DONE : Answer.ELSEWHERE);
+      return told(drop() ? StageOutcome.DONE : StageOutcome.ELSEWHERE);
     }
 
     /** The target looks at its tree. */
@@ -298,70 +301,71 @@ class PairTest {
       return true;
     }
 
-    private Answer goOn() {
+    private StageOutcome goOn() {
       if (!sourceQemu) {
-        return Answer.ENDED;
+        return StageOutcome.ENDED;
       }
       assertThat(fileThere).as("a guest goes on where its file is").isFalse();
       assertThat(ran).as("the guest has run on there, the source's memory is old").isFalse();
       if (target == Qemu.COMPLETE) {
-        return Answer.NOT_DONE; // it holds the image's lock
+        return StageOutcome.NOT_DONE; // it holds the image's lock
       }
       diverged = true;
       sourceRuns = true;
-      return Answer.DONE;
+      return StageOutcome.DONE;
     }
 
-    private Answer resume() {
+    private StageOutcome resume() {
       if (!reaches()) {
-        return sourceQemu ? Answer.UNKNOWN : Answer.ENDED;
+        return sourceQemu ? StageOutcome.UNKNOWN : StageOutcome.ENDED;
       }
       var unused = contact.hears(now);
-      Incoming.Seen seen =
-          new Incoming.Seen(target, now, seesFile() ? now : -1, false, targetQuorate(), true);
+      IncomingState.Observation seen =
+          new IncomingState.Observation(
+              target, now, seesFile() ? now : -1, false, targetQuorate(), true);
       return told(
-          switch (Incoming.asked(seen, mark, false, returned)) {
+          switch (IncomingState.asked(seen, mark, false, returned)) {
             case RUN -> run(true);
             case RUNS -> {
               forgotten();
-              yield Answer.DONE;
+              yield StageOutcome.DONE;
             }
-            case GIVE_BACK -> giveBack();
-            case GIVEN_BACK -> Answer.RETURNED;
+            case GIVE_BACK -> release();
+            case GIVEN_BACK -> StageOutcome.RETURNED;
             case NOTHING -> {
               target = Qemu.GONE;
               forgotten();
-              yield Answer.ELSEWHERE;
+              yield StageOutcome.ELSEWHERE;
             }
-            case LATER -> Answer.UNKNOWN;
+            case LATER -> StageOutcome.UNKNOWN;
           });
     }
 
-    private Answer run(boolean sourceAsks) {
+    private StageOutcome run(boolean sourceAsks) {
       assertThat(fileThere).as("a guest runs where its file is").isTrue();
       assertThat(diverged).as("the target's memory is the newest").isFalse();
       if (targetRefuses) {
         if (sourceAsks) {
-          return giveBack();
+          return release();
         }
         target = Qemu.GONE; // it is known that it never ran
-        return Answer.ELSEWHERE;
+        return StageOutcome.ELSEWHERE;
       }
       ran = true;
       target = Qemu.RUNNING;
       forgotten();
       resumed++;
-      return Answer.DONE;
+      return StageOutcome.DONE;
     }
 
-    private Answer giveBack() {
+    private StageOutcome release() {
       target = Qemu.GONE;
       returned = true;
       if (!targetQuorate()) {
-        return Answer.UNKNOWN;
+        return StageOutcome.UNKNOWN;
       }
       fileThere = false;
-      return Answer.RETURNED;
+      return StageOutcome.RETURNED;
     }
 
     /** The target looks after what is on its way. */
@@ -391,7 +395,7 @@ class PairTest {
       return machine != null
           && sourceQemu
           && machine.stage() == Stage.RESUME
-          && machine.sinceMs() - told <= Incoming.SILENCE_MAX.toMillis();
+          && machine.sinceMs() - told <= IncomingState.SILENCE_MAX.toMillis();
     }
 
     /** The mark goes, and with it what it said. */
@@ -464,7 +468,7 @@ class PairTest {
           machine = null;
         }
         case TARGET_REBOOTS -> {
-          crashed |= fileThere || sending == Sending.COMPLETED;
+          crashed |= fileThere || sending == StreamState.COMPLETED;
           target = Qemu.GONE;
           forgotten();
           breaks();
@@ -474,14 +478,14 @@ class PairTest {
 
     void sourceComes() {
       if (machine == null && outgoingMark) {
-        machine = Outgoing.takenOver(sourceQemu ? sending : Sending.ENDED, now);
+        machine = OutgoingState.takenOver(sourceQemu ? sending : StreamState.ENDED, now);
       }
     }
 
     void targetComes() {
       if (!targetApi) {
         targetApi = true;
-        contact = new Contact(false, now);
+        contact = new SourceLiveness(false, now);
       }
     }
 
@@ -559,7 +563,7 @@ class PairTest {
                 Fault.NONE,
                 Fault.NONE,
                 Fault.TIME));
-    assertThat(world.machine).isNotNull().extracting(Outgoing::stage).isEqualTo(Stage.STAYED);
+    assertThat(world.machine).isNotNull().extracting(OutgoingState::stage).isEqualTo(Stage.STAYED);
     assertThat(world.atSource()).isTrue();
     assertThat(world.fileThere).isFalse();
   }
@@ -583,7 +587,7 @@ class PairTest {
     for (int step = 0; step < 10; step++) {
       world.step();
     }
-    assertThat(world.machine).isNotNull().extracting(Outgoing::stage).isEqualTo(Stage.STAYED);
+    assertThat(world.machine).isNotNull().extracting(OutgoingState::stage).isEqualTo(Stage.STAYED);
     assertThat(world.atSource()).isTrue();
     assertThat(world.mark).isFalse();
   }
@@ -622,7 +626,7 @@ class PairTest {
       world.happens(Fault.NONE);
       world.step();
     }
-    assertThat(world.machine).isNotNull().extracting(Outgoing::stage).isEqualTo(Stage.MOVED);
+    assertThat(world.machine).isNotNull().extracting(OutgoingState::stage).isEqualTo(Stage.MOVED);
     assertThat(world.target).isEqualTo(Qemu.RUNNING);
     assertThat(world.resumed).isEqualTo(1);
   }
@@ -635,7 +639,7 @@ class PairTest {
       world.happens(Fault.NONE);
       world.step();
     }
-    assertThat(world.machine).isNotNull().extracting(Outgoing::stage).isEqualTo(Stage.STAYED);
+    assertThat(world.machine).isNotNull().extracting(OutgoingState::stage).isEqualTo(Stage.STAYED);
     assertThat(world.sourceRuns).isTrue();
     assertThat(world.fileThere).isFalse();
   }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.StorageId;
 import org.quorate.testing.property.ForAll;
@@ -21,7 +21,7 @@ class ValuesTest {
 
   @Test
   void linesReadAsAdministratorsKnowThem() {
-    Transfer transfer = sending(1 << 30, 944.4, 10 << 20);
+    TransferStats transfer = sending(1 << 30, 944.4, 10 << 20);
     assertThat(transfer.line())
         .isEqualTo(
             "migration active, transferred 102.4 MiB of 2.0 GiB VM-state, remaining 1.0 GiB,"
@@ -29,13 +29,13 @@ class ValuesTest {
     assertThat(sending(1 << 30, 944.4, 200 << 20).line())
         .endsWith(" 112.6 MiB/s, the VM changes 200.0 MiB/s");
     assertThat(sending(1 << 30, 0, 0).line()).endsWith("remaining 1.0 GiB, 0.0 B/s");
-    assertThat(new Transfer("completed", "", 50 << 20, 0, 0, 0, 0, 3, 34, 1_000).summary())
+    assertThat(new TransferStats("completed", "", 50 << 20, 0, 0, 0, 0, 3, 34, 1_000).summary())
         .isEqualTo("average migration speed: 50.0 MiB/s - downtime 34 ms");
-    assertThat(transfer.sending()).isEqualTo(Sending.ACTIVE);
+    assertThat(transfer.sending()).isEqualTo(StreamState.ACTIVE);
   }
 
-  private static Transfer sending(long remainingBytes, double mbps, long dirtiedBytes) {
-    return new Transfer(
+  private static TransferStats sending(long remainingBytes, double mbps, long dirtiedBytes) {
+    return new TransferStats(
         "active", "", 107_374_182, remainingBytes, 2L << 30, mbps, dirtiedBytes, 3, 0, 1_000);
   }
 
@@ -66,9 +66,9 @@ class ValuesTest {
     }
     for (String plain :
         List.of("migration: insecure\n", "migration: network=10.0.0.0/24,type=insecure\n")) {
-      MigrationOptions terms = MigrationOptions.of(-1, Optional.empty(), VmConfig.empty(), plain);
-      assertThat(terms.encrypted()).isFalse();
-      assertThat(terms.withLocalDisks().sending(true, false).stream().encrypted()).isFalse();
+      MigrationOptions options = MigrationOptions.of(-1, Optional.empty(), VmConfig.empty(), plain);
+      assertThat(options.encrypted()).isFalse();
+      assertThat(options.withLocalDisks().sending(true, false).stream().encrypted()).isFalse();
     }
   }
 
@@ -92,15 +92,15 @@ class ValuesTest {
 
   @Test
   void aBusyGuestMayStandStillLongerAfterManyRounds() {
-    MigrationOptions terms = new MigrationOptions(0, 100, Optional.empty());
-    assertThat(List.of(0L, 4L, 5L, 10L, 1_000L).stream().map(terms::downtimeMs))
+    MigrationOptions options = new MigrationOptions(0, 100, Optional.empty());
+    assertThat(List.of(0L, 4L, 5L, 10L, 1_000L).stream().map(options::downtimeMs))
         .containsExactly(100, 100, 200, 400, MigrationOptions.DOWNTIME_MAX_MS);
     assertThat(new MigrationOptions(0, 2_000, Optional.empty()).downtimeMs(1_000)).isEqualTo(2_000);
   }
 
   @Test
   void aMoveIsForetoldByWhatTheGuestChanges() {
-    Forecast busy = new Forecast(1 << 30, 50 << 20);
+    MigrationForecast busy = new MigrationForecast(1 << 30, 50 << 20);
     assertThat(busy.seconds(100 << 20)).hasValue(21);
     assertThat(busy.seconds(1 << 30)).hasValue(2);
     assertThat(busy.seconds(50 << 20)).isEmpty();
@@ -110,18 +110,19 @@ class ValuesTest {
   void theHardwareIsReadOffTheRunningQemu() {
     List<String> argv =
         List.of("qemu", "-machine", "pc-i440fx-7.2,acpi=off", "-accel", "tcg", "-m", "size=98312k");
-    assertThat(Hardware.of(argv)).isEqualTo(new Hardware("pc-i440fx-7.2", false, 98_312));
-    assertThatThrownBy(() -> Hardware.of(List.of("qemu", "-m", "96")))
+    assertThat(RunningHardware.of(argv))
+        .isEqualTo(new RunningHardware("pc-i440fx-7.2", false, 98_312));
+    assertThatThrownBy(() -> RunningHardware.of(List.of("qemu", "-m", "96")))
         .isInstanceOf(InvalidInput.class);
-    assertThatThrownBy(() -> new Hardware("pc", true, 1)).hasMessageContaining("no version");
-    assertThatThrownBy(() -> new Hardware("pc-i440fx-7.2,x=y", true, 1))
+    assertThatThrownBy(() -> new RunningHardware("pc", true, 1)).hasMessageContaining("no version");
+    assertThatThrownBy(() -> new RunningHardware("pc-i440fx-7.2,x=y", true, 1))
         .isInstanceOf(InvalidInput.class);
   }
 
   @Property
   void anyCommandLineIsReadOrRefused(@ForAll @Size(max = 8) List<String> words) {
     try {
-      assertThat(Hardware.of(words).memoryKibibytes()).isPositive();
+      assertThat(RunningHardware.of(words).memoryKibibytes()).isPositive();
     } catch (InvalidInput refused) {
       assertThat(refused).hasMessageMatching("(?s).+");
     }

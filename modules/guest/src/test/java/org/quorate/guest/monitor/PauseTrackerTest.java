@@ -177,7 +177,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
         .runtime
         .processes
         .blocks(VM)
-        .whileStill(
+        .whilePaused(
             () -> {
               var unused = node.guests.pauses().poll(this);
             });

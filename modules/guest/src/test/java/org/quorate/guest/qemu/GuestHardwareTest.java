@@ -30,7 +30,7 @@ class GuestHardwareTest {
   private static List<String> refusals(String config, Host host) {
     return build(values(config), host).needs().stream()
         .filter(need -> need.path().isEmpty())
-        .map(Need::otherwise)
+        .map(HostRequirement::otherwise)
         .toList();
   }
 
@@ -120,12 +120,12 @@ class GuestHardwareTest {
   @Test
   void secureBootIsGuardedOnQ35AndNamedAsUnguardedElsewhere() {
     String uefi = "bios: ovmf\nefidisk0: lvm:vm-100-disk-0,efitype=4m,pre-enrolled-keys=1\n";
-    Launch q35 = build(values(uefi + "machine: q35"), SERVER);
+    LaunchSpec q35 = build(values(uefi + "machine: q35"), SERVER);
     assertThat(String.join(" ", q35.argv()))
         .contains("OVMF_CODE_4M.secboot.fd", "smm=on", "property=secure,value=on");
     assertThat(q35.warnings()).isEmpty();
     for (String other : List.of("machine: pc", "machine: q35\nlayout: legacy")) {
-      Launch launch = build(values(uefi + other), SERVER);
+      LaunchSpec launch = build(values(uefi + other), SERVER);
       assertThat(String.join(" ", launch.argv())).doesNotContain("secboot", "smm");
       assertThat(launch.warnings()).singleElement().asString().contains("Secure Boot");
     }
@@ -136,8 +136,8 @@ class GuestHardwareTest {
     SortedMap<String, String> values = values(CARD);
     assertThat(option(CARD, "-netdev")).endsWith("vhost=on");
     Host without = SERVER.with(new HostFeatures(true, false, true, false));
-    Hardware running = Hardware.of(build(values, without).argv());
-    Hardware sent = running.with(Arrangement.parse(running.arrangement().toString()));
+    RunningHardware running = RunningHardware.of(build(values, without).argv());
+    RunningHardware sent = running.with(DeviceTopology.parse(running.arrangement().toString()));
     assertThat(QemuCommand.build(VM, values, Map.of(), SERVER, FILES, Optional.of(sent)).argv())
         .noneMatch(word -> word.contains("vhost=on"));
     assertThat(build(running.over(values), SERVER).argv())

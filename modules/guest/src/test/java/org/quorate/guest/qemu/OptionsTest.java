@@ -53,7 +53,7 @@ class OptionsTest {
   }
 
   /** An option of QEMU's with its value a line, and what else belongs to the start. */
-  private static List<String> shown(Launch launch) {
+  private static List<String> shown(LaunchSpec launch) {
     List<String> lines = new ArrayList<>();
     for (String word : launch.argv()) {
       if (word.startsWith("-") || lines.isEmpty()) {

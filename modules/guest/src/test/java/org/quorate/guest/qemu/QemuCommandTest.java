@@ -59,14 +59,14 @@ class QemuCommandTest {
     assertThat(given).isEqualTo(saved);
   }
 
-  private static String shown(Launch launch) {
+  private static String shown(LaunchSpec launch) {
     StringBuilder text = new StringBuilder();
     for (String word : launch.argv()) {
       text.append(word.startsWith("-") || text.isEmpty() ? "" : "    ").append(word).append('\n');
     }
     launch.taps().forEach(tap -> text.append(tap).append('\n'));
     launch.needs().forEach(need -> text.append("needs ").append(need.path()).append('\n'));
-    if (!launch.beside().equals(Launch.Beside.NOTHING)) {
+    if (!launch.beside().equals(LaunchSpec.HostSetup.NOTHING)) {
       text.append(launch.beside()).append('\n');
     }
     launch.warnings().forEach(warning -> text.append("warning: ").append(warning).append('\n'));
@@ -80,7 +80,7 @@ class QemuCommandTest {
             "cpu: host,hidden=1\nhotplug: disk,memory\nmachine: q35\nmemory: 512\nnuma: 1\n"
                 + "ostype: win10\nvga: qxl,memory=64\n");
     Host host = host("9.0.2", true);
-    Hardware before = new Hardware("pc-q35-9.0", true, 524_288);
+    RunningHardware before = new RunningHardware("pc-q35-9.0", true, 524_288);
     List<String> argv =
         QemuCommand.build(VM, values, Map.of(), host, FILES, Optional.of(before)).argv();
     assertThat(argv)
@@ -91,14 +91,14 @@ class QemuCommandTest {
         .contains("-numa")
         .anyMatch(word -> word.startsWith("pci-bridge"))
         .anyMatch(word -> word.startsWith("host,kvm=off,+kvm_pv_unhalt,hv-relaxed"));
-    assertThat(Hardware.of(now).arrangement()).hasToString("generation=3");
+    assertThat(RunningHardware.of(now).arrangement()).hasToString("generation=3");
   }
 
   @Test
   void aMachineOfALaterQemuIsNeeded() {
     assertThat(build(values("machine: pc-q35-9.2"), host("7.2.22", false)).needs())
         .singleElement()
-        .extracting(Need::otherwise)
+        .extracting(HostRequirement::otherwise)
         .asString()
         .startsWith("machine type 'pc-q35-9.2' came with a later QEMU than this node's 7.2.22");
     assertThat(build(values("machine: pc-q35-7.2"), host("7.2.22", false)).needs()).isEmpty();
@@ -106,11 +106,12 @@ class QemuCommandTest {
 
   @Test
   void whatCameAndWentMovesWithTheGuest() {
-    Arrangement arrangement =
-        Arrangement.parse(
+    DeviceTopology arrangement =
+        DeviceTopology.parse(
             "generation=2,dimms=512+1024,processors=1,scsihw1=pci.1/0x7.0,net0=pci.0/0x12.0");
-    assertThat(Arrangement.parse(arrangement.toString())).isEqualTo(arrangement);
-    Hardware running = new Hardware("pc-i440fx-9.0", false, 1_048_576, Map.of(), arrangement);
+    assertThat(DeviceTopology.parse(arrangement.toString())).isEqualTo(arrangement);
+    RunningHardware running =
+        new RunningHardware("pc-i440fx-9.0", false, 1_048_576, Map.of(), arrangement);
     SortedMap<String, String> values =
         values(
             "cores: 3\nhotplug: memory,disk\nmemory: 2560\nnet0: virtio=BC:24:11:00:00:01\n"
@@ -133,7 +134,7 @@ class QemuCommandTest {
             "1,sockets=1,cores=3,maxcpus=3",
             "qemu64-x86_64-cpu,id=cpu2,socket-id=0,core-id=2,thread-id=0")
         .anyMatch(word -> word.startsWith("pci-bridge,"));
-    assertThatThrownBy(() -> Arrangement.parse("generation=4"))
+    assertThatThrownBy(() -> DeviceTopology.parse("generation=4"))
         .hasMessageContaining("bring this node's Quorate up to date first");
   }
 
@@ -141,8 +142,8 @@ class QemuCommandTest {
   void aForcedCpuGoesWithTheGuest() {
     SortedMap<String, String> values = new TreeMap<>(values("cores: 2\ncpu: host"));
     values.put(ForcedCpu.KEY, "EPYC-v4,-pcid");
-    Hardware running = Hardware.of(build(values, host("9.0.2", true)).argv());
-    Arrangement told = Arrangement.parse(running.arrangement().toString());
+    RunningHardware running = RunningHardware.of(build(values, host("9.0.2", true)).argv());
+    DeviceTopology told = DeviceTopology.parse(running.arrangement().toString());
     assertThat(told).isEqualTo(running.arrangement());
     values.remove(ForcedCpu.KEY);
     assertThat(
@@ -177,7 +178,7 @@ class QemuCommandTest {
         "vmbr1|1500",
       })
   void aCardIsToldWhatItsBridgeCarriesAndATapHasIt(String bridge, String told) {
-    Launch launch =
+    LaunchSpec launch =
         build(values("net0: virtio=BC:24:11:00:00:01,bridge=" + bridge), host("7.2.22", false));
     String card = launch.argv().stream().filter(w -> w.startsWith("virtio-net")).findAny().get();
     assertThat(card.contains("host_mtu"))
@@ -192,12 +193,13 @@ class QemuCommandTest {
   void anArrivingCardIsToldWhatItWasToldBefore() {
     SortedMap<String, String> values =
         values("net0: virtio=BC:24:11:00:00:01,bridge=vmbr0\nnet1: virtio=BC:24:11:00:00:02\n");
-    Hardware before = Hardware.of(build(values, host("7.2.22", false)).argv());
+    RunningHardware before = RunningHardware.of(build(values, host("7.2.22", false)).argv());
     assertThat(before.mtus()).containsExactly(Map.entry("net0", 9000));
     Host small = host("7.2.22", false).with(Map.of("vmbr0", 1500), Set.of(), Set.of());
     assertThat(QemuCommand.build(VM, values, Map.of(), small, FILES, Optional.of(before)).argv())
         .anyMatch(word -> word.startsWith("virtio-net") && word.contains("host_mtu=9000"));
-    Hardware old = new Hardware(before.machine(), before.kvm(), before.memoryKibibytes());
+    RunningHardware old =
+        new RunningHardware(before.machine(), before.kvm(), before.memoryKibibytes());
     assertThat(
             QemuCommand.build(VM, values, Map.of(), host("7.2.22", false), FILES, Optional.of(old))
                 .argv())
@@ -210,7 +212,7 @@ class QemuCommandTest {
         new Host(
             "/usr/bin/qemu-system-x86_64",
             new QemuVersion(11, 1, 0),
-            new Processor(Set.of(), 6),
+            new HostCpu(Set.of(), 6),
             new HostFeatures(false, false, true, true),
             Set.of("monitor-qmp"),
             Map.of(),
@@ -220,7 +222,7 @@ class QemuCommandTest {
         .contains("monitor-qmp,id=monitor,chardev=qmp")
         .doesNotContain("-mon");
     assertThat(build(values("vga: qxl"), newer).needs())
-        .extracting(Need::otherwise)
+        .extracting(HostRequirement::otherwise)
         .anyMatch(why -> why.contains("install the package qemu-system-modules-spice"));
   }
 
@@ -283,9 +285,9 @@ class QemuCommandTest {
 
   @Test
   void onlyCpuFlagsShowHardwareVirtualization() {
-    assertThat(Processor.of("flags\t\t: fpu vme vmx sse\n").virtualizes()).isTrue();
-    assertThat(Processor.of("processor : 0\nflags : fpu svm\n").virtualizes()).isTrue();
-    assertThat(Processor.of("flags\t\t: fpu vme sse\nvmx flags\t: vnmi\n").virtualizes()).isFalse();
+    assertThat(HostCpu.of("flags\t\t: fpu vme vmx sse\n").virtualizes()).isTrue();
+    assertThat(HostCpu.of("processor : 0\nflags : fpu svm\n").virtualizes()).isTrue();
+    assertThat(HostCpu.of("flags\t\t: fpu vme sse\nvmx flags\t: vnmi\n").virtualizes()).isFalse();
   }
 
   @Test
@@ -306,7 +308,7 @@ class QemuCommandTest {
   @Property
   void anyConfigurationGivesACommandLineOrARefusal(@ForAll("configs") List<String> lines) {
     try {
-      Launch launch = build(values(String.join("\n", lines)), host("7.2.22", false));
+      LaunchSpec launch = build(values(String.join("\n", lines)), host("7.2.22", false));
       assertThat(launch.argv()).doesNotContainNull().contains("-daemonize", "-pidfile");
       assertThat(launch.argv().stream().filter(w -> w.startsWith("driver=")))
           .allMatch(w -> w.contains("file.locking=on"));

@@ -32,7 +32,7 @@ public final class SampleNode {
     return new Host(
         "/usr/bin/qemu-system-x86_64",
         QemuVersion.parse("QEMU emulator version " + version),
-        new Processor(kvm ? CpuFlags.words(EPYC) : Set.of(), 25),
+        new HostCpu(kvm ? CpuFlags.words(EPYC) : Set.of(), 25),
         new HostFeatures(kvm, kvm, true, true),
         Set.of("qxl-vga", "usb-host", "sev-guest", "sev-snp-guest"),
         Map.of("vmbr0", 9000, "vmbr1", 1500),
@@ -44,7 +44,7 @@ public final class SampleNode {
     return VmConfig.parse(config.getBytes(StandardCharsets.UTF_8)).values();
   }
 
-  static Launch build(SortedMap<String, String> values, Host host) {
+  static LaunchSpec build(SortedMap<String, String> values, Host host) {
     Map<String, Image> images = new HashMap<>();
     for (Drive drive : Drive.in(values)) {
       drive.device().ifPresent(disk -> images.put(drive.key(), new Image(disk, DiskFormat.RAW)));

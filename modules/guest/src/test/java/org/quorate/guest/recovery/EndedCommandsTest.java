@@ -53,12 +53,12 @@ class EndedCommandsTest {
     Path cfg = dir.resolve("saved/pve/storage.cfg");
     Files.writeString(cfg, Files.readString(cfg).replace("images", "images,backup"));
     node.create(VM, Map.of("scsi0", "store:0.01,format=qcow2", "ide2", "store:cloudinit"));
-    Backups.Wish wish = new Backups.Wish(new StorageId("store"), "zstd", 0);
+    Backups.Request request = new Backups.Request(new StorageId("store"), "zstd", 0);
     archive =
         node.wiring()
             .runtime
             .storages
-            .path(node.guests.backups().take(VM, wish, LocalDateTime.now(), Progress.SILENT));
+            .path(node.guests.backups().take(VM, request, LocalDateTime.now(), Progress.SILENT));
   }
 
   private static final List<EndedCommand> OF_STOPPED_GUESTS =
@@ -97,8 +97,8 @@ class EndedCommandsTest {
                   guests
                       .disks()
                       .give(
-                          new Reassignment.Place(VM, "scsi0", ANY),
-                          new Reassignment.Place(OTHER, "virtio0", ANY),
+                          new Reassignment.DriveSlot(VM, "scsi0", ANY),
+                          new Reassignment.DriveSlot(OTHER, "virtio0", ANY),
                           progress)),
           new EndedCommand(
               "disk import",
@@ -159,8 +159,8 @@ class EndedCommandsTest {
               (guests, progress) -> guests.driver().stop(VM, false, progress)));
 
   private static void restore(Guests guests, VmId vmid, Progress progress) throws Exception {
-    Restores.Wish wish = new Restores.Wish(Optional.empty(), true, false);
-    guests.restores().restore(archive, vmid, wish, progress);
+    Restores.Request request = new Restores.Request(Optional.empty(), true, false);
+    guests.restores().restore(archive, vmid, request, progress);
   }
 
   private static void start(Guests guests, Progress progress) throws Exception {
@@ -179,7 +179,9 @@ class EndedCommandsTest {
     guests
         .clones()
         .clone(
-            VM, new Clones.Wish(OTHER, ANY, ANY, ANY, storage, Optional.empty(), true), progress);
+            VM,
+            new Clones.Request(OTHER, ANY, ANY, ANY, storage, Optional.empty(), true),
+            progress);
   }
 
   private static void keep(Guests guests, Progress progress) throws Exception {

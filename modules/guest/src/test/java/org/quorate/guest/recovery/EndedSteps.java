@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.guest.ConfigStore;
-import org.quorate.guest.NoQuorum;
+import org.quorate.guest.NoQuorumException;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -42,8 +42,8 @@ final class EndedSteps implements Progress {
     return cutOffAt > 0 && changes >= cutOffAt;
   }
 
-  private static NoQuorum noQuorum() {
-    return new NoQuorum(EndedCommand.VM, new AccessDeniedException("/etc/pve"));
+  private static NoQuorumException noQuorum() {
+    return new NoQuorumException(EndedCommand.VM, new AccessDeniedException("/etc/pve"));
   }
 
   private void change(Look change) throws IOException {
@@ -151,11 +151,11 @@ final class EndedSteps implements Progress {
       }
 
       @Override
-      public void conclude(VmId vmid, VmConfig config) throws IOException {
+      public void writeWithRetry(VmId vmid, VmConfig config) throws IOException {
         if (isCutOff()) { // without the half minute that it would be tried for
           throw noQuorum();
         }
-        super.conclude(vmid, config);
+        super.writeWithRetry(vmid, config);
       }
 
       @Override

@@ -13,7 +13,7 @@ import org.quorate.guest.GuestSettings;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.files.MigrationDiskRecords;
 import org.quorate.guest.migration.files.MigrationRecords;
-import org.quorate.guest.migration.files.MigrationRecords.Mark;
+import org.quorate.guest.migration.files.MigrationRecords.Entry;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.volume.Allocation;
 import org.quorate.model.NodeName;
@@ -25,11 +25,11 @@ import org.quorate.testing.property.Property;
 /** The parsing of marker files. UpgradeRecoveryTest recovers the samples of releases. */
 class ReleasedMarkersTest {
   private static final VmId VM = new VmId(100);
-  private static final Mark MARK = new Mark(new NodeName("node2"), MigrationId.of(7));
+  private static final Entry MARK = new Entry(new NodeName("node2"), MigrationId.of(7));
 
   @TempDir Path dir;
 
-  private static String text(Mark mark) {
+  private static String text(Entry mark) {
     return mark.other() + " " + mark.id() + " " + mark.phase() + "\n";
   }
 

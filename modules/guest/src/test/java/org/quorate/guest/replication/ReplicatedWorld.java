@@ -33,7 +33,7 @@ final class ReplicatedWorld {
   private final List<Map<String, BitSet>> bitmaps = new ArrayList<>();
   private final Map<String, int[][]> moments = new HashMap<>();
 
-  private Point latest = Point.of(0, 0);
+  private SyncPoint latest = SyncPoint.of(0, 0);
 
   private Replica replica = Replica.NONE;
   private int[][] kept = new int[DISKS][BLOCKS];
@@ -125,7 +125,7 @@ final class ReplicatedWorld {
   }
 
   private void requireWhole() {
-    Optional<Point> shown =
+    Optional<SyncPoint> shown =
         replica.phase() == Phase.COMPLETE ? replica.arriving() : replica.whole();
     if (shown.isPresent()) {
       int[][] moment = moments.getOrDefault(shown.get().id(), new int[0][]);
@@ -147,17 +147,18 @@ final class ReplicatedWorld {
   }
 
   void round() {
-    Round round = Round.begin(0);
+    SyncRound round = SyncRound.begin(0);
     Sent sent = new Sent();
     story.add("a round begins");
     try {
       while (!round.over()) {
         meanwhile();
-        Round.Answer answer = sent.carryOut(round.stage());
+        SyncRound.Answer answer = sent.carryOut(round.stage());
         story.add(round.stage() + " " + answer);
-        round = round.answered(answer, "trouble", answer == Round.Answer.UNKNOWN ? 99_999_999 : 0);
+        round =
+            round.answered(answer, "trouble", answer == SyncRound.Answer.UNKNOWN ? 99_999_999 : 0);
       }
-      wholeRounds += round.stage() == Round.Stage.WHOLE ? 1 : 0;
+      wholeRounds += round.stage() == SyncRound.Stage.WHOLE ? 1 : 0;
     } catch (Lost gone) {
       story.add("the round is gone");
     }
@@ -166,12 +167,12 @@ final class ReplicatedWorld {
   /** One round's work, in pieces as small as what can be lost. */
   private final class Sent {
     private Replica there = Replica.NONE;
-    private Point point = Point.of(0, 0);
-    private final List<Basis> bases = new ArrayList<>();
+    private SyncPoint point = SyncPoint.of(0, 0);
+    private final List<SyncBase> bases = new ArrayList<>();
     private final List<BitSet> left = new ArrayList<>();
     private int[][] moment = new int[0][];
 
-    Round.Answer carryOut(Round.Stage stage) {
+    SyncRound.Answer carryOut(SyncRound.Stage stage) {
       return switch (stage) {
         case ASK -> ask();
         case TAKE -> take();
@@ -182,26 +183,26 @@ final class ReplicatedWorld {
       };
     }
 
-    private Round.Answer ask() {
+    private SyncRound.Answer ask() {
       if (replica.phase() == Phase.COMPLETE) {
         apply();
-        return Round.Answer.GOING_ON;
+        return SyncRound.Answer.GOING_ON;
       }
       there = replica;
-      return happens() ? Round.Answer.NOT_DONE : Round.Answer.DONE;
+      return happens() ? SyncRound.Answer.NOT_DONE : SyncRound.Answer.DONE;
     }
 
-    private Round.Answer take() {
+    private SyncRound.Answer take() {
       for (Map<String, BitSet> own : bitmaps) {
-        Basis.useless(JOB, there, own.keySet()).forEach(own::remove);
-        bases.add(Basis.of(JOB, there, own.keySet()));
+        SyncBase.useless(JOB, there, own.keySet()).forEach(own::remove);
+        bases.add(SyncBase.of(JOB, there, own.keySet()));
       }
-      resumedRounds += bases.contains(Basis.REST) ? 1 : 0;
-      point = Point.of(random.nextLong(), 0);
+      resumedRounds += bases.contains(SyncBase.REST) ? 1 : 0;
+      point = SyncPoint.of(random.nextLong(), 0);
       latest = point;
       replica = replica.step(Input.OPEN, Optional.of(point));
       for (int disk = 0; disk < DISKS; disk++) {
-        if (bases.get(disk) != Basis.REST) {
+        if (bases.get(disk) != SyncBase.REST) {
           arriving[disk] = new Integer[BLOCKS];
         }
         Optional<String> name = bases.get(disk).bitmap(JOB, there);
@@ -209,21 +210,21 @@ final class ReplicatedWorld {
         all.set(0, BLOCKS);
         Map<String, BitSet> own = bitmaps.get(disk);
         left.add(name.map(n -> (BitSet) own.getOrDefault(n, all).clone()).orElse(all));
-        own.put(Basis.since(JOB, point), new BitSet());
+        own.put(SyncBase.since(JOB, point), new BitSet());
       }
       moment = new int[][] {disks[0].clone(), disks[1].clone()};
       moments.put(point.id(), moment);
-      return Round.Answer.DONE;
+      return SyncRound.Answer.DONE;
     }
 
-    private Round.Answer send() {
+    private SyncRound.Answer send() {
       for (int disk = 0; disk < DISKS; disk++) {
         for (int block = left.get(disk).nextSetBit(0); block >= 0; ) {
           meanwhile();
           boolean open =
               replica.phase() == Phase.WRITING && replica.arriving().equals(Optional.of(point));
           if (!open || happens()) {
-            return Round.Answer.NOT_DONE;
+            return SyncRound.Answer.NOT_DONE;
           }
           if (careful) {
             arriving[disk][block] = moment[disk][block];
@@ -234,42 +235,42 @@ final class ReplicatedWorld {
           block = left.get(disk).nextSetBit(0);
         }
       }
-      return Round.Answer.DONE;
+      return SyncRound.Answer.DONE;
     }
 
-    private Round.Answer commit() {
+    private SyncRound.Answer commit() {
       boolean arrived =
           replica.phase() == Phase.WRITING && replica.arriving().equals(Optional.of(point));
       if (arrived) {
         replica = replica.step(Input.COMPLETE, Optional.empty());
       }
       if (happens()) {
-        return Round.Answer.UNKNOWN;
+        return SyncRound.Answer.UNKNOWN;
       }
       if (!replica.has(point)) {
-        return Round.Answer.NOT_DONE;
+        return SyncRound.Answer.NOT_DONE;
       }
       if (random.nextBoolean()) {
         apply();
       }
-      return Round.Answer.DONE;
+      return SyncRound.Answer.DONE;
     }
 
-    private Round.Answer keep() {
+    private SyncRound.Answer keep() {
       for (int disk = 0; disk < DISKS; disk++) {
         Map<String, BitSet> own = bitmaps.get(disk);
         BitSet lacking = (BitSet) left.get(disk).clone();
-        lacking.or(own.getOrDefault(Basis.since(JOB, point), new BitSet()));
-        own.put(Basis.lacking(JOB, point), lacking);
+        lacking.or(own.getOrDefault(SyncBase.since(JOB, point), new BitSet()));
+        own.put(SyncBase.lacking(JOB, point), lacking);
       }
       meanwhile();
       boolean arriving =
           replica.phase() == Phase.WRITING && replica.arriving().equals(Optional.of(point));
       if (!arriving) {
-        return Round.Answer.NOT_DONE;
+        return SyncRound.Answer.NOT_DONE;
       }
       replica = replica.step(Input.KEEP, Optional.empty());
-      return Round.Answer.DONE;
+      return SyncRound.Answer.DONE;
     }
   }
 

@@ -229,8 +229,8 @@ class UnfinishedRollbackTest {
 
   private VmId cloneFirst() throws Exception {
     VmId clone = new VmId(900_141);
-    Clones.Wish wish =
-        new Clones.Wish(
+    Clones.Request request =
+        new Clones.Request(
             clone,
             Optional.empty(),
             Optional.empty(),
@@ -238,7 +238,7 @@ class UnfinishedRollbackTest {
             Optional.empty(),
             Optional.empty(),
             true);
-    node.guests.clones().clone(VM, wish, Progress.SILENT);
+    node.guests.clones().clone(VM, request, Progress.SILENT);
     return clone;
   }
 

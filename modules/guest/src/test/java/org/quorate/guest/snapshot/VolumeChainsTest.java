@@ -65,15 +65,15 @@ class VolumeChainsTest {
 
   private void cloneAt(Optional<String> snapshot) throws Exception {
     Optional<String> none = Optional.empty();
-    Clones.Wish wish =
-        new Clones.Wish(OTHER, none, none, snapshot, Optional.empty(), Optional.empty(), true);
-    node.guests.clones().clone(VM, wish, Progress.SILENT);
+    Clones.Request request =
+        new Clones.Request(OTHER, none, none, snapshot, Optional.empty(), Optional.empty(), true);
+    node.guests.clones().clone(VM, request, Progress.SILENT);
   }
 
   @Test
   void snapshotOperationsAreRefused() throws Exception {
     Snapshots snapshots = node.guests.snapshots();
-    assertThat(snapshots.arePossible(VM)).isFalse();
+    assertThat(snapshots.areSupported(VM)).isFalse();
     assertRefused("take a snapshot of", () -> snapshots.take(VM, "more", "", Progress.SILENT));
     assertRefused("roll back", () -> snapshots.rollback(VM, "first", Progress.SILENT));
     assertRefused(
@@ -92,8 +92,8 @@ class VolumeChainsTest {
             node.guests
                 .disks()
                 .give(
-                    new Reassignment.Place(VM, "scsi0", Optional.empty()),
-                    new Reassignment.Place(OTHER, "scsi0", Optional.empty()),
+                    new Reassignment.DriveSlot(VM, "scsi0", Optional.empty()),
+                    new Reassignment.DriveSlot(OTHER, "scsi0", Optional.empty()),
                     Progress.SILENT));
   }
 

@@ -21,7 +21,7 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.ReplicatedGuest;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.FailingTargets;
-import org.quorate.guest.replication.Basis;
+import org.quorate.guest.replication.SyncBase;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
@@ -201,7 +201,7 @@ public class KernelStoragesTest extends ReplicatedGuest {
     with(storage + ":0.02");
     write(source, "-P 5 1M 1M");
     copy(source, NODE2);
-    assertThat(bases(destination)).containsExactly(Basis.NOTHING);
+    assertThat(bases(destination)).containsExactly(SyncBase.NOTHING);
     Path replica = device(storage, NODE2, "vm-100-disk-0");
     reads(replica, "-P 5 1M 1M", "-P 0 2M 1M");
     if (storage.equals("thin")) {
@@ -211,7 +211,7 @@ public class KernelStoragesTest extends ReplicatedGuest {
     }
     write(source, "-P 6 2M 1M");
     copy(source, NODE2);
-    assertThat(bases(destination)).containsExactly(Basis.REPLICA);
+    assertThat(bases(destination)).containsExactly(SyncBase.REPLICA);
     reads(replica, "-P 5 1M 1M", "-P 6 2M 1M");
     assertThat(volumes(storage, NODE2)).containsExactly("vm-100-disk-0");
 
@@ -224,7 +224,7 @@ public class KernelStoragesTest extends ReplicatedGuest {
     copy(source, NODE2);
     assertThat(bases(destination))
         .as("%s", log)
-        .containsExactly(storage.equals("zfs") ? Basis.REPLICA : Basis.NOTHING);
+        .containsExactly(storage.equals("zfs") ? SyncBase.REPLICA : SyncBase.NOTHING);
     reads(replica, "-P 4 6M 64k", "-P 3 9M 64k", "-P 0 1M 512k", "-P 5 1536k 512k");
     source.snapshots().take(VM, "first", "", Progress.SILENT);
     write(source, "-P 2 6M 64k");
@@ -243,7 +243,7 @@ public class KernelStoragesTest extends ReplicatedGuest {
     write(destination, "-P 8 3M 1M");
     reads(replica, "-P 6 2M 1M", "-P 8 3M 1M");
     copy(destination, NODE1);
-    assertThat(bases(source)).containsExactly(Basis.NOTHING);
+    assertThat(bases(source)).containsExactly(SyncBase.NOTHING);
     reads(device(storage, NODE1, "vm-100-disk-0"), "-P 6 2M 1M", "-P 8 3M 1M");
     assertThat(volumes(storage, NODE1))
         .hasSize(2)

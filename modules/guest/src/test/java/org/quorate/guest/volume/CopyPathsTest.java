@@ -28,7 +28,7 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.TwoNodes;
-import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.migration.Migration;
@@ -108,7 +108,7 @@ class CopyPathsTest extends TwoNodes {
   private void guestRuns(String command) throws Exception {
     String line = "qemu-io -d /machine/peripheral/scsi0 \"" + command + "\"";
     Path run = TestedQemu.settings(NODE1, dir.resolve("pve"), dir.resolve("run1")).run();
-    Blocks qemu = new Blocks(Path.of(new RunFiles(run.toString()).qmp(VM)));
+    BlockLayer qemu = new BlockLayer(Path.of(new RunFiles(run.toString()).qmp(VM)));
     assertThat(qemu.execute("human-monitor-command", Map.of("command-line", line)).asString())
         .isEmpty();
   }
@@ -228,9 +228,9 @@ class CopyPathsTest extends TwoNodes {
     way.set(
         new Disturbed(new Direct(destination), () -> {}, () -> {}) { // it names no zeroed disks
           @Override
-          public void makeRoom(Migration migration, SortedMap<String, DiskRequest> rooms)
+          public void allocateDisks(Migration migration, SortedMap<String, DiskRequest> rooms)
               throws IOException {
-            super.makeRoom(migration, rooms);
+            super.allocateDisks(migration, rooms);
             Path images = dir.resolve((running ? "own" : "other") + "-node2/images/100");
             try (Stream<Path> arriving = Files.list(images)) {
               write(arriving.findFirst().orElseThrow(), 5, "0 64M");
@@ -302,10 +302,10 @@ class CopyPathsTest extends TwoNodes {
     write(disk, 9, MUCH);
     failing("other-node1");
     Optional<String> none = Optional.empty();
-    Clones.Wish wish =
-        new Clones.Wish(
+    Clones.Request request =
+        new Clones.Request(
             new VmId(101), none, none, none, Optional.of(OTHER), Optional.empty(), true);
-    assertThatThrownBy(() -> source.clones().clone(VM, wish, progress))
+    assertThatThrownBy(() -> source.clones().clone(VM, request, progress))
         .isInstanceOf(IOException.class);
     assertThat(source.configs().everywhere()).containsOnlyKeys(VM);
     assertThatThrownBy(() -> source.imports().take(VM, disk, OTHER, Optional.empty(), progress))

@@ -139,7 +139,8 @@ class KernelCopiesTest extends TwoNodes {
         .clones()
         .clone(
             VM,
-            new Clones.Wish(clone, none, none, Optional.of("first"), own, Optional.empty(), true),
+            new Clones.Request(
+                clone, none, none, Optional.of("first"), own, Optional.empty(), true),
             progress);
 
     VmConfig config = source.config(VM);

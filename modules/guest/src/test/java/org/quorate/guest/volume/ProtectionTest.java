@@ -104,8 +104,8 @@ class ProtectionTest {
     assertRefused(
         () ->
             disks.give(
-                new Reassignment.Place(VM, "scsi0", Optional.empty()),
-                new Reassignment.Place(taker, "scsi0", Optional.empty()),
+                new Reassignment.DriveSlot(VM, "scsi0", Optional.empty()),
+                new Reassignment.DriveSlot(taker, "scsi0", Optional.empty()),
                 Progress.SILENT));
     assertRefused(() -> node.wiring().runtime.storages.requireFreeable(unreferenced));
     change(Map.of("protection", "0"), false);

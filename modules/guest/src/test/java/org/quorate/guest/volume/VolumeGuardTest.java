@@ -99,8 +99,8 @@ class VolumeGuardTest {
     node.guests
         .disks()
         .give(
-            new Reassignment.Place(VM, "scsi0", Optional.empty()),
-            new Reassignment.Place(OTHER, "scsi5", Optional.empty()),
+            new Reassignment.DriveSlot(VM, "scsi0", Optional.empty()),
+            new Reassignment.DriveSlot(OTHER, "scsi5", Optional.empty()),
             Progress.SILENT);
   }
 

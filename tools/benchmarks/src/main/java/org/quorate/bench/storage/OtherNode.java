@@ -6,11 +6,11 @@ import java.util.Set;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.migration.nodes.Target;
-import org.quorate.guest.replication.Point;
-import org.quorate.guest.replication.nodes.Arrival;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
+import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -55,7 +55,7 @@ final class OtherNode implements Cluster, ReplicaHost {
   }
 
   @Override
-  public Target target(NodeName node) {
+  public TargetNode target(NodeName node) {
     throw new IllegalStateException("this benchmark does not migrate to node '" + node + "'");
   }
 
@@ -65,17 +65,17 @@ final class OtherNode implements Cluster, ReplicaHost {
   }
 
   @Override
-  public Holding holding(VmId guest) throws IOException {
+  public ReplicaInventory holding(VmId guest) throws IOException {
     return guests.replication().holding(guest);
   }
 
   @Override
-  public Mirrors.Peer open(Arrival arrival, Optional<String> network) throws IOException {
+  public Mirrors.Peer open(SyncRequest arrival, Optional<String> network) throws IOException {
     return called(() -> guests.replication().open(arrival, network));
   }
 
   @Override
-  public void keep(VmId guest, Point point) throws IOException {
+  public void keep(VmId guest, SyncPoint point) throws IOException {
     var kept =
         called(
             () -> {
@@ -85,7 +85,7 @@ final class OtherNode implements Cluster, ReplicaHost {
   }
 
   @Override
-  public Holding complete(VmId guest, Point point) throws IOException {
+  public ReplicaInventory complete(VmId guest, SyncPoint point) throws IOException {
     return guests.replication().complete(guest, point);
   }
 

@@ -148,8 +148,8 @@ public final class StorageBench {
 
   private boolean copy() throws Exception {
     Path copy = dir.resolve("bare-clone.raw");
-    Clones.Wish wish =
-        new Clones.Wish(
+    Clones.Request wish =
+        new Clones.Request(
             CLONE,
             Optional.empty(),
             Optional.empty(),

@@ -31,7 +31,7 @@ public final class BackupRunner {
   /** Writes the backup archive of one guest of the driver's type. */
   @FunctionalInterface
   public interface Archiver {
-    VolumeId take(VmId vmid, Backups.Wish options, LocalDateTime time, Progress progress)
+    VolumeId take(VmId vmid, Backups.Request options, LocalDateTime time, Progress progress)
         throws IOException, InterruptedException;
   }
 
@@ -161,8 +161,8 @@ public final class BackupRunner {
     }
     try {
       LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());
-      Backups.Wish how =
-          new Backups.Wish(request.storage(), request.compression(), request.bytesPerSecond());
+      Backups.Request how =
+          new Backups.Request(request.storage(), request.compression(), request.bytesPerSecond());
       VolumeId made = archiver.take(vmid, how, now.withNano(0), progress);
       files.note(made, request.notes(names(vmid)));
       if (request.kept()) {

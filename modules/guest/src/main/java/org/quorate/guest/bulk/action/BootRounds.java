@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.quorate.guest.BootQueue;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.Ownership;
-import org.quorate.guest.bulk.Turns;
+import org.quorate.guest.bulk.BulkScheduler;
 import org.quorate.guest.config.Startup;
 import org.quorate.guest.start.StartObstacle;
 import org.quorate.model.InvalidInput;
@@ -68,8 +68,10 @@ public final class BootRounds {
       awaitQuorum();
       SortedMap<VmId, Startup> due = due();
       blocked.clear();
-      TurnRunner.run(
-          Turns.toStart(due, node.workers(GuestSelection.ALL)), vmid -> turn(vmid, due), log);
+      BulkRunner.run(
+          BulkScheduler.toStart(due, node.workers(GuestSelection.ALL)),
+          vmid -> turn(vmid, due),
+          log);
       if (!queue.waiting().isEmpty()) {
         Thread.sleep(RETRY);
       }

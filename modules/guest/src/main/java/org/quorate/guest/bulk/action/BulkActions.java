@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.StartOptions;
-import org.quorate.guest.bulk.Turns;
+import org.quorate.guest.bulk.BulkScheduler;
 import org.quorate.guest.config.Startup;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -123,7 +123,8 @@ public final class BulkActions {
           log.warn("VM " + vmid + " is left out: " + unreadable.getMessage());
         }
       }
-      TurnRunner.run(Turns.toStart(wanted, workers(selection)), vmid -> start(vmid, log), log);
+      BulkRunner.run(
+          BulkScheduler.toStart(wanted, workers(selection)), vmid -> start(vmid, log), log);
     } finally {
       starting.remove(Thread.currentThread());
     }
@@ -244,8 +245,8 @@ public final class BulkActions {
       endStarts();
     }
     SortedMap<VmId, Startup> running = running(selection, log);
-    TurnRunner.run(
-        Turns.toShutDown(running, workers(selection)),
+    BulkRunner.run(
+        BulkScheduler.toShutDown(running, workers(selection)),
         vmid ->
             shutDown(
                 vmid, running.getOrDefault(vmid, Startup.UNSAID), selection, seconds, force, log),
@@ -262,8 +263,8 @@ public final class BulkActions {
         running.put(vmid, startupOf(vmid, log));
       }
     }
-    TurnRunner.run(
-        Turns.toShutDown(running, workers(selection)),
+    BulkRunner.run(
+        BulkScheduler.toShutDown(running, workers(selection)),
         vmid -> {
           int limit = running.getOrDefault(vmid, Startup.UNSAID).downSeconds().orElse(seconds);
           return attempt(vmid, log, new GuestShutdown(driver, vmid, limit, true, log)::run);
@@ -280,8 +281,8 @@ public final class BulkActions {
       GuestSelection selection, boolean toDisk, Optional<StorageId> storage, Progress log)
       throws IOException, InterruptedException {
     SortedMap<VmId, Startup> running = running(selection, log);
-    TurnRunner.run(
-        Turns.toShutDown(running, workers(selection)),
+    BulkRunner.run(
+        BulkScheduler.toShutDown(running, workers(selection)),
         vmid ->
             attempt(
                 vmid,

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.guest.GuestDriver;
-import org.quorate.guest.bulk.Turns;
+import org.quorate.guest.bulk.BulkScheduler;
 import org.quorate.guest.config.Startup;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -56,7 +56,7 @@ final class NodeEvacuation {
     selection.named().stream()
         .filter(vmid -> !leaving.containsKey(vmid))
         .forEach(vmid -> log.warn("VM " + vmid + " is not on this node"));
-    TurnRunner.run(Turns.toStart(leaving, workers), vmid -> move(vmid, target, log), log);
+    BulkRunner.run(BulkScheduler.toStart(leaving, workers), vmid -> move(vmid, target, log), log);
     long left = driver.local().stream().filter(selection::has).count();
     log.line(left == 0 ? "no VM is left here" : left + " VMs are still here");
   }

@@ -23,7 +23,7 @@ import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.disks.CopiedDisks;
 import org.quorate.guest.migration.live.LiveMigration;
 import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.migration.nodes.Target;
+import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.qemu.CpuFlags;
 import org.quorate.guest.replication.source.ReplicatedDisks;
 import org.quorate.guest.snapshot.LostSnapshots;
@@ -358,7 +358,7 @@ public final class MigrationPreconditions {
             (key, value) -> {
               boolean serial = key.matches("serial[0-3]") && value.startsWith("/dev/");
               boolean usb = key.matches("usb[0-9]+") && !value.startsWith("spice");
-              boolean forgets = Drive.of(key, value).filter(Drive::forgets).isPresent();
+              boolean forgets = Drive.of(key, value).filter(Drive::discardsWrites).isPresent();
               if (serial
                   || usb
                   || forgets
@@ -383,11 +383,11 @@ public final class MigrationPreconditions {
   }
 
   /** As {@link #check(VmId, NodeName, boolean)}, for a move on those terms. */
-  public void check(VmId vmid, NodeName target, boolean ignoreLock, MigrationOptions terms)
+  public void check(VmId vmid, NodeName target, boolean ignoreLock, MigrationOptions options)
       throws IOException {
-    checkHere(vmid, target, ignoreLock, terms);
+    checkHere(vmid, target, ignoreLock, options);
     List<Drive> images = CdImages.in(store.require(vmid).values());
-    if (!terms.localDisks()) {
+    if (!options.localDisks()) {
       requireWelcome(vmid, target, why -> true);
     } else if (!images.isEmpty()) { // the disks are not there yet, but a CD image has to be
       requireWelcome(
@@ -398,7 +398,7 @@ public final class MigrationPreconditions {
   /**
    * As {@link #check(VmId, NodeName, boolean, MigrationOptions)}, without asking the other node.
    */
-  public void checkHere(VmId vmid, NodeName target, boolean ignoreLock, MigrationOptions terms)
+  public void checkHere(VmId vmid, NodeName target, boolean ignoreLock, MigrationOptions options)
       throws IOException {
     VmConfig config = store.require(vmid);
     ConfigLock.requireUnlocked(vmid, config, ignoreLock);
@@ -417,8 +417,8 @@ public final class MigrationPreconditions {
     for (String device : localDevices(config)) {
       throw new Refused(stays(device));
     }
-    if (terms.localDisks()) {
-      requireCopiedDisks(vmid, config, target, terms.storages());
+    if (options.localDisks()) {
+      requireCopiedDisks(vmid, config, target, options.storages());
     } else {
       requireReachableDisks(vmid, config, target);
     }
@@ -428,7 +428,7 @@ public final class MigrationPreconditions {
     List<String> reasons;
     try {
       reasons = lacking(vmid, target, true).stream().filter(counts).toList();
-    } catch (Target.Unreached starting) {
+    } catch (TargetNode.Unreachable starting) {
       return; // the move itself asks again until the node's daemon is up
     } catch (Refused | IOException silent) {
       reasons = List.of(String.valueOf(silent.getMessage()));

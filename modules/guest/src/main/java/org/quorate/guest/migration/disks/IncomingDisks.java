@@ -22,10 +22,10 @@ import org.quorate.guest.migration.files.MigrationDiskRecords.Move;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.volume.DetachedVolumeRemoval;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.ReceivedDisks;
-import org.quorate.guest.volume.SlowRemoval;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
@@ -81,7 +81,8 @@ public final class IncomingDisks {
    * @param config the guest's, as it is on its source
    * @param rooms what is needed, by the disks' options
    */
-  public void makeRoom(Migration migration, VmConfig config, SortedMap<String, DiskRequest> rooms)
+  public void allocateDisks(
+      Migration migration, VmConfig config, SortedMap<String, DiskRequest> rooms)
       throws IOException, InterruptedException {
     VmId vmid = migration.vmid();
     discard(vmid);
@@ -282,7 +283,7 @@ public final class IncomingDisks {
     for (Disk disk : move.get().disks()) {
       boolean seed = disk.volume().equals(disk.end());
       if (!seed || !used.contains(disk.volume()) || !isShared(disk.volume())) {
-        var done = SlowRemoval.free(storages, disk.volume());
+        var done = DetachedVolumeRemoval.free(storages, disk.volume());
       }
     }
     moves.remove(Side.ARRIVING, vmid);

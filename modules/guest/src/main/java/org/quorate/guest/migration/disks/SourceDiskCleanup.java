@@ -24,12 +24,12 @@ public final class SourceDiskCleanup {
 
   private final ConfigStore store;
   private final Storages storages;
-  private final MigrationDiskRecords movedDisks;
+  private final MigrationDiskRecords diskRecords;
 
-  public SourceDiskCleanup(ConfigStore store, Storages storages, MigrationDiskRecords movedDisks) {
+  public SourceDiskCleanup(ConfigStore store, Storages storages, MigrationDiskRecords diskRecords) {
     this.store = store;
     this.storages = storages;
-    this.movedDisks = movedDisks;
+    this.diskRecords = diskRecords;
   }
 
   /** Remembers them when their copies are whole, right before the guest is the other node's. */
@@ -40,12 +40,12 @@ public final class SourceDiskCleanup {
       VolumeId volume = GuestDisks.volume(config, key);
       disks.add(new Disk(key, volume, volume));
     }
-    movedDisks.write(Side.LEAVING, migration.vmid(), new Move(there, migration.id(), disks));
+    diskRecords.write(Side.LEAVING, migration.vmid(), new Move(there, migration.id(), disks));
   }
 
   /** The guest stays, with its disks. */
   public void keep(VmId vmid) throws IOException {
-    movedDisks.remove(Side.LEAVING, vmid);
+    diskRecords.remove(Side.LEAVING, vmid);
   }
 
   /**
@@ -53,7 +53,7 @@ public final class SourceDiskCleanup {
    * again later.
    */
   public void free(VmId vmid, Progress progress) throws IOException {
-    Optional<Move> move = movedDisks.read(Side.LEAVING, vmid);
+    Optional<Move> move = diskRecords.read(Side.LEAVING, vmid);
     if (move.isEmpty() || store.read(vmid).isPresent()) {
       return;
     }
@@ -68,9 +68,9 @@ public final class SourceDiskCleanup {
       }
     }
     if (resisting.isEmpty()) {
-      movedDisks.remove(Side.LEAVING, vmid);
+      diskRecords.remove(Side.LEAVING, vmid);
     } else {
-      movedDisks.write(
+      diskRecords.write(
           Side.LEAVING, vmid, new Move(move.get().other(), move.get().id(), resisting));
     }
   }

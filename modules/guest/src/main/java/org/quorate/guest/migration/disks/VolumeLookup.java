@@ -12,7 +12,7 @@ import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.migration.offline.MigrationToDisks;
 import org.quorate.guest.replication.files.ReplicaNames;
 import org.quorate.guest.replication.files.ReplicaRecords;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -26,17 +26,17 @@ public final class VolumeLookup {
   private final GuestSettings settings;
   private final ConfigStore store;
   private final Storages nodeStorages;
-  private final MigrationDiskRecords movedDisks;
+  private final MigrationDiskRecords diskRecords;
 
   public VolumeLookup(
       GuestSettings settings,
       ConfigStore store,
       Storages nodeStorages,
-      MigrationDiskRecords movedDisks) {
+      MigrationDiskRecords diskRecords) {
     this.settings = settings;
     this.store = store;
     this.nodeStorages = nodeStorages;
-    this.movedDisks = movedDisks;
+    this.diskRecords = diskRecords;
   }
 
   /** Empty if this node has no such volume. */
@@ -59,7 +59,7 @@ public final class VolumeLookup {
   }
 
   private Optional<String> copy(VmId vmid, VolumeId volume) throws IOException {
-    Holding holding = new ReplicaRecords(settings.replicas()).read(vmid);
+    ReplicaInventory holding = new ReplicaRecords(settings.replicas()).read(vmid);
     if (Stream.concat(holding.disks().stream(), holding.arriving().stream())
         .anyMatch(disk -> disk.volume().own().equals(volume.own()))) {
       return Optional.of("a replica");
@@ -68,7 +68,7 @@ public final class VolumeLookup {
       return Optional.of("a conflict copy or an incomplete replica");
     }
     for (MigrationDiskRecords.Side side : MigrationDiskRecords.Side.values()) {
-      if (movedDisks.read(side, vmid).stream()
+      if (diskRecords.read(side, vmid).stream()
           .flatMap(move -> move.disks().stream())
           .flatMap(disk -> Stream.of(disk.volume(), disk.end()))
           .anyMatch(left -> left.own().equals(volume.own()))) {

@@ -54,20 +54,20 @@ public final class MigrationRecords {
    *
    * @param other the node on the other side
    */
-  public record Mark(NodeName other, MigrationId id, Phase phase) {
-    public Mark(NodeName other, MigrationId id) {
+  public record Entry(NodeName other, MigrationId id, Phase phase) {
+    public Entry(NodeName other, MigrationId id) {
       this(other, id, Phase.WAITING);
     }
 
-    public static Mark of(Operation operation) {
-      return new Mark(
+    public static Entry of(Operation operation) {
+      return new Entry(
           new NodeName(operation.detail("node")),
           new MigrationId(operation.detail("id")),
           Phase.valueOf(operation.phase().toUpperCase(Locale.ROOT)));
     }
 
-    public Mark in(Phase now) {
-      return new Mark(other, id, now);
+    public Entry in(Phase now) {
+      return new Entry(other, id, now);
     }
 
     public Operation toOperation(OperationKind kind, VmId vmid) {
@@ -88,16 +88,16 @@ public final class MigrationRecords {
     return incoming(vmid).isPresent() || outgoing(vmid).isPresent();
   }
 
-  public Optional<Mark> incoming(VmId vmid) throws IOException {
-    return journal.find(INCOMING, vmid.toString()).map(Mark::of);
+  public Optional<Entry> incoming(VmId vmid) throws IOException {
+    return journal.find(INCOMING, vmid.toString()).map(Entry::of);
   }
 
-  public Optional<Mark> outgoing(VmId vmid) throws IOException {
-    return journal.find(OUTGOING, vmid.toString()).map(Mark::of);
+  public Optional<Entry> outgoing(VmId vmid) throws IOException {
+    return journal.find(OUTGOING, vmid.toString()).map(Entry::of);
   }
 
   /** Writes the record before the file: only the record's recovery would remove a stale file. */
-  public void writeIncoming(VmId vmid, Mark mark) throws IOException {
+  public void writeIncoming(VmId vmid, Entry mark) throws IOException {
     journal.write(mark.toOperation(INCOMING, vmid));
     Files.createDirectories(Path.of(files.directory()));
     Files.write(Path.of(files.incoming(vmid)), new byte[0]);
@@ -108,7 +108,7 @@ public final class MigrationRecords {
    *
    * @throws Refused if an earlier migration of the guest awaits recovery
    */
-  public RunningOperation beginOutgoing(VmId vmid, Mark mark) throws IOException {
+  public RunningOperation beginOutgoing(VmId vmid, Entry mark) throws IOException {
     return journal.begin(mark.toOperation(OUTGOING, vmid));
   }
 
@@ -121,10 +121,10 @@ public final class MigrationRecords {
     journal.remove(OUTGOING, vmid.toString());
   }
 
-  public SortedMap<VmId, Mark> allIncoming() throws IOException {
-    SortedMap<VmId, Mark> all = new TreeMap<>();
+  public SortedMap<VmId, Entry> allIncoming() throws IOException {
+    SortedMap<VmId, Entry> all = new TreeMap<>();
     for (Operation operation : journal.list(INCOMING)) {
-      all.put(VmId.parse(operation.subject()), Mark.of(operation));
+      all.put(VmId.parse(operation.subject()), Entry.of(operation));
     }
     return all;
   }

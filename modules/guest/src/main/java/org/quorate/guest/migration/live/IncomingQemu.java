@@ -13,13 +13,13 @@ import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.migration.Incoming;
+import org.quorate.guest.migration.IncomingState;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.disks.IncomingDisks;
 import org.quorate.guest.migration.files.MigrationRecords;
-import org.quorate.guest.migration.files.MigrationRecords.Mark;
+import org.quorate.guest.migration.files.MigrationRecords.Entry;
 import org.quorate.guest.migration.files.MigrationRecords.Phase;
-import org.quorate.guest.migration.nodes.Target.Resumption;
+import org.quorate.guest.migration.nodes.TargetNode.Resumption;
 import org.quorate.guest.migration.qmp.ReceivingQemu;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qmp.QmpClient;
@@ -51,7 +51,7 @@ public final class IncomingQemu {
   private final GuestLocker locker;
   private final QemuProcesses processes;
   private final RuntimeCleanup cleanup;
-  private final MigrationRecords marks;
+  private final MigrationRecords migrationRecords;
   private final Journal journal;
   private final IncomingDisks disks;
   private final BiConsumer<VmId, QemuProcess> arrived;
@@ -68,7 +68,7 @@ public final class IncomingQemu {
       GuestLocker locker,
       QemuProcesses processes,
       RuntimeCleanup cleanup,
-      MigrationRecords marks,
+      MigrationRecords migrationRecords,
       Journal journal,
       IncomingDisks disks,
       BiConsumer<VmId, QemuProcess> arrived) {
@@ -77,7 +77,7 @@ public final class IncomingQemu {
     this.locker = locker;
     this.processes = processes;
     this.cleanup = cleanup;
-    this.marks = marks;
+    this.migrationRecords = migrationRecords;
 
     this.journal = journal;
     this.disks = disks;
@@ -96,7 +96,7 @@ public final class IncomingQemu {
   /** A QEMU that waits for an earlier migration is in the way of the next one. */
   void endFormer(VmId vmid) throws IOException, InterruptedException {
     if (processes.find(vmid).isPresent()) {
-      if (marks.incoming(vmid).isEmpty()) {
+      if (migrationRecords.incoming(vmid).isEmpty()) {
         throw new Refused("VM " + vmid + " has a QEMU on this node already: stop it first");
       }
       end(vmid);
@@ -109,7 +109,7 @@ public final class IncomingQemu {
    *
    * @param qmp null where it does not answer
    */
-  record Asked(Incoming.Qemu state, @Nullable QmpClient qmp) implements AutoCloseable {
+  record Asked(IncomingState.Qemu state, @Nullable QmpClient qmp) implements AutoCloseable {
     @Override
     public void close() throws IOException {
       if (qmp != null) {
@@ -121,7 +121,7 @@ public final class IncomingQemu {
   /** As {@link #state}, after the last part of the guest, which is on its way. */
   Asked loaded(VmId vmid) throws IOException, InterruptedException {
     if (processes.find(vmid).isEmpty()) {
-      return new Asked(Incoming.Qemu.GONE, null);
+      return new Asked(IncomingState.Qemu.GONE, null);
     }
     QmpClient qmp;
     try {
@@ -133,8 +133,8 @@ public final class IncomingQemu {
     try {
       ReceivingQemu qemu = new ReceivingQemu(qmp);
       long end = System.nanoTime() + LOADED_WITHIN.toNanos();
-      Incoming.Qemu state = qemu.look();
-      while (state == Incoming.Qemu.LOADING && System.nanoTime() < end) {
+      IncomingState.Qemu state = qemu.look();
+      while (state == IncomingState.Qemu.LOADING && System.nanoTime() < end) {
         qemu.awaitChange(POLL);
         state = qemu.look();
       }
@@ -150,14 +150,14 @@ public final class IncomingQemu {
     return new Asked(state(vmid), null);
   }
 
-  Incoming.Qemu state(VmId vmid) throws IOException, InterruptedException {
+  IncomingState.Qemu state(VmId vmid) throws IOException, InterruptedException {
     if (processes.find(vmid).isEmpty()) {
-      return Incoming.Qemu.GONE;
+      return IncomingState.Qemu.GONE;
     }
     try (QmpClient qmp = processes.qmp(vmid)) {
       return new ReceivingQemu(qmp).look();
     } catch (IOException silent) {
-      return Incoming.Qemu.SILENT;
+      return IncomingState.Qemu.SILENT;
     }
   }
 
@@ -166,15 +166,15 @@ public final class IncomingQemu {
    *
    * @param sourceAsks whether its source is there to take it back
    */
-  Resumption run(VmId vmid, Mark mark, boolean sourceAsks)
+  Resumption run(VmId vmid, Entry mark, boolean sourceAsks)
       throws IOException, InterruptedException {
     try (QmpClient qmp = processes.qmp(vmid)) {
       return run(vmid, mark, sourceAsks, qmp);
     }
   }
 
-  /** As {@link #run(VmId, Mark, boolean)}, on an open connection. */
-  Resumption run(VmId vmid, Mark mark, boolean sourceAsks, QmpClient qmp)
+  /** As {@link #run(VmId, Entry, boolean)}, on an open connection. */
+  Resumption run(VmId vmid, Entry mark, boolean sourceAsks, QmpClient qmp)
       throws IOException, InterruptedException {
     QemuProcess process =
         processes
@@ -182,7 +182,7 @@ public final class IncomingQemu {
             .orElseThrow(() -> new IOException("the QEMU of VM " + vmid + " ended"));
     ReceivingQemu qemu = new ReceivingQemu(qmp);
     replicas.takeOver(vmid); // its changes are marked from the first one on
-    marks.writeIncoming(vmid, mark.in(Phase.TRIED));
+    migrationRecords.writeIncoming(vmid, mark.in(Phase.TRIED));
     qemu.closeDisks();
     try {
       qemu.run();
@@ -193,10 +193,10 @@ public final class IncomingQemu {
         return Resumption.NOTHING;
       }
       if (sourceAsks) {
-        return giveBack(vmid, mark);
+        return release(vmid, mark);
       }
       kill(vmid);
-      marks.writeIncoming(vmid, mark);
+      migrationRecords.writeIncoming(vmid, mark);
       return Resumption.NOTHING;
     }
     runs(vmid, process, qemu);
@@ -205,7 +205,7 @@ public final class IncomingQemu {
 
   private void runs(VmId vmid, QemuProcess process, ReceivingQemu qemu)
       throws IOException, InterruptedException {
-    marks.removeIncoming(vmid);
+    migrationRecords.removeIncoming(vmid);
     log.info("VM {} runs here as pid {}", vmid, process.pid());
     arrived.accept(vmid, process);
     try {
@@ -227,7 +227,8 @@ public final class IncomingQemu {
   /** The guest is this node's: its disks get their names, and its configuration is unlocked. */
   void unlockNow(VmId vmid) throws IOException {
     Optional<VmConfig> here = store.read(vmid);
-    if (marks.outgoing(vmid).isEmpty() && here.filter(ConfigLock::isMigrating).isPresent()) {
+    if (migrationRecords.outgoing(vmid).isEmpty()
+        && here.filter(ConfigLock::isMigrating).isPresent()) {
       VmConfig settled = disks.settle(vmid, here.get());
       store.write(vmid, settled.without("lock"));
       disks.forget(vmid);
@@ -247,10 +248,10 @@ public final class IncomingQemu {
   }
 
   /** What never ran here is its source's again, once nothing of it is left here. */
-  Resumption giveBack(VmId vmid, Mark mark) throws IOException, InterruptedException {
+  Resumption release(VmId vmid, Entry mark) throws IOException, InterruptedException {
     kill(vmid);
     // It stays until the source says that it heard of this, or falls silent.
-    marks.writeIncoming(vmid, mark.in(Phase.RETURNED));
+    migrationRecords.writeIncoming(vmid, mark.in(Phase.RETURNED));
     store.handOver(vmid, mark.other());
     log.warn("VM {} is given back to {}", vmid, mark.other());
     return Resumption.RETURNED;
@@ -263,7 +264,7 @@ public final class IncomingQemu {
       drop(vmid);
       return;
     }
-    marks.removeIncoming(vmid);
+    migrationRecords.removeIncoming(vmid);
     arrived.accept(vmid, process.get());
     Thread.ofVirtual().name("unlock-" + vmid).start(() -> unlock(vmid));
   }

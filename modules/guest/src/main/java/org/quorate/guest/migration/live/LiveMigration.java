@@ -12,24 +12,24 @@ import org.quorate.guest.GuestLocks;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.hotplug.qmp.RunningArrangement;
-import org.quorate.guest.migration.Forecast;
+import org.quorate.guest.hotplug.qmp.DeviceTopologyReader;
 import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.MigrationForecast;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.MigrationOptions;
-import org.quorate.guest.migration.Outgoing;
+import org.quorate.guest.migration.OutgoingState;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.disks.IncomingDisks;
 import org.quorate.guest.migration.files.MigrationRecords;
-import org.quorate.guest.migration.files.MigrationRecords.Mark;
+import org.quorate.guest.migration.files.MigrationRecords.Entry;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.StreamAddress;
-import org.quorate.guest.migration.nodes.Target.Resumption;
+import org.quorate.guest.migration.nodes.TargetNode.Resumption;
 import org.quorate.guest.migration.qmp.SendingQemu;
 import org.quorate.guest.process.QemuProcess;
-import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.replication.source.ReplicaHandOver;
 import org.quorate.guest.runtime.GuestFreeze;
@@ -48,7 +48,7 @@ public final class LiveMigration {
   private final ConfigStore store;
   private final GuestLocker locker;
   private final QemuProcesses processes;
-  private final MigrationRecords marks;
+  private final MigrationRecords migrationRecords;
   private final IncomingDisks incomingDisks;
   private final MigrationTarget incoming;
   private final TargetPreparation preparation;
@@ -67,7 +67,7 @@ public final class LiveMigration {
       ConfigStore store,
       GuestLocker locker,
       QemuProcesses processes,
-      MigrationRecords marks,
+      MigrationRecords migrationRecords,
       IncomingDisks incomingDisks,
       MigrationTarget incoming,
       TargetPreparation preparation,
@@ -81,7 +81,7 @@ public final class LiveMigration {
     this.store = store;
     this.locker = locker;
     this.processes = processes;
-    this.marks = marks;
+    this.migrationRecords = migrationRecords;
     this.incomingDisks = incomingDisks;
     this.incoming = incoming;
     this.preparation = preparation;
@@ -114,7 +114,7 @@ public final class LiveMigration {
           conditions.localDrives(vmid, config).isEmpty() && !replicated
               ? wanted
               : wanted.withLocalDisks(wanted.storages());
-      Hardware hardware = running(vmid, target, progress);
+      RunningHardware hardware = running(vmid, target, progress);
       if (replicated) {
         progress.line("bringing the VM's replica on node '" + target + "' up to date");
         replicaHandOverFactory
@@ -125,12 +125,12 @@ public final class LiveMigration {
       MigrationId id = MigrationId.of(random.nextLong());
       Migration migration = new Migration(vmid, id, settings.node());
       progress.line("starting migration of VM " + vmid + " to node '" + target + "'");
-      try (RunningOperation running = marks.beginOutgoing(vmid, new Mark(target, id))) {
+      try (RunningOperation running = migrationRecords.beginOutgoing(vmid, new Entry(target, id))) {
         store.write(vmid, store.require(vmid).with("lock", ConfigLock.MIGRATE));
         MigrationSource source =
             migrationSourceFactory.create(
                 migration, Optional.of(hardware), target, terms, progress);
-        judge(vmid, target, source.run(Outgoing.begin(System.nanoTime() / 1_000_000)));
+        judge(vmid, target, source.run(OutgoingState.begin(System.nanoTime() / 1_000_000)));
       }
     }
     long seconds = (System.nanoTime() - began) / 1_000_000_000;
@@ -141,30 +141,30 @@ public final class LiveMigration {
   }
 
   /** What runs, after everything was looked at that would keep it from running there. */
-  private Hardware running(VmId vmid, NodeName target, Progress progress)
+  private RunningHardware running(VmId vmid, NodeName target, Progress progress)
       throws IOException, InterruptedException {
     QemuProcess process =
         processes.find(vmid).orElseThrow(() -> new Refused("VM " + vmid + " is not running"));
-    Hardware hardware;
+    RunningHardware hardware;
     try (QmpClient qmp = processes.qmp(vmid)) {
       String state = new SendingQemu(qmp).state();
       if (!state.equals("running")) {
         throw new Refused("VM " + vmid + " is '" + state + "': it can be moved when it runs");
       }
-      hardware = RunningArrangement.of(process.argv(), qmp);
+      hardware = DeviceTopologyReader.of(process.argv(), qmp);
     }
-    if (hardware.kvm() && Hardware.hostCpu(process.argv())) {
+    if (hardware.kvm() && RunningHardware.hostCpu(process.argv())) {
       conditions.requireSameCpu(vmid, target, progress);
     }
     return hardware.withEjected(cdImages.unused(vmid, store.require(vmid)));
   }
 
-  private static void judge(VmId vmid, NodeName target, Outgoing end)
+  private static void judge(VmId vmid, NodeName target, OutgoingState end)
       throws IOException, InterruptedException {
     switch (end.stage()) {
       case MOVED -> {}
       case STAYED -> {
-        if (end.reason().equals(Outgoing.CANCELLED)) {
+        if (end.reason().equals(OutgoingState.CANCELLED)) {
           throw new InterruptedException();
         }
         throw new IOException(
@@ -191,44 +191,44 @@ public final class LiveMigration {
   }
 
   /** What moving a running guest would take; measured for a second. */
-  public Forecast forecast(VmId vmid) throws IOException, InterruptedException {
+  public MigrationForecast forecast(VmId vmid) throws IOException, InterruptedException {
     processes.requireRunning(vmid);
     long memory =
         store.require(vmid).get("memory").map(Memory::parse).orElse(Memory.DEFAULT).bytes();
     try (QmpClient qmp = processes.qmp(vmid)) {
-      return new Forecast(memory, new SendingQemu(qmp).dirtiedBytes());
+      return new MigrationForecast(memory, new SendingQemu(qmp).dirtiedBytes());
     }
   }
 
-  /** As {@link org.quorate.guest.migration.nodes.Target#prepare}, on the target. */
-  public StreamAddress prepare(Migration migration, Hardware hardware, StreamOptions options)
+  /** As {@link org.quorate.guest.migration.nodes.TargetNode#prepare}, on the target. */
+  public StreamAddress prepare(Migration migration, RunningHardware hardware, StreamOptions options)
       throws IOException, InterruptedException {
     return preparation.prepare(migration, hardware, options);
   }
 
-  /** As {@link org.quorate.guest.migration.nodes.Target#makeRoom}, on the target. */
-  public void makeRoom(Migration migration, SortedMap<String, DiskRequest> rooms)
+  /** As {@link org.quorate.guest.migration.nodes.TargetNode#allocateDisks}, on the target. */
+  public void allocateDisks(Migration migration, SortedMap<String, DiskRequest> rooms)
       throws IOException, InterruptedException {
-    preparation.makeRoom(migration, rooms);
+    preparation.allocateDisks(migration, rooms);
   }
 
-  /** As {@link org.quorate.guest.migration.nodes.Target#openDisks}, on the target. */
+  /** As {@link org.quorate.guest.migration.nodes.TargetNode#openDisks}, on the target. */
   public int openDisks(Migration migration) throws IOException, InterruptedException {
     return preparation.openDisks(migration);
   }
 
-  /** As {@link org.quorate.guest.migration.nodes.Target#zeroedDisks}, on the target. */
+  /** As {@link org.quorate.guest.migration.nodes.TargetNode#zeroedDisks}, on the target. */
   public Set<String> zeroedDisks(Migration migration) throws IOException {
     return incomingDisks.zeroed(migration.vmid(), migration.id());
   }
 
-  /** As {@link org.quorate.guest.migration.nodes.Target#tell}, on the target. */
+  /** As {@link org.quorate.guest.migration.nodes.TargetNode#tell}, on the target. */
   public void tell(VmId vmid, MigrationId id) throws IOException {
     incoming.tell(vmid, id);
   }
 
   /**
-   * As {@link org.quorate.guest.migration.nodes.Target#resume}, on the target.
+   * As {@link org.quorate.guest.migration.nodes.TargetNode#resume}, on the target.
    *
    * @param mayRun whether somebody answers for the guest here; else it is given back
    */
@@ -237,7 +237,7 @@ public final class LiveMigration {
     return incoming.resume(vmid, id, mayRun);
   }
 
-  /** As {@link org.quorate.guest.migration.nodes.Target#drop}, on the target. */
+  /** As {@link org.quorate.guest.migration.nodes.TargetNode#drop}, on the target. */
   public boolean drop(VmId vmid, MigrationId id) throws IOException, InterruptedException {
     return incoming.drop(vmid, id);
   }

@@ -8,11 +8,11 @@ import org.quorate.guest.GuestLocks;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationOptions;
-import org.quorate.guest.migration.Outgoing;
-import org.quorate.guest.migration.Sending;
-import org.quorate.guest.migration.Transfer;
+import org.quorate.guest.migration.OutgoingState;
+import org.quorate.guest.migration.StreamState;
+import org.quorate.guest.migration.TransferStats;
 import org.quorate.guest.migration.files.MigrationRecords;
-import org.quorate.guest.migration.files.MigrationRecords.Mark;
+import org.quorate.guest.migration.files.MigrationRecords.Entry;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.qmp.SendingQemu;
 import org.quorate.guest.process.QemuProcess;
@@ -45,7 +45,7 @@ public record MigrationRecovery(
    */
   public Outcome recoverIncoming(Operation operation) throws IOException, InterruptedException {
     VmId vmid = VmId.parse(operation.subject());
-    target.look(vmid, Mark.of(operation));
+    target.look(vmid, Entry.of(operation));
     return records.incoming(vmid).isPresent() ? Outcome.RETRY : Outcome.DONE;
   }
 
@@ -57,7 +57,7 @@ public record MigrationRecovery(
     if (!cluster.quorate() && processes.find(vmid).isEmpty()) {
       return Outcome.RETRY;
     }
-    Mark mark = Mark.of(operation);
+    Entry mark = Entry.of(operation);
     try (GuestLocks.Held held = locker.lock(vmid)) {
       if (records.outgoing(vmid).equals(Optional.of(mark))) {
         takeOver(vmid, mark, progress);
@@ -75,25 +75,25 @@ public record MigrationRecovery(
     }
   }
 
-  private void takeOver(VmId vmid, Mark mark, Progress progress)
+  private void takeOver(VmId vmid, Entry mark, Progress progress)
       throws IOException, InterruptedException {
     Migration migration = new Migration(vmid, mark.id(), settings.node());
-    Optional<Transfer> transfer = transfer(vmid);
+    Optional<TransferStats> transfer = transfer(vmid);
     MigrationOptions usual =
         new MigrationOptions(0, MigrationOptions.DOWNTIME_MS, Optional.empty());
     MigrationOptions options =
-        transfer.filter(Transfer::isPostCopy).isPresent() ? usual.withPostCopy() : usual;
-    Sending sending = transfer.map(Transfer::sending).orElse(Sending.ENDED);
+        transfer.filter(TransferStats::isPostCopy).isPresent() ? usual.withPostCopy() : usual;
+    StreamState sending = transfer.map(TransferStats::sending).orElse(StreamState.ENDED);
     progress.line("a migration to " + mark.other() + " was left: QEMU says " + sending);
     MigrationSource source =
         sources.create(migration, Optional.empty(), mark.other(), options, progress);
-    Outgoing end = source.run(Outgoing.takenOver(sending, System.nanoTime() / 1_000_000));
+    OutgoingState end = source.run(OutgoingState.takenOver(sending, System.nanoTime() / 1_000_000));
     progress.line("it ended: " + end.stage());
     processes.find(vmid).ifPresent(process -> running.accept(vmid, process));
   }
 
   /** Empty without a QEMU. */
-  private Optional<Transfer> transfer(VmId vmid) throws IOException, InterruptedException {
+  private Optional<TransferStats> transfer(VmId vmid) throws IOException, InterruptedException {
     if (processes.find(vmid).isEmpty()) {
       return Optional.empty();
     }

@@ -14,18 +14,18 @@ import org.quorate.guest.GuestSettings;
 import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.lifecycle.GuestStop;
-import org.quorate.guest.migration.Answer;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationOptions;
-import org.quorate.guest.migration.Outgoing;
+import org.quorate.guest.migration.OutgoingState;
 import org.quorate.guest.migration.Stage;
+import org.quorate.guest.migration.StageOutcome;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.StreamAddress;
-import org.quorate.guest.migration.nodes.Target;
-import org.quorate.guest.migration.nodes.Target.Resumption;
-import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.guest.migration.nodes.TargetNode.Resumption;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.replication.source.ReplicaHandOver;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.NodeName;
@@ -34,8 +34,8 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /**
- * One guest on its way to another node: carries out what {@link Outgoing} decides, with the guest's
- * lock held.
+ * One guest on its way to another node: carries out what {@link OutgoingState} decides, with the
+ * guest's lock held.
  */
 public final class MigrationSource {
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -48,14 +48,14 @@ public final class MigrationSource {
   private final ConfigStore store;
   private final QemuProcesses processes;
   private final RuntimeCleanup cleanup;
-  private final MigrationRecords marks;
+  private final MigrationRecords migrationRecords;
   private final Cluster cluster;
   private final GuestStop guestStop;
   private final Migration migration;
-  private final Optional<Hardware> hardware;
+  private final Optional<RunningHardware> hardware;
   private final VmId vmid;
   private final NodeName there;
-  private final Target target;
+  private final TargetNode target;
   private final MigrationOptions terms;
   private final Progress progress;
   private final TargetHeartbeat contact;
@@ -74,7 +74,7 @@ public final class MigrationSource {
   private MigrationSource(
       Factory factory,
       Migration migration,
-      Optional<Hardware> hardware,
+      Optional<RunningHardware> hardware,
       NodeName there,
       MigrationOptions terms,
       Progress progress) {
@@ -82,7 +82,7 @@ public final class MigrationSource {
     this.store = factory.store;
     this.processes = factory.processes;
     this.cleanup = factory.cleanup;
-    this.marks = factory.marks;
+    this.migrationRecords = factory.migrationRecords;
     this.cluster = factory.cluster;
     this.guestStop = factory.guestStop;
 
@@ -118,8 +118,8 @@ public final class MigrationSource {
    *
    * @return where it ended
    */
-  Outgoing run(Outgoing from) {
-    Outgoing machine = from;
+  OutgoingState run(OutgoingState from) {
+    OutgoingState machine = from;
     boolean interrupted = false;
     try {
       while (!machine.over()) {
@@ -148,7 +148,7 @@ public final class MigrationSource {
     if (terms.postCopy() && stage.endsQemu()) {
       Optional<StageResult> pending = new PostCopy(processes, vmid).pending();
       if (pending.isPresent()) {
-        if (pending.get().answer() == Answer.ENDED) {
+        if (pending.get().answer() == StageOutcome.ENDED) {
           progress.warn(pending.get().why());
         }
         return pending.get();
@@ -177,29 +177,29 @@ public final class MigrationSource {
     long asked = TargetHeartbeat.now();
     try {
       if (terms.localDisks()) {
-        target.makeRoom(migration, disks.rooms());
+        target.allocateDisks(migration, disks.rooms());
       }
       StreamOptions options = memory.streamOptions();
       FutureTask<StageResult> ready = new FutureTask<>(memory::prepare);
       Thread.ofVirtual().name("prepare-" + vmid).start(ready);
       streamAddress = target.prepare(migration, hardware.orElseThrow(), options);
       StageResult here = ready.get();
-      if (here.answer() != Answer.DONE) {
+      if (here.answer() != StageOutcome.DONE) {
         return here;
       }
     } catch (ExecutionException defect) {
-      return new StageResult(Answer.NOT_DONE, "QEMU cannot send: " + defect.getMessage());
+      return new StageResult(StageOutcome.NOT_DONE, "QEMU cannot send: " + defect.getMessage());
     } catch (Refused no) {
-      return new StageResult(Answer.NOT_DONE, String.valueOf(no.getMessage()));
-    } catch (Target.Unreached notYet) {
+      return new StageResult(StageOutcome.NOT_DONE, String.valueOf(no.getMessage()));
+    } catch (TargetNode.Unreachable notYet) {
       progress.line(notYet.getMessage() + ": asked again");
       Thread.sleep(RETRY);
-      return new StageResult(Answer.GOING_ON, String.valueOf(notYet.getMessage()));
+      return new StageResult(StageOutcome.GOING_ON, String.valueOf(notYet.getMessage()));
     } catch (IOException unknown) {
-      return new StageResult(Answer.UNKNOWN, String.valueOf(unknown.getMessage()));
+      return new StageResult(StageOutcome.UNKNOWN, String.valueOf(unknown.getMessage()));
     }
     contact.begin(asked);
-    return StageResult.of(Answer.DONE);
+    return StageResult.of(StageOutcome.DONE);
   }
 
   /**
@@ -217,13 +217,14 @@ public final class MigrationSource {
   private StageResult commit() {
     if (!cluster.quorate()) {
       return new StageResult(
-          Answer.NOT_DONE, "the cluster has no quorum (see 'pvecm status'): the VM stays here");
+          StageOutcome.NOT_DONE,
+          "the cluster has no quorum (see 'pvecm status'): the VM stays here");
     }
     try {
       contact.requireFresh();
     } catch (Refused | IOException silent) {
       return new StageResult(
-          Answer.NOT_DONE,
+          StageOutcome.NOT_DONE,
           "node '" + there + "' does not answer, the VM stays here: " + silent.getMessage());
     }
     try {
@@ -231,10 +232,11 @@ public final class MigrationSource {
       disks.note(migration);
       store.handOver(vmid, there);
       progress.line("its configuration is on node '" + there + "' now");
-      return StageResult.of(Answer.DONE);
+      return StageResult.of(StageOutcome.DONE);
     } catch (IOException unknown) {
       return new StageResult(
-          Answer.UNKNOWN, "the configuration could not be handed over: " + unknown.getMessage());
+          StageOutcome.UNKNOWN,
+          "the configuration could not be handed over: " + unknown.getMessage());
     }
   }
 
@@ -248,7 +250,7 @@ public final class MigrationSource {
         Optional<VmConfig> here = store.read(vmid);
         if (here.isPresent()) {
           store.write(vmid, here.get().with("lock", ConfigLock.MIGRATE));
-          return StageResult.of(Answer.HERE);
+          return StageResult.of(StageOutcome.HERE);
         }
         SortedMap<VmId, NodeName> all = store.everywhere();
         NodeName owner = all.get(vmid);
@@ -256,16 +258,16 @@ public final class MigrationSource {
           progress.line("its configuration is on no node: is /etc/pve there?");
           Thread.sleep(RETRY);
           return all.isEmpty()
-              ? StageResult.of(Answer.UNKNOWN)
+              ? StageResult.of(StageOutcome.UNKNOWN)
               : memory.silent(new IOException("the VM is on no node"));
         }
-        Answer whose = owner.equals(there) ? Answer.THERE : Answer.ELSEWHERE;
+        StageOutcome whose = owner.equals(there) ? StageOutcome.THERE : StageOutcome.ELSEWHERE;
         return new StageResult(whose, "the VM is node '" + owner + "'s now");
       }
     } catch (IOException again) {
       progress.line("it is not known whose the VM is: " + again.getMessage());
       Thread.sleep(RETRY);
-      return StageResult.of(Answer.UNKNOWN);
+      return StageResult.of(StageOutcome.UNKNOWN);
     }
     Thread.sleep(RETRY);
     return memory.silent(new IOException("the cluster has no quorum"));
@@ -275,7 +277,7 @@ public final class MigrationSource {
     contact.end();
     progress.line("ending the VM's QEMU on node '" + there + "'");
     try {
-      return StageResult.of(target.drop(migration) ? Answer.DONE : Answer.ELSEWHERE);
+      return StageResult.of(target.drop(migration) ? StageOutcome.DONE : StageOutcome.ELSEWHERE);
     } catch (Refused | IOException unknown) {
       progress.line("node '" + there + "' does not answer: " + unknown.getMessage());
       Thread.sleep(RETRY);
@@ -286,10 +288,11 @@ public final class MigrationSource {
   private StageResult resume() throws InterruptedException {
     try {
       return switch (resumption()) {
-        case RUNNING -> StageResult.of(Answer.DONE);
+        case RUNNING -> StageResult.of(StageOutcome.DONE);
         case RETURNED ->
-            new StageResult(Answer.RETURNED, "node '" + there + "' could not let the VM run");
-        case NOTHING -> new StageResult(Answer.ELSEWHERE, "node '" + there + "' has lost the VM");
+            new StageResult(StageOutcome.RETURNED, "node '" + there + "' could not let the VM run");
+        case NOTHING ->
+            new StageResult(StageOutcome.ELSEWHERE, "node '" + there + "' has lost the VM");
       };
     } catch (Refused | IOException unknown) {
       progress.line("node '" + there + "' has not let the VM run yet: " + unknown.getMessage());
@@ -338,10 +341,10 @@ public final class MigrationSource {
         awaitUnlocked(); // until then the configuration names the former volumes
         disks.free();
       }
-      return StageResult.of(Answer.DONE);
+      return StageResult.of(StageOutcome.DONE);
     } catch (IOException left) {
       progress.warn(String.valueOf(left.getMessage()));
-      return new StageResult(Answer.NOT_DONE, String.valueOf(left.getMessage()));
+      return new StageResult(StageOutcome.NOT_DONE, String.valueOf(left.getMessage()));
     }
   }
 
@@ -361,11 +364,11 @@ public final class MigrationSource {
       if (processes.find(vmid).isEmpty()) {
         cleanup.afterExit(vmid);
       }
-      marks.removeOutgoing(vmid);
-      return StageResult.of(Answer.DONE);
+      migrationRecords.removeOutgoing(vmid);
+      return StageResult.of(StageOutcome.DONE);
     } catch (IOException later) {
       progress.warn("the configuration is unlocked later: " + later.getMessage());
-      return new StageResult(Answer.NOT_DONE, String.valueOf(later.getMessage()));
+      return new StageResult(StageOutcome.NOT_DONE, String.valueOf(later.getMessage()));
     }
   }
 
@@ -375,14 +378,14 @@ public final class MigrationSource {
       ConfigStore store,
       QemuProcesses processes,
       RuntimeCleanup cleanup,
-      MigrationRecords marks,
+      MigrationRecords migrationRecords,
       Cluster cluster,
       GuestStop guestStop,
       OutgoingDisks.Factory outgoingDisksFactory,
       ReplicaHandOver.Factory replicaHandOverFactory) {
     public MigrationSource create(
         Migration migration,
-        Optional<Hardware> hardware,
+        Optional<RunningHardware> hardware,
         NodeName there,
         MigrationOptions terms,
         Progress progress) {

@@ -11,15 +11,15 @@ import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.migration.Contact;
-import org.quorate.guest.migration.Incoming;
+import org.quorate.guest.migration.IncomingState;
 import org.quorate.guest.migration.MigrationId;
+import org.quorate.guest.migration.SourceLiveness;
 import org.quorate.guest.migration.disks.IncomingDisks;
 import org.quorate.guest.migration.files.MigrationRecords;
-import org.quorate.guest.migration.files.MigrationRecords.Mark;
+import org.quorate.guest.migration.files.MigrationRecords.Entry;
 import org.quorate.guest.migration.files.MigrationRecords.Phase;
 import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.migration.nodes.Target.Resumption;
+import org.quorate.guest.migration.nodes.TargetNode.Resumption;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.Refused;
@@ -27,7 +27,10 @@ import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Guests on their way to this node: what their sources ask for, and what {@link Incoming} says. */
+/**
+ * Guests on their way to this node: what their sources ask for, and what {@link IncomingState}
+ * says.
+ */
 public final class MigrationTarget {
   private static final Logger log = LoggerFactory.getLogger(MigrationTarget.class);
 
@@ -39,24 +42,24 @@ public final class MigrationTarget {
   private final ConfigStore store;
   private final GuestLocker locker;
   private final QemuProcesses processes;
-  private final MigrationRecords marks;
+  private final MigrationRecords migrationRecords;
   private final Cluster cluster;
   private final IncomingDisks disks;
   private final IncomingQemu awaited;
-  private final Map<MigrationId, Contact> contacts = new ConcurrentHashMap<>();
+  private final Map<MigrationId, SourceLiveness> contacts = new ConcurrentHashMap<>();
 
   public MigrationTarget(
       ConfigStore store,
       GuestLocker locker,
       QemuProcesses processes,
-      MigrationRecords marks,
+      MigrationRecords migrationRecords,
       Cluster cluster,
       IncomingDisks disks,
       IncomingQemu awaited) {
     this.store = store;
     this.locker = locker;
     this.processes = processes;
-    this.marks = marks;
+    this.migrationRecords = migrationRecords;
 
     this.cluster = cluster;
     this.disks = disks;
@@ -69,24 +72,26 @@ public final class MigrationTarget {
 
   /** A migration begins, whose source is heard from now on. */
   public void expect(MigrationId id) throws IOException {
-    contacts.keySet().retainAll(marks.allIncoming().values().stream().map(Mark::id).toList());
-    contacts.put(id, new Contact(true, now()));
+    contacts
+        .keySet()
+        .retainAll(migrationRecords.allIncoming().values().stream().map(Entry::id).toList());
+    contacts.put(id, new SourceLiveness(true, now()));
   }
 
   /** The source goes on. */
   void tell(VmId vmid, MigrationId id) throws IOException {
-    Mark mark = mine(vmid, id).orElseThrow(() -> new Refused("no such migration"));
+    Entry mark = mine(vmid, id).orElseThrow(() -> new Refused("no such migration"));
     if (!contact(mark).hears(now())) {
       throw new Refused("its source was silent for too long: the migration is over");
     }
   }
 
-  private Optional<Mark> mine(VmId vmid, MigrationId id) throws IOException {
-    return marks.incoming(vmid).filter(mark -> mark.id().equals(id));
+  private Optional<Entry> mine(VmId vmid, MigrationId id) throws IOException {
+    return migrationRecords.incoming(vmid).filter(mark -> mark.id().equals(id));
   }
 
-  private Contact contact(Mark mark) {
-    return contacts.computeIfAbsent(mark.id(), id -> new Contact(false, now()));
+  private SourceLiveness contact(Entry mark) {
+    return contacts.computeIfAbsent(mark.id(), id -> new SourceLiveness(false, now()));
   }
 
   /**
@@ -98,7 +103,7 @@ public final class MigrationTarget {
   Resumption resume(VmId vmid, MigrationId id, boolean mayRun)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
-      Optional<Mark> mark = mine(vmid, id);
+      Optional<Entry> mark = mine(vmid, id);
       if (mark.isEmpty() && disks.has(vmid, id) && processes.find(vmid).isEmpty()) {
         // It is stopped, and only its disks came.
         if (given(vmid, SEEN_WITHIN)) {
@@ -122,25 +127,30 @@ public final class MigrationTarget {
    * @param qmp a connection to its QEMU that is open; null for none
    */
   private Resumption resume(
-      VmId vmid, Optional<Mark> mark, Incoming.Qemu qemu, @Nullable QmpClient qmp, boolean mayRun)
+      VmId vmid,
+      Optional<Entry> mark,
+      IncomingState.Qemu qemu,
+      @Nullable QmpClient qmp,
+      boolean mayRun)
       throws IOException, InterruptedException {
     boolean here = given(vmid, mark.isPresent() ? SEEN_WITHIN : Duration.ZERO);
     mark.ifPresent(known -> contact(known).hears(now()));
-    Incoming.Seen seen =
-        new Incoming.Seen(qemu, now(), here ? now() : -1, false, cluster.quorate(), true);
-    return switch (Incoming.asked(
+    IncomingState.Observation seen =
+        new IncomingState.Observation(
+            qemu, now(), here ? now() : -1, false, cluster.quorate(), true);
+    return switch (IncomingState.asked(
         seen, mark.isPresent(), in(mark, Phase.TRIED), in(mark, Phase.RETURNED))) {
       case RUN ->
           mayRun || in(mark, Phase.TRIED)
               ? run(vmid, mark.orElseThrow(), qmp)
-              : awaited.giveBack(vmid, mark.orElseThrow());
+              : awaited.release(vmid, mark.orElseThrow());
       case RUNS -> {
         if (mark.isPresent()) {
           awaited.forget(vmid);
         }
         yield Resumption.RUNNING;
       }
-      case GIVE_BACK -> awaited.giveBack(vmid, mark.orElseThrow());
+      case GIVE_BACK -> awaited.release(vmid, mark.orElseThrow());
       case GIVEN_BACK -> Resumption.RETURNED;
       case NOTHING -> {
         if (mark.isPresent()) {
@@ -154,12 +164,12 @@ public final class MigrationTarget {
     };
   }
 
-  private Resumption run(VmId vmid, Mark mark, @Nullable QmpClient qmp)
+  private Resumption run(VmId vmid, Entry mark, @Nullable QmpClient qmp)
       throws IOException, InterruptedException {
     return qmp == null ? awaited.run(vmid, mark, true) : awaited.run(vmid, mark, true, qmp);
   }
 
-  private static boolean in(Optional<Mark> mark, Phase phase) {
+  private static boolean in(Optional<Entry> mark, Phase phase) {
     return mark.filter(known -> known.phase() == phase).isPresent();
   }
 
@@ -184,7 +194,7 @@ public final class MigrationTarget {
       if (store.read(vmid).isPresent()) {
         return false;
       }
-      Optional<Mark> mark = mine(vmid, id);
+      Optional<Entry> mark = mine(vmid, id);
       if (processes.find(vmid).isPresent() && !in(mark, Phase.WAITING)) {
         requireLeftOver(vmid, mark);
       }
@@ -205,31 +215,31 @@ public final class MigrationTarget {
    *
    * @throws IOException when that is not known, or when it belongs to another migration
    */
-  private void requireLeftOver(VmId vmid, Optional<Mark> mine) throws IOException {
-    boolean another = mine.isEmpty() && marks.incoming(vmid).isPresent();
-    if (another || marks.outgoing(vmid).isPresent() || !cluster.quorate()) {
+  private void requireLeftOver(VmId vmid, Optional<Entry> mine) throws IOException {
+    boolean another = mine.isEmpty() && migrationRecords.incoming(vmid).isPresent();
+    if (another || migrationRecords.outgoing(vmid).isPresent() || !cluster.quorate()) {
       throw new IOException("VM " + vmid + " has a QEMU here: ask again");
     }
   }
 
   /** Looks after one; called every second. */
-  void look(VmId vmid, Mark mark) throws IOException, InterruptedException {
-    Incoming.File file = file(vmid, mark);
+  void look(VmId vmid, Entry mark) throws IOException, InterruptedException {
+    IncomingState.File file = file(vmid, mark);
     boolean here = file.isHere();
-    Incoming.Qemu qemu = awaited.state(vmid);
-    Incoming.Decision decision = contact(mark).decide(qemu, file, cluster.quorate(), now());
-    if (decision == Incoming.Decision.WAIT) {
+    IncomingState.Qemu qemu = awaited.state(vmid);
+    IncomingState.Decision decision = contact(mark).decide(qemu, file, cluster.quorate(), now());
+    if (decision == IncomingState.Decision.WAIT) {
       return;
     }
     try (GuestLocks.Held held = locker.lock(vmid)) {
-      Optional<Mark> still = mine(vmid, mark.id());
+      Optional<Entry> still = mine(vmid, mark.id());
       if (still.isEmpty()) {
         return;
       }
       log.info("VM {} from {}: {}", vmid, mark.other(), decision);
       switch (decision) {
         case RESUME -> {
-          if (file(vmid, mark) == Incoming.File.GIVEN) {
+          if (file(vmid, mark) == IncomingState.File.GIVEN) {
             var unused = awaited.run(vmid, still.get(), false);
           }
         }
@@ -244,21 +254,23 @@ public final class MigrationTarget {
         case WAIT -> {}
       }
     }
-    if (here && decision == Incoming.Decision.KILL) {
+    if (here && decision == IncomingState.Decision.KILL) {
       awaited.unlock(vmid);
     }
   }
 
-  private Incoming.File file(VmId vmid, Mark mark) throws IOException {
+  private IncomingState.File file(VmId vmid, Entry mark) throws IOException {
     Optional<VmConfig> here = store.read(vmid);
     if (here.isPresent()) {
-      return ConfigLock.isMigrating(here.get()) ? Incoming.File.GIVEN : Incoming.File.BROUGHT;
+      return ConfigLock.isMigrating(here.get())
+          ? IncomingState.File.GIVEN
+          : IncomingState.File.BROUGHT;
     }
     boolean released =
         store
             .read(mark.other(), vmid)
             .filter(config -> !ConfigLock.isMigrating(config))
             .isPresent();
-    return released ? Incoming.File.RELEASED : Incoming.File.ELSEWHERE;
+    return released ? IncomingState.File.RELEASED : IncomingState.File.ELSEWHERE;
   }
 }

@@ -9,8 +9,8 @@ import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.diskmove.Leftover;
-import org.quorate.guest.diskmove.Leftover.Whereabouts;
+import org.quorate.guest.diskmove.OrphanedDiskAction;
+import org.quorate.guest.diskmove.OrphanedDiskAction.GuestLocation;
 import org.quorate.guest.migration.disks.IncomingDisks;
 import org.quorate.guest.migration.disks.SourceDiskCleanup;
 import org.quorate.guest.migration.files.MigrationDiskRecords;
@@ -29,7 +29,9 @@ import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
-/** Disks of moves that nobody ends any more: carries out what {@link Leftover} decides. */
+/**
+ * Disks of moves that nobody ends any more: carries out what {@link OrphanedDiskAction} decides.
+ */
 public final class OrphanedMigrationDisks {
 
   /** Whoever works on the guest goes first. */
@@ -40,8 +42,8 @@ public final class OrphanedMigrationDisks {
   private final Storages storages;
   private final GuestLocks locks;
   private final QemuProcesses processes;
-  private final MigrationDiskRecords movedDisks;
-  private final MigrationRecords marks;
+  private final MigrationDiskRecords diskRecords;
+  private final MigrationRecords migrationRecords;
   private final SourceDiskCleanup sourceDiskCleanup;
   private final Cluster cluster;
   private final IncomingDisks disks;
@@ -53,8 +55,8 @@ public final class OrphanedMigrationDisks {
       Storages storages,
       GuestLocks locks,
       QemuProcesses processes,
-      MigrationDiskRecords movedDisks,
-      MigrationRecords marks,
+      MigrationDiskRecords diskRecords,
+      MigrationRecords migrationRecords,
       SourceDiskCleanup sourceDiskCleanup,
       Cluster cluster,
       IncomingDisks disks,
@@ -64,8 +66,8 @@ public final class OrphanedMigrationDisks {
     this.storages = storages;
     this.locks = locks;
     this.processes = processes;
-    this.movedDisks = movedDisks;
-    this.marks = marks;
+    this.diskRecords = diskRecords;
+    this.migrationRecords = migrationRecords;
     this.sourceDiskCleanup = sourceDiskCleanup;
 
     this.cluster = cluster;
@@ -81,22 +83,22 @@ public final class OrphanedMigrationDisks {
     }
     VmId vmid = VmId.parse(operation.subject());
     try (GuestLocks.Held held = locks.take(vmid, NO_WAIT)) {
-      if (held == null || marks.has(vmid) || processes.find(vmid).isPresent()) {
+      if (held == null || migrationRecords.has(vmid) || processes.find(vmid).isPresent()) {
         return Outcome.RETRY;
       }
-      Optional<Move> move = movedDisks.read(side, vmid);
+      Optional<Move> move = diskRecords.read(side, vmid);
       if (move.isPresent()) {
         switch (side) {
           case ARRIVING -> arriving(vmid);
           case LEAVING -> left(vmid, move.get(), progress);
         }
       }
-      return movedDisks.read(side, vmid).isPresent() ? Outcome.RETRY : Outcome.DONE;
+      return diskRecords.read(side, vmid).isPresent() ? Outcome.RETRY : Outcome.DONE;
     }
   }
 
   private void arriving(VmId vmid) throws IOException {
-    switch (Leftover.arriving(whereabouts(vmid))) {
+    switch (OrphanedDiskAction.arriving(whereabouts(vmid))) {
       case NAME -> awaited.unlockNow(vmid);
       case FORGET -> disks.forget(vmid);
       case FREE -> disks.discard(vmid);
@@ -105,23 +107,23 @@ public final class OrphanedMigrationDisks {
   }
 
   private void left(VmId vmid, Move move, Progress progress) throws IOException {
-    Whereabouts guest = whereabouts(vmid);
-    boolean copied = guest == Whereabouts.AWAY && hasCopies(vmid, move);
-    switch (Leftover.left(copied ? Whereabouts.AWAY_WITH_COPY : guest)) {
+    GuestLocation guest = whereabouts(vmid);
+    boolean copied = guest == GuestLocation.AWAY && hasCopies(vmid, move);
+    switch (OrphanedDiskAction.left(copied ? GuestLocation.AWAY_WITH_COPY : guest)) {
       case NAME, FORGET -> sourceDiskCleanup.keep(vmid);
       case FREE -> sourceDiskCleanup.free(vmid, progress);
       case WAIT -> {}
     }
   }
 
-  private Whereabouts whereabouts(VmId vmid) throws IOException {
+  private GuestLocation whereabouts(VmId vmid) throws IOException {
     NodeName owner = store.everywhere().get(vmid);
     Optional<VmConfig> config = owner == null ? Optional.empty() : store.read(owner, vmid);
     boolean moving = config.filter(ConfigLock::isMigrating).isPresent();
     if (settings.node().equals(owner)) {
-      return moving ? Whereabouts.HERE_MOVING : Whereabouts.HERE;
+      return moving ? GuestLocation.HERE_MOVING : GuestLocation.HERE;
     }
-    return moving ? Whereabouts.AWAY_MOVING : Whereabouts.AWAY;
+    return moving ? GuestLocation.AWAY_MOVING : GuestLocation.AWAY;
   }
 
   /** Whether the guest is where it went, lacks nothing there, and uses none of what it left. */

@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
@@ -38,7 +38,7 @@ public final class OutgoingDisks {
   private final VmId vmid;
   private final NodeName there;
   private final Progress progress;
-  private final Blocks blocks;
+  private final BlockLayer blocks;
   private final ReplicaHandOver replica;
   private final CopiedDisks copied;
 

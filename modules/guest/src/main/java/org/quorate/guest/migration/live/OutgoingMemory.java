@@ -5,13 +5,13 @@ import java.time.Duration;
 import java.util.Optional;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Mirrors;
-import org.quorate.guest.migration.Answer;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.StageOutcome;
 import org.quorate.guest.migration.StreamOptions;
-import org.quorate.guest.migration.Transfer;
+import org.quorate.guest.migration.TransferStats;
 import org.quorate.guest.migration.nodes.StreamAddress;
-import org.quorate.guest.migration.nodes.Target;
+import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.migration.qmp.SendingQemu;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
@@ -43,9 +43,9 @@ final class OutgoingMemory {
   private final Migration migration;
   private final VmId vmid;
   private final NodeName there;
-  private final Target target;
+  private final TargetNode target;
   private final TargetHeartbeat contact;
-  private final MigrationOptions terms;
+  private final MigrationOptions options;
   private final Progress progress;
   private final OutgoingDisks disks;
   private final Runnable standsStill;
@@ -67,9 +67,9 @@ final class OutgoingMemory {
       QemuProcesses processes,
       Migration migration,
       NodeName there,
-      Target target,
+      TargetNode target,
       TargetHeartbeat contact,
-      MigrationOptions terms,
+      MigrationOptions options,
       Progress progress,
       OutgoingDisks disks,
       Runnable standsStill) {
@@ -81,40 +81,40 @@ final class OutgoingMemory {
     this.there = there;
     this.target = target;
     this.contact = contact;
-    this.terms = terms;
+    this.options = options;
     this.progress = progress;
     this.disks = disks;
     this.standsStill = standsStill;
-    this.downtimeMs = terms.firstDowntimeMs();
+    this.downtimeMs = options.firstDowntimeMs();
   }
 
   /** What the target is asked for. */
   StreamOptions streamOptions() throws InterruptedException {
     try (QmpClient qmp = processes.qmp(vmid)) {
-      return terms.stream().offeringMultifd(new SendingQemu(qmp).canUseMultifd());
+      return options.stream().offeringMultifd(new SendingQemu(qmp).canUseMultifd());
     } catch (IOException silent) {
-      return terms.stream(); // prepare() reports a QEMU that does not answer
+      return options.stream(); // prepare() reports a QEMU that does not answer
     }
   }
 
   /** Tells QEMU all but where to: that takes its time too, which the target needs anyway. */
   StageResult prepare() throws InterruptedException {
-    return prepare(terms.encrypted());
+    return prepare(options.encrypted());
   }
 
   private StageResult prepare(boolean encrypted) throws InterruptedException {
     try (QmpClient qmp = processes.qmp(vmid)) {
       SendingQemu qemu = new SendingQemu(qmp);
       if (!encrypted) {
-        qemu.prepare(there, Optional.empty(), terms);
-        return StageResult.of(Answer.DONE);
+        qemu.prepare(there, Optional.empty(), options);
+        return StageResult.of(StageOutcome.DONE);
       }
       try (TlsDirectory identity = TlsDirectory.of(settings)) {
-        qemu.prepare(there, Optional.of(identity), terms);
+        qemu.prepare(there, Optional.of(identity), options);
       }
-      return StageResult.of(Answer.DONE);
+      return StageResult.of(StageOutcome.DONE);
     } catch (IOException no) {
-      return new StageResult(Answer.NOT_DONE, "QEMU cannot send: " + no.getMessage());
+      return new StageResult(StageOutcome.NOT_DONE, "QEMU cannot send: " + no.getMessage());
     }
   }
 
@@ -125,27 +125,27 @@ final class OutgoingMemory {
     if (to.multifd()) {
       progress.line("the memory is sent on several connections (multifd)");
     }
-    if (to.encrypted() && !terms.encrypted()) { // a node of an earlier release always encrypts
+    if (to.encrypted() && !options.encrypted()) { // a node of an earlier release always encrypts
       StageResult again = prepare(true);
-      if (again.answer() != Answer.DONE) {
+      if (again.answer() != StageOutcome.DONE) {
         return again;
       }
     }
-    progress.line("migration downtime limit: " + terms.downtimeMs() + " ms");
-    if (terms.bytesPerSecond() > 0) {
-      progress.line("migration speed limit: " + terms.bytesPerSecond() / 1024 + " KiB/s");
+    progress.line("migration downtime limit: " + options.downtimeMs() + " ms");
+    if (options.bytesPerSecond() > 0) {
+      progress.line("migration speed limit: " + options.bytesPerSecond() / 1024 + " KiB/s");
     }
-    if (terms.localDisks()) {
+    if (options.localDisks()) {
       StageResult copied = copyDisks(to);
-      if (copied.answer() != Answer.DONE) {
+      if (copied.answer() != StageOutcome.DONE) {
         return copied;
       }
     }
     try (QmpClient qmp = processes.qmp(vmid)) {
       new SendingQemu(qmp).send(to);
-      return StageResult.of(Answer.DONE);
+      return StageResult.of(StageOutcome.DONE);
     } catch (QmpException no) {
-      return new StageResult(Answer.NOT_DONE, "QEMU refused: " + no.getMessage());
+      return new StageResult(StageOutcome.NOT_DONE, "QEMU refused: " + no.getMessage());
     } catch (IOException unknown) {
       return silent(unknown);
     }
@@ -161,13 +161,13 @@ final class OutgoingMemory {
                 target.openDisks(migration),
                 there.value(),
                 target.zeroedDisks(migration)),
-            terms.bytesPerSecond(),
+            options.bytesPerSecond(),
             () -> !contact.isSilent(false));
       }
       disks.prepareSync(() -> !contact.isSilent(false));
-      return StageResult.of(Answer.DONE);
+      return StageResult.of(StageOutcome.DONE);
     } catch (IOException | Refused | InvalidInput failed) {
-      return failed("the disks could not be copied: ", failed, Answer.NOT_DONE);
+      return failed("the disks could not be copied: ", failed, StageOutcome.NOT_DONE);
     }
   }
 
@@ -175,62 +175,62 @@ final class OutgoingMemory {
   private StageResult finishDisks() throws InterruptedException {
     try {
       return disks.finish(() -> !contact.isSilent(true))
-          ? StageResult.of(Answer.GOING_ON)
-          : new StageResult(Answer.SILENT, "node '" + there + "' does not answer any more");
+          ? StageResult.of(StageOutcome.GOING_ON)
+          : new StageResult(StageOutcome.SILENT, "node '" + there + "' does not answer any more");
     } catch (IOException failed) {
-      return failed("the disks could not be finished: ", failed, Answer.SILENT);
+      return failed("the disks could not be finished: ", failed, StageOutcome.SILENT);
     }
   }
 
-  private StageResult failed(String what, Exception reason, Answer answer) {
+  private StageResult failed(String what, Exception reason, StageOutcome answer) {
     StageResult reply = silent(new IOException(what + reason.getMessage(), reason));
-    return reply.answer() == Answer.ENDED ? reply : new StageResult(answer, reply.why());
+    return reply.answer() == StageOutcome.ENDED ? reply : new StageResult(answer, reply.why());
   }
 
   /** Looks at the stream for a moment, and finishes the disks when it waits for them. */
   StageResult watch() throws InterruptedException {
     StageResult reply = watchStream();
-    return reply.answer() == Answer.HERE ? finishDisks() : reply;
+    return reply.answer() == StageOutcome.HERE ? finishDisks() : reply;
   }
 
-  /** {@link Answer#HERE} when the stream waits for the disks. */
+  /** {@link StageOutcome#HERE} when the stream waits for the disks. */
   private StageResult watchStream() throws InterruptedException {
     try (QmpClient qmp = processes.qmp(vmid)) {
       SendingQemu qemu = new SendingQemu(qmp);
       for (int look = 0; look < LOOKS; look++) {
-        Transfer transfer = qemu.transfer();
+        TransferStats transfer = qemu.transfer();
         if (transfer.waitsForDisks()) {
-          return StageResult.of(Answer.HERE);
+          return StageResult.of(StageOutcome.HERE);
         }
         switch (transfer.sending()) {
           case ACTIVE -> {
             show(transfer, qemu);
-            if (terms.postCopy() && transfer.rounds() > 1 && !goesOver) {
+            if (options.postCopy() && transfer.rounds() > 1 && !goesOver) {
               progress.line("post-copy: the VM goes over, and the rest of its memory follows");
               goesOver = true;
               qemu.startPostCopy();
             }
             if (silent(qemu)) {
               return new StageResult(
-                  Answer.SILENT, "node '" + there + "' does not answer any more");
+                  StageOutcome.SILENT, "node '" + there + "' does not answer any more");
             }
           }
           case COMPLETED -> {
             progress.line(transfer.summary());
             progress.line("migration status: " + transfer.status());
-            return StageResult.of(Answer.DONE);
+            return StageResult.of(StageOutcome.DONE);
           }
           case NONE, FAILED, ENDED -> {
             String why = transfer.error().isEmpty() ? transfer.status() : transfer.error();
-            return new StageResult(Answer.NOT_DONE, "the stream ended: " + why);
+            return new StageResult(StageOutcome.NOT_DONE, "the stream ended: " + why);
           }
         }
         // With disks to finish it stands still for longer than its target is to wait.
-        if (qemu.awaitChange(POLL) && !terms.localDisks()) {
+        if (qemu.awaitChange(POLL) && !options.localDisks()) {
           standsStill.run();
         }
       }
-      return StageResult.of(Answer.GOING_ON);
+      return StageResult.of(StageOutcome.GOING_ON);
     } catch (IOException unknown) {
       Thread.sleep(POLL);
       return silent(unknown);
@@ -245,18 +245,19 @@ final class OutgoingMemory {
     return contact.isSilent(!qemu.state().equals("running"));
   }
 
-  private void show(Transfer transfer, SendingQemu qemu) throws IOException, InterruptedException {
+  private void show(TransferStats transfer, SendingQemu qemu)
+      throws IOException, InterruptedException {
     if (System.nanoTime() - lineNanos >= LINE_EVERY.toNanos()) {
       lineNanos = System.nanoTime();
       progress.line(transfer.line());
     }
     int allowed =
         transfer.rounds() > FIRST_ROUNDS
-            ? terms.downtimeMs(transfer.rounds())
-            : terms.firstDowntimeMs();
+            ? options.downtimeMs(transfer.rounds())
+            : options.firstDowntimeMs();
     if (allowed > downtimeMs) {
       downtimeMs = allowed;
-      if (allowed > terms.downtimeMs()) {
+      if (allowed > options.downtimeMs()) {
         progress.line(
             "the VM changes its memory fast: migration downtime limit: " + allowed + " ms");
       }
@@ -272,7 +273,7 @@ final class OutgoingMemory {
         qemu.cancel();
       }
       for (int look = 0; look < LOOKS; look++) {
-        Transfer transfer = qemu.transfer();
+        TransferStats transfer = qemu.transfer();
         switch (transfer.sending()) {
           case ACTIVE -> {
             if (look > 0 && transfer.status().equals("cancelling")) {
@@ -281,14 +282,14 @@ final class OutgoingMemory {
             Thread.sleep(POLL);
           }
           case COMPLETED -> {
-            return StageResult.of(Answer.DONE);
+            return StageResult.of(StageOutcome.DONE);
           }
           case NONE, FAILED, ENDED -> {
-            return StageResult.of(Answer.NOT_DONE);
+            return StageResult.of(StageOutcome.NOT_DONE);
           }
         }
       }
-      return StageResult.of(Answer.GOING_ON);
+      return StageResult.of(StageOutcome.GOING_ON);
     } catch (IOException unknown) {
       Thread.sleep(POLL);
       return silent(unknown);
@@ -301,11 +302,11 @@ final class OutgoingMemory {
       SendingQemu qemu = new SendingQemu(qmp);
       for (int look = 0; look < RECOVERY_LOOKS; look++) {
         if (qemu.state().equals("running")) {
-          return StageResult.of(Answer.DONE);
+          return StageResult.of(StageOutcome.DONE);
         }
         Thread.sleep(POLL);
       }
-      return StageResult.of(Answer.NOT_DONE);
+      return StageResult.of(StageOutcome.NOT_DONE);
     } catch (IOException unknown) {
       Thread.sleep(RETRY);
       return silent(unknown);
@@ -320,11 +321,11 @@ final class OutgoingMemory {
       if (!qemu.state().equals("running")) {
         qemu.run();
       }
-      return StageResult.of(Answer.DONE);
+      return StageResult.of(StageOutcome.DONE);
     } catch (QmpException no) {
       progress.line("it cannot yet: " + no.getMessage());
       Thread.sleep(RETRY);
-      return new StageResult(Answer.NOT_DONE, String.valueOf(no.getMessage()));
+      return new StageResult(StageOutcome.NOT_DONE, String.valueOf(no.getMessage()));
     } catch (IOException unknown) {
       Thread.sleep(RETRY);
       return silent(unknown);
@@ -335,11 +336,11 @@ final class OutgoingMemory {
   StageResult silent(IOException why) {
     try {
       if (processes.find(vmid).isEmpty()) {
-        return new StageResult(Answer.ENDED, "the VM ended during the migration");
+        return new StageResult(StageOutcome.ENDED, "the VM ended during the migration");
       }
     } catch (IOException unreadable) {
       why.addSuppressed(unreadable);
     }
-    return new StageResult(Answer.UNKNOWN, String.valueOf(why.getMessage()));
+    return new StageResult(StageOutcome.UNKNOWN, String.valueOf(why.getMessage()));
   }
 }

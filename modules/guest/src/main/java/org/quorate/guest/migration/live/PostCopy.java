@@ -3,8 +3,8 @@ package org.quorate.guest.migration.live;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import org.quorate.guest.migration.Answer;
-import org.quorate.guest.migration.Transfer;
+import org.quorate.guest.migration.StageOutcome;
+import org.quorate.guest.migration.TransferStats;
 import org.quorate.guest.migration.qmp.ReceivingQemu;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qmp.QmpClient;
@@ -30,18 +30,18 @@ record PostCopy(QemuProcesses processes, VmId vmid) {
         return Optional.empty();
       }
       String status = status();
-      if (status.equals(Transfer.TORN)) {
+      if (status.equals(TransferStats.TORN)) {
         var left = processes.kill(vmid);
-        return Optional.of(new StageResult(Answer.ENDED, LOST));
+        return Optional.of(new StageResult(StageOutcome.ENDED, LOST));
       }
-      if (!status.equals(Transfer.FOLLOWING)) {
+      if (!status.equals(TransferStats.FOLLOWING)) {
         return Optional.empty();
       }
     } catch (IOException silent) {
       log.debug("VM {}: {}", vmid, silent.getMessage());
     }
     Thread.sleep(POLL);
-    return Optional.of(StageResult.of(Answer.GOING_ON));
+    return Optional.of(StageResult.of(StageOutcome.GOING_ON));
   }
 
   /** On the target: returns when all of it is here, or the guest has ended. */
@@ -50,10 +50,10 @@ record PostCopy(QemuProcesses processes, VmId vmid) {
       while (!process.awaitEnd(POLL)) {
         try {
           String status = status();
-          if (status.equals(Transfer.TORN)) {
+          if (status.equals(TransferStats.TORN)) {
             log.warn("VM {}: {}", vmid, LOST);
             process.kill();
-          } else if (!status.equals(Transfer.FOLLOWING)) {
+          } else if (!status.equals(TransferStats.FOLLOWING)) {
             return;
           }
         } catch (IOException silent) { // QEMU itself may wait for a page

@@ -1,10 +1,10 @@
 package org.quorate.guest.migration.live;
 
-import org.quorate.guest.migration.Answer;
+import org.quorate.guest.migration.StageOutcome;
 
 /** What came of a stage of a migration, and why. */
-record StageResult(Answer answer, String why) {
-  static StageResult of(Answer answer) {
+record StageResult(StageOutcome answer, String why) {
+  static StageResult of(StageOutcome answer) {
     return new StageResult(answer, "");
   }
 }

@@ -3,8 +3,8 @@ package org.quorate.guest.migration.live;
 import java.io.IOException;
 import java.time.Duration;
 import org.quorate.guest.migration.Migration;
-import org.quorate.guest.migration.Outgoing;
-import org.quorate.guest.migration.nodes.Target;
+import org.quorate.guest.migration.OutgoingState;
+import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.model.Refused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,7 +14,7 @@ final class TargetHeartbeat {
   private static final Duration TELL_EVERY = Duration.ofSeconds(3);
   private static final Logger log = LoggerFactory.getLogger(TargetHeartbeat.class);
 
-  private final Target target;
+  private final TargetNode target;
   private final Migration migration;
 
   /** Whether it is told; from the target's first answer to the end of its part. */
@@ -23,7 +23,7 @@ final class TargetHeartbeat {
   /** When the last word was sent that the target answered. */
   private volatile long toldMs;
 
-  TargetHeartbeat(Target target, Migration migration) {
+  TargetHeartbeat(TargetNode target, Migration migration) {
     this.target = target;
     this.migration = migration;
   }
@@ -72,12 +72,12 @@ final class TargetHeartbeat {
    * @param standsStill whether the guest waits for it
    */
   boolean isSilent(boolean standsStill) {
-    return Outgoing.silent(toldMs, now(), standsStill);
+    return OutgoingState.silent(toldMs, now(), standsStill);
   }
 
   /** Makes sure that it is there for the commit. */
   void requireFresh() throws IOException {
-    if (!Outgoing.mayCommit(toldMs, now())) {
+    if (!OutgoingState.mayCommit(toldMs, now())) {
       tellOnce();
     }
   }

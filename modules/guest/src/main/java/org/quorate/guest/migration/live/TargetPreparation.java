@@ -18,15 +18,15 @@ import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.disks.IncomingDisks;
 import org.quorate.guest.migration.files.MigrationRecords;
-import org.quorate.guest.migration.files.MigrationRecords.Mark;
+import org.quorate.guest.migration.files.MigrationRecords.Entry;
+import org.quorate.guest.migration.nodes.Cidr;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
-import org.quorate.guest.migration.nodes.Network;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.qmp.ReceivingQemu;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.process.QemuProcess;
-import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.Refused;
@@ -47,7 +47,7 @@ public final class TargetPreparation {
   private final ConfigStore store;
   private final GuestLocker locker;
   private final QemuProcesses processes;
-  private final MigrationRecords marks;
+  private final MigrationRecords migrationRecords;
   private final CloudInit cloudInit;
   private final GuestStart start;
   private final Cluster cluster;
@@ -63,7 +63,7 @@ public final class TargetPreparation {
       ConfigStore store,
       GuestLocker locker,
       QemuProcesses processes,
-      MigrationRecords marks,
+      MigrationRecords migrationRecords,
       CloudInit cloudInit,
       GuestStart start,
       Cluster cluster,
@@ -74,7 +74,7 @@ public final class TargetPreparation {
     this.store = store;
     this.locker = locker;
     this.processes = processes;
-    this.marks = marks;
+    this.migrationRecords = migrationRecords;
     this.cloudInit = cloudInit;
 
     this.start = start;
@@ -100,13 +100,13 @@ public final class TargetPreparation {
   }
 
   /** Makes empty disks for those that only the source has. */
-  void makeRoom(Migration migration, SortedMap<String, DiskRequest> rooms)
+  void allocateDisks(Migration migration, SortedMap<String, DiskRequest> rooms)
       throws IOException, InterruptedException {
     VmId vmid = migration.vmid();
     VmConfig config = leaving(migration);
     try (GuestLocks.Held held = locker.lock(vmid)) {
       awaited.endFormer(vmid);
-      disks.makeRoom(migration, config, rooms);
+      disks.allocateDisks(migration, config, rooms);
       if (disks.in(vmid, migration.id(), config).stream().anyMatch(Drive::isSeed)) {
         cloudInit.write(vmid, disks.named(vmid, migration.id(), config));
       }
@@ -117,10 +117,10 @@ public final class TargetPreparation {
   int openDisks(Migration migration) throws IOException, InterruptedException {
     VmId vmid = migration.vmid();
     VmConfig config = leaving(migration);
-    Optional<Mark> mark = marks.incoming(vmid);
+    Optional<Entry> mark = migrationRecords.incoming(vmid);
     if (mark.isEmpty()) {
       return disks.open(
-          migration, config, Network.localAddress(settings.node(), cluster, Optional.empty()));
+          migration, config, Cidr.localAddress(settings.node(), cluster, Optional.empty()));
     }
     if (!mark.get().id().equals(migration.id())) {
       throw new Refused("no such migration");
@@ -142,18 +142,18 @@ public final class TargetPreparation {
   }
 
   /** Starts a QEMU that waits for the guest's state; when this fails, none is left. */
-  StreamAddress prepare(Migration migration, Hardware hardware, StreamOptions options)
+  StreamAddress prepare(Migration migration, RunningHardware hardware, StreamOptions options)
       throws IOException, InterruptedException {
     VmId vmid = migration.vmid();
     VmConfig config = disks.named(vmid, migration.id(), leaving(migration));
-    String address = Network.localAddress(settings.node(), cluster, options.network());
+    String address = Cidr.localAddress(settings.node(), cluster, options.network());
     try (GuestLocks.Held held = locker.lock(vmid)) {
       awaited.endFormer(vmid);
-      Mark mark = new Mark(migration.source(), migration.id());
+      Entry mark = new Entry(migration.source(), migration.id());
       boolean listens = false;
       try {
         QemuProcess process =
-            start.await(vmid, config, hardware, () -> marks.writeIncoming(vmid, mark));
+            start.await(vmid, config, hardware, () -> migrationRecords.writeIncoming(vmid, mark));
         expected.hear(migration.id());
         awaited.expect(vmid, options);
         StreamAddress streamAddress = listen(vmid, address, options);

@@ -27,7 +27,7 @@ public interface Cluster {
         }
 
         @Override
-        public Target target(NodeName node) {
+        public TargetNode target(NodeName node) {
           throw new IllegalStateException("there is no node '" + node + "'");
         }
       };
@@ -42,7 +42,7 @@ public interface Cluster {
   Optional<String> address(NodeName node);
 
   /** The way to a node. */
-  Target target(NodeName node);
+  TargetNode target(NodeName node);
 
   /** The way to a node that keeps replicas. */
   default ReplicaHost replicas(NodeName node) {

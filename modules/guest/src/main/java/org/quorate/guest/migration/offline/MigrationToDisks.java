@@ -88,7 +88,7 @@ public final class MigrationToDisks {
       VmId vmid,
       VmConfig config,
       NodeName target,
-      MigrationOptions terms,
+      MigrationOptions options,
       boolean forHa,
       Progress progress)
       throws IOException, InterruptedException {
@@ -123,8 +123,8 @@ public final class MigrationToDisks {
     local.removeAll(absent);
     boolean copies = !local.stream().allMatch(Drive::isSeedVolume);
     VmConfig rest = without(config, copies ? absent : union(absent, local), !copies);
-    if (copies && terms.localDisks()) {
-      conditions.requireCopiedDisks(vmid, rest, target, terms.storages());
+    if (copies && options.localDisks()) {
+      conditions.requireCopiedDisks(vmid, rest, target, options.storages());
     } else {
       conditions.requireReachableDisks(vmid, rest, target);
     }
@@ -133,7 +133,7 @@ public final class MigrationToDisks {
     if (copies) {
       Set<String> keys = away.stream().map(Drive::key).collect(Collectors.toSet());
       offlineDiskCopyFactory
-          .create(new CopiedDisks(nodeStorages, terms.storages(), keys), terms)
+          .create(new CopiedDisks(nodeStorages, options.storages(), keys), options)
           .run(vmid, config, target, progress);
     } else {
       for (VolumeId seed : local) { // a failed start made it, and the next start makes it again

@@ -18,7 +18,7 @@ import org.quorate.guest.migration.disks.CopiedDisks;
 import org.quorate.guest.migration.disks.SourceDiskCleanup;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
-import org.quorate.guest.migration.nodes.Target;
+import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.NodeName;
@@ -44,9 +44,9 @@ public final class OfflineDiskCopy {
   private final SourceDiskCleanup sourceDiskCleanup;
   private final DiskCopy diskCopy;
   private final CopiedDisks copied;
-  private final MigrationOptions terms;
+  private final MigrationOptions options;
 
-  private OfflineDiskCopy(Factory factory, CopiedDisks copied, MigrationOptions terms) {
+  private OfflineDiskCopy(Factory factory, CopiedDisks copied, MigrationOptions options) {
     this.settings = factory.settings;
     this.store = factory.store;
     this.storages = factory.storages;
@@ -56,21 +56,21 @@ public final class OfflineDiskCopy {
     this.diskCopy = factory.diskCopy;
 
     this.copied = copied;
-    this.terms = terms;
+    this.options = options;
   }
 
   /** Call with the guest's lock held. */
   void run(VmId vmid, VmConfig config, NodeName there, Progress progress)
       throws IOException, InterruptedException {
     Migration migration = new Migration(vmid, MigrationId.of(RANDOM.nextLong()), settings.node());
-    Target target = cluster.target(there);
+    TargetNode target = cluster.target(there);
     SortedMap<String, DiskRequest> rooms = copied.rooms(vmid, config);
     SourceDiskCleanup left = sourceDiskCleanup;
     boolean gone = false;
     try {
       store.write(vmid, config.with("lock", ConfigLock.MIGRATE));
 
-      target.makeRoom(migration, rooms);
+      target.allocateDisks(migration, rooms);
       Mirrors.Peer peer =
           new Mirrors.Peer(
               cluster
@@ -110,7 +110,7 @@ public final class OfflineDiskCopy {
     return true;
   }
 
-  private void stay(Migration migration, Target target, VmConfig config, Progress progress)
+  private void stay(Migration migration, TargetNode target, VmConfig config, Progress progress)
       throws IOException {
     VmId vmid = migration.vmid();
     if (store.read(vmid).isPresent()) {
@@ -137,7 +137,7 @@ public final class OfflineDiskCopy {
     DiskCopy copy = diskCopy;
     try (DiskCopy.Source source = copy.open(volume, Optional.empty());
         TlsDirectory identity = TlsDirectory.of(settings)) {
-      copy.send(key, source.arguments(), peer, identity, terms.bytesPerSecond(), progress);
+      copy.send(key, source.arguments(), peer, identity, options.bytesPerSecond(), progress);
     }
   }
 
@@ -150,8 +150,8 @@ public final class OfflineDiskCopy {
       Cluster cluster,
       SourceDiskCleanup sourceDiskCleanup,
       DiskCopy diskCopy) {
-    public OfflineDiskCopy create(CopiedDisks copied, MigrationOptions terms) {
-      return new OfflineDiskCopy(this, copied, terms);
+    public OfflineDiskCopy create(CopiedDisks copied, MigrationOptions options) {
+      return new OfflineDiskCopy(this, copied, options);
     }
   }
 }

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.quorate.guest.migration.Incoming;
+import org.quorate.guest.migration.IncomingState;
 import org.quorate.guest.migration.StreamOptions;
-import org.quorate.guest.migration.Transfer;
+import org.quorate.guest.migration.TransferStats;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
@@ -172,7 +172,7 @@ public final class ReceivingQemu {
   }
 
   /** What it is doing. */
-  public Incoming.Qemu look() throws IOException, InterruptedException {
+  public IncomingState.Qemu look() throws IOException, InterruptedException {
     String state = qmp.execute("query-status", LIMIT).path("status").asString("");
     return seen(state, stream());
   }
@@ -186,14 +186,14 @@ public final class ReceivingQemu {
    * A guest that is not running may be in whatever state it had on its source, such as {@code
    * io-error}: it waits for {@link #run} like a paused one.
    */
-  static Incoming.Qemu seen(String state, String stream) {
+  static IncomingState.Qemu seen(String state, String stream) {
     if (state.equals("running")) {
-      return Incoming.Qemu.RUNNING;
+      return IncomingState.Qemu.RUNNING;
     }
     boolean loaded =
-        (stream.equals("completed") || stream.equals(Transfer.FOLLOWING))
+        (stream.equals("completed") || stream.equals(TransferStats.FOLLOWING))
             && !state.equals("inmigrate");
-    return loaded ? Incoming.Qemu.COMPLETE : Incoming.Qemu.LOADING;
+    return loaded ? IncomingState.Qemu.COMPLETE : IncomingState.Qemu.LOADING;
   }
 
   /** Lets the guest run. */

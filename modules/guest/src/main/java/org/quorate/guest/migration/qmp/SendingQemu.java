@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.guest.migration.MigrationOptions;
-import org.quorate.guest.migration.Transfer;
+import org.quorate.guest.migration.TransferStats;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
@@ -43,7 +43,7 @@ public final class SendingQemu {
    * @param identity this node's key and certificate, to send over TLS to who shows the certificate
    *     of that node; QEMU has read them when this returns. Empty to send plain text
    */
-  public void prepare(NodeName target, Optional<TlsDirectory> identity, MigrationOptions terms)
+  public void prepare(NodeName target, Optional<TlsDirectory> identity, MigrationOptions options)
       throws IOException, InterruptedException {
     if (identity.isPresent()) {
       identity.get().offer(qmp, TLS, "client");
@@ -54,12 +54,12 @@ public final class SendingQemu {
         Map.of(
             "capabilities",
             List.of(
-                with("auto-converge", terms.converges()),
+                with("auto-converge", options.converges()),
                 on("return-path"),
                 on("events"),
                 // The guest stands still then, and its disks can be finished.
-                with("pause-before-switchover", terms.localDisks()),
-                with(POST_COPY, terms.postCopy()),
+                with("pause-before-switchover", options.localDisks()),
+                with(POST_COPY, options.postCopy()),
                 with(Multifd.CAPABILITY, false))),
         LIMIT);
     qmp.execute(
@@ -70,13 +70,13 @@ public final class SendingQemu {
             "tls-hostname",
             identity.isPresent() ? target.value() : "",
             "max-bandwidth",
-            terms.bytesPerSecond() > 0 ? terms.bytesPerSecond() : UNLIMITED,
+            options.bytesPerSecond() > 0 ? options.bytesPerSecond() : UNLIMITED,
             "max-postcopy-bandwidth",
-            terms.bytesPerSecond(),
+            options.bytesPerSecond(),
             "downtime-limit",
-            terms.firstDowntimeMs()),
+            options.firstDowntimeMs()),
         LIMIT);
-    if (terms.compressed()) {
+    if (options.compressed()) {
       Multifd.enable(qmp, true);
     }
   }
@@ -161,19 +161,19 @@ public final class SendingQemu {
     qmp.execute("migrate-set-parameters", Map.of("downtime-limit", milliseconds), LIMIT);
   }
 
-  public Transfer transfer() throws IOException, InterruptedException {
+  public TransferStats transfer() throws IOException, InterruptedException {
     return transfer(LIMIT);
   }
 
   /** The same with another limit: QEMU does not answer while it flushes disks at the end. */
-  public Transfer transfer(Duration limit) throws IOException, InterruptedException {
+  public TransferStats transfer(Duration limit) throws IOException, InterruptedException {
     return transfer(qmp.execute("query-migrate", limit));
   }
 
   /** Reads an answer of {@code query-migrate}; numbers that are missing or wrong count as 0. */
-  public static Transfer transfer(JsonNode answer) {
+  public static TransferStats transfer(JsonNode answer) {
     JsonNode ram = answer.path("ram");
-    return new Transfer(
+    return new TransferStats(
         answer.path("status").asString("none"),
         answer.path("error-desc").asString(""),
         ram.path("transferred").asLong(0),

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.guest.blocks.DurableWrites;
-import org.quorate.guest.replication.Basis;
-import org.quorate.guest.replication.nodes.CopiedDisk;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -51,7 +51,7 @@ final class ReplicaFiles implements ReplicaStore {
   }
 
   /** Whether a volume there is a file that only its node has. */
-  static boolean isAble(StorageDefinition storage) {
+  static boolean supports(StorageDefinition storage) {
     return storage.isDirectory() && !storage.shared();
   }
 
@@ -78,13 +78,13 @@ final class ReplicaFiles implements ReplicaStore {
   }
 
   @Override
-  public Destination make(CopiedDisk disk) throws IOException {
+  public Destination make(ReplicaDisk disk) throws IOException {
     Path whole = whole(disk.volume());
     Path changes = changes(disk.volume());
-    if (disk.basis() != Basis.REST) {
+    if (disk.basis() != SyncBase.REST) {
       Files.deleteIfExists(whole);
       Files.deleteIfExists(changes);
-      create(disk, disk.basis() == Basis.REPLICA ? changes : whole);
+      create(disk, disk.basis() == SyncBase.REPLICA ? changes : whole);
     } else if (!Files.exists(whole) && !Files.exists(changes)) {
       throw new InvalidInput("'" + disk.volume() + "' does not arrive any more: begin again");
     }
@@ -102,13 +102,13 @@ final class ReplicaFiles implements ReplicaStore {
         changes(volume).toString(), DiskFormat.QCOW2, true, Optional.of(storages.image(volume)));
   }
 
-  private void create(CopiedDisk disk, Path fresh) throws IOException {
+  private void create(ReplicaDisk disk, Path fresh) throws IOException {
     Path path = storages.path(disk.volume());
     Files.createDirectories(path.toAbsolutePath().getParent());
     Files.createFile(
         fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")));
     List<String> argv = new ArrayList<>(List.of("qemu-img", "create", "-q"));
-    if (disk.basis() == Basis.REPLICA) {
+    if (disk.basis() == SyncBase.REPLICA) {
       String behind = String.valueOf(path.getFileName());
       argv.addAll(List.of("-f", "qcow2", "-u", "-F", disk.format().word(), "-b", behind));
     } else {
@@ -119,13 +119,13 @@ final class ReplicaFiles implements ReplicaStore {
   }
 
   @Override
-  public boolean replaces(CopiedDisk disk) throws IOException {
+  public boolean replaces(ReplicaDisk disk) throws IOException {
     return Files.exists(whole(disk.volume()));
   }
 
   /** Neither file is there when this was done before and interrupted later. */
   @Override
-  public void apply(VmId guest, CopiedDisk disk) throws IOException, InterruptedException {
+  public void apply(VmId guest, ReplicaDisk disk) throws IOException, InterruptedException {
     if (Files.exists(changes(disk.volume()))) {
       merge(guest, disk.volume());
     } else if (replaces(disk)) {
@@ -147,7 +147,7 @@ final class ReplicaFiles implements ReplicaStore {
     Files.delete(changes);
   }
 
-  private void replace(VmId guest, CopiedDisk disk) throws IOException {
+  private void replace(VmId guest, ReplicaDisk disk) throws IOException {
     VolumeId volume = disk.volume();
     Path whole = whole(volume);
     if (disk.format() == DiskFormat.RAW) {
@@ -189,13 +189,13 @@ final class ReplicaFiles implements ReplicaStore {
   }
 
   @Override
-  public void drop(CopiedDisk disk) throws IOException {
+  public void drop(ReplicaDisk disk) throws IOException {
     Files.deleteIfExists(whole(disk.volume()));
     Files.deleteIfExists(changes(disk.volume()));
   }
 
   @Override
-  public void requireRoom(CopiedDisk disk) throws IOException {
+  public void requireRoom(ReplicaDisk disk) throws IOException {
     Path changes = changes(disk.volume());
     if (!Files.exists(changes)) {
       return;
@@ -215,7 +215,7 @@ final class ReplicaFiles implements ReplicaStore {
 
   /** Raw files cannot do that. */
   @Override
-  public void mark(CopiedDisk disk, String bitmap) throws IOException {
+  public void mark(ReplicaDisk disk, String bitmap) throws IOException {
     if (disk.format() == DiskFormat.QCOW2) {
       String path = storages.image(disk.volume()).topFileName();
       run(List.of("qemu-img", "bitmap", "--add", "-g", "65536", path, bitmap), "");

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
-import org.quorate.guest.replication.nodes.CopiedDisk;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.SyncPoint;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
@@ -67,24 +67,26 @@ public final class ReplicaRecords {
   }
 
   /** Nothing when there is no file, or one that says nothing: everything is copied anew then. */
-  public Holding read(VmId guest) throws IOException {
+  public ReplicaInventory read(VmId guest) throws IOException {
     Path file = file(guest);
     try {
-      return Files.size(file) > MAX_BYTES ? Holding.NONE : parse(ReadLimit.DEFAULT.readLines(file));
+      return Files.size(file) > MAX_BYTES
+          ? ReplicaInventory.NONE
+          : parse(ReadLimit.DEFAULT.readLines(file));
     } catch (NoSuchFileException none) {
-      return Holding.NONE;
+      return ReplicaInventory.NONE;
     } catch (IllegalArgumentException | IndexOutOfBoundsException damaged) {
-      return Holding.NONE;
+      return ReplicaInventory.NONE;
     }
   }
 
-  private static Holding parse(List<String> lines) {
+  private static ReplicaInventory parse(List<String> lines) {
     int job = 0;
-    Optional<Point> whole = Optional.empty();
-    Optional<Point> arriving = Optional.empty();
+    Optional<SyncPoint> whole = Optional.empty();
+    Optional<SyncPoint> arriving = Optional.empty();
     Replica.Phase phase = Replica.Phase.NOTHING;
-    List<CopiedDisk> disks = new ArrayList<>();
-    List<CopiedDisk> next = new ArrayList<>();
+    List<ReplicaDisk> disks = new ArrayList<>();
+    List<ReplicaDisk> next = new ArrayList<>();
     for (String line : lines) {
       String[] words = line.split(" ", 2);
       switch (words[0]) {
@@ -95,20 +97,20 @@ public final class ReplicaRecords {
           arriving = Optional.of(point(parts));
           phase = Replica.Phase.valueOf(parts[2]);
         }
-        case "disk" -> disks.add(CopiedDisk.parse(words[1]));
-        case "next" -> next.add(CopiedDisk.parse(words[1]));
+        case "disk" -> disks.add(ReplicaDisk.parse(words[1]));
+        case "next" -> next.add(ReplicaDisk.parse(words[1]));
         default -> throw new InvalidInput("unknown: " + words[0]);
       }
     }
-    return new Holding(job, new Replica(whole, arriving, phase), disks, next);
+    return new ReplicaInventory(job, new Replica(whole, arriving, phase), disks, next);
   }
 
-  private static Point point(String[] parts) {
-    return new Point(parts[0], Long.parseLong(parts[1]));
+  private static SyncPoint point(String[] parts) {
+    return new SyncPoint(parts[0], Long.parseLong(parts[1]));
   }
 
   /** It is on the disk when this returns. */
-  public void write(VmId guest, Holding holding) throws IOException {
+  public void write(VmId guest, ReplicaInventory holding) throws IOException {
     StringBuilder text = new StringBuilder("job " + holding.job() + "\n");
     Replica replica = holding.replica();
     replica.whole().ifPresent(point -> text.append("whole ").append(text(point)).append('\n'));
@@ -126,7 +128,7 @@ public final class ReplicaRecords {
     DurableFile.write(directory, guest.toString(), text.toString());
   }
 
-  private static String text(Point point) {
+  private static String text(SyncPoint point) {
     return point.id() + " " + point.seconds();
   }
 

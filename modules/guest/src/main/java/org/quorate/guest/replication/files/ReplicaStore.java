@@ -3,7 +3,7 @@ package org.quorate.guest.replication.files;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import org.quorate.guest.replication.nodes.CopiedDisk;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 
@@ -23,24 +23,24 @@ public interface ReplicaStore {
    *
    * @throws InvalidInput when this node cannot have it
    */
-  Destination make(CopiedDisk disk) throws IOException, InterruptedException;
+  Destination make(ReplicaDisk disk) throws IOException, InterruptedException;
 
   /** Whether a full copy has arrived that is to replace the volume of the disk's name. */
-  boolean replaces(CopiedDisk disk) throws IOException;
+  boolean replaces(ReplicaDisk disk) throws IOException;
 
   /** Makes what arrived the replica. It can be repeated after an interruption. */
-  void apply(VmId guest, CopiedDisk disk) throws IOException, InterruptedException;
+  void apply(VmId guest, ReplicaDisk disk) throws IOException, InterruptedException;
 
   /** Removes what was arriving: the replica shows its last whole moment. */
-  void drop(CopiedDisk disk) throws IOException, InterruptedException;
+  void drop(ReplicaDisk disk) throws IOException, InterruptedException;
 
   /**
    * Checks that what arrived can be applied.
    *
    * @throws IOException if there is no room to write it into the replica
    */
-  void requireRoom(CopiedDisk disk) throws IOException, InterruptedException;
+  void requireRoom(ReplicaDisk disk) throws IOException, InterruptedException;
 
   /** Marks from now on what changes in a disk that was a replica, where its file can do that. */
-  void mark(CopiedDisk disk, String bitmap) throws IOException;
+  void mark(ReplicaDisk disk, String bitmap) throws IOException;
 }

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.quorate.guest.replication.Basis;
-import org.quorate.guest.replication.nodes.CopiedDisk;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
@@ -33,7 +33,7 @@ final class ReplicaVolumes implements ReplicaStore {
     this.storages = storages;
   }
 
-  static boolean isAble(StorageDefinition storage) {
+  static boolean supports(StorageDefinition storage) {
     return TYPES.contains(storage.type()) && !storage.shared();
   }
 
@@ -50,14 +50,14 @@ final class ReplicaVolumes implements ReplicaStore {
   }
 
   @Override
-  public Destination make(CopiedDisk disk) throws IOException, InterruptedException {
+  public Destination make(ReplicaDisk disk) throws IOException, InterruptedException {
     VolumeId volume = disk.volume();
     VolumeId arriving = ReplicaNames.arriving(volume);
     DiskSize size = new DiskSize(disk.bytes());
-    if (disk.basis() == Basis.REPLICA) {
+    if (disk.basis() == SyncBase.REPLICA) {
       snapshots(volume).take(WHOLE);
       var grown = storages.grow(volume, size, false);
-    } else if (disk.basis() == Basis.NOTHING) {
+    } else if (disk.basis() == SyncBase.NOTHING) {
       storages.free(arriving);
       var made =
           storages.create(
@@ -92,16 +92,16 @@ final class ReplicaVolumes implements ReplicaStore {
                 storages.path(open).toString(),
                 "discard",
                 "unmap")),
-        disk.basis() == Basis.NOTHING && storages.allocatesZeroed(volume.storage()));
+        disk.basis() == SyncBase.NOTHING && storages.allocatesZeroed(volume.storage()));
   }
 
   @Override
-  public boolean replaces(CopiedDisk disk) throws IOException {
+  public boolean replaces(ReplicaDisk disk) throws IOException {
     return storages.find(ReplicaNames.arriving(disk.volume())).isPresent();
   }
 
   @Override
-  public void apply(VmId guest, CopiedDisk disk) throws IOException, InterruptedException {
+  public void apply(VmId guest, ReplicaDisk disk) throws IOException, InterruptedException {
     VolumeId volume = disk.volume();
     if (replaces(disk)) {
       storages.freeReplaced(volume, guest);
@@ -112,7 +112,7 @@ final class ReplicaVolumes implements ReplicaStore {
   }
 
   @Override
-  public void drop(CopiedDisk disk) throws IOException, InterruptedException {
+  public void drop(ReplicaDisk disk) throws IOException, InterruptedException {
     storages.free(ReplicaNames.arriving(disk.volume()));
     if (isOnTop(disk.volume())) {
       snapshots(disk.volume()).rollback(WHOLE);
@@ -122,11 +122,11 @@ final class ReplicaVolumes implements ReplicaStore {
 
   /** The changes are in the replica already. */
   @Override
-  public void requireRoom(CopiedDisk disk) {}
+  public void requireRoom(ReplicaDisk disk) {}
 
   /** Of thin LVM only the guest's QEMU marks them. */
   @Override
-  public void mark(CopiedDisk disk, String bitmap) throws IOException {
+  public void mark(ReplicaDisk disk, String bitmap) throws IOException {
     Optional<VolumeChanges> changes = storages.changes(disk.volume());
     if (changes.isPresent()) {
       changes.get().mark(bitmap);

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
-import org.quorate.guest.replication.Basis;
-import org.quorate.guest.replication.nodes.CopiedDisk;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -32,19 +32,19 @@ public final class Replicas {
   }
 
   /** Whether only its node has a volume there, and another one can have a replica of it. */
-  public static boolean isAble(StorageDefinition storage) {
-    return ReplicaFiles.isAble(storage) || ReplicaVolumes.isAble(storage);
+  public static boolean supports(StorageDefinition storage) {
+    return ReplicaFiles.supports(storage) || ReplicaVolumes.supports(storage);
   }
 
-  private ReplicaStore of(CopiedDisk disk) throws IOException {
+  private ReplicaStore of(ReplicaDisk disk) throws IOException {
     StorageDefinition storage = storages.definition(disk.volume().storage());
-    return ReplicaVolumes.isAble(storage) ? volumes : files;
+    return ReplicaVolumes.supports(storage) ? volumes : files;
   }
 
   /** As {@link ReplicaStore#make}. */
-  public ReplicaStore.Destination make(CopiedDisk disk) throws IOException, InterruptedException {
+  public ReplicaStore.Destination make(ReplicaDisk disk) throws IOException, InterruptedException {
     StorageDefinition storage = storages.definition(disk.volume().storage());
-    if (!isAble(storage)) {
+    if (!supports(storage)) {
       throw new InvalidInput(
           "storage '" + storage.id() + "' on node '" + node + "' takes no replicas: see its type");
     }
@@ -57,15 +57,15 @@ public final class Replicas {
    *
    * @param known the replica so far; any other volume in the way is kept as a conflict copy
    */
-  public void apply(VmId guest, List<CopiedDisk> arrived, List<CopiedDisk> known)
+  public void apply(VmId guest, List<ReplicaDisk> arrived, List<ReplicaDisk> known)
       throws IOException, InterruptedException {
-    for (CopiedDisk disk : sent(arrived)) {
+    for (ReplicaDisk disk : sent(arrived)) {
       if (of(disk).replaces(disk) && !contains(known, disk.volume())) {
         keepAsConflict(disk.volume(), "it is in the way of a replica of VM " + guest);
       }
       of(disk).apply(guest, disk);
     }
-    for (CopiedDisk disk : known) {
+    for (ReplicaDisk disk : known) {
       if (!contains(arrived, disk.volume())) {
         free(guest, disk.volume());
       }
@@ -82,7 +82,7 @@ public final class Replicas {
   }
 
   /** Whether the disk's storage is defined and enabled on this node. */
-  public boolean isAvailable(CopiedDisk disk) throws IOException {
+  public boolean isAvailable(ReplicaDisk disk) throws IOException {
     return storages
         .config()
         .storage(disk.volume().storage())
@@ -91,9 +91,9 @@ public final class Replicas {
   }
 
   /** Those that are {@link #isAvailable}; a list of the caller's own. */
-  public List<CopiedDisk> available(List<CopiedDisk> disks) throws IOException {
-    List<CopiedDisk> available = new ArrayList<>();
-    for (CopiedDisk disk : disks) {
+  public List<ReplicaDisk> available(List<ReplicaDisk> disks) throws IOException {
+    List<ReplicaDisk> available = new ArrayList<>();
+    for (ReplicaDisk disk : disks) {
       if (isAvailable(disk)) {
         available.add(disk);
       }
@@ -106,16 +106,16 @@ public final class Replicas {
    *
    * @throws InvalidInput if one is the base of linked clones, or another guest uses it
    */
-  public void requireReplaceable(VmId guest, List<CopiedDisk> disks) throws IOException {
-    for (CopiedDisk disk : sent(disks)) {
+  public void requireReplaceable(VmId guest, List<ReplicaDisk> disks) throws IOException {
+    for (ReplicaDisk disk : sent(disks)) {
       storages.requireExclusive("overwrite", disk.volume(), guest);
     }
   }
 
   /** Those of a recovery point that is being applied which have their own names already. */
-  public List<CopiedDisk> placed(List<CopiedDisk> arrived) throws IOException {
-    List<CopiedDisk> placed = new ArrayList<>();
-    for (CopiedDisk disk : arrived) {
+  public List<ReplicaDisk> placed(List<ReplicaDisk> arrived) throws IOException {
+    List<ReplicaDisk> placed = new ArrayList<>();
+    for (ReplicaDisk disk : arrived) {
       if (!of(disk).replaces(disk)) {
         placed.add(disk);
       }
@@ -123,13 +123,13 @@ public final class Replicas {
     return placed;
   }
 
-  private static boolean contains(List<CopiedDisk> disks, VolumeId volume) {
+  private static boolean contains(List<ReplicaDisk> disks, VolumeId volume) {
     return disks.stream().anyMatch(disk -> disk.volume().equals(volume));
   }
 
   /** Those of a recovery point's disks for which data arrives. */
-  public static List<CopiedDisk> sent(List<CopiedDisk> disks) {
-    return disks.stream().filter(disk -> disk.basis() != Basis.SAME).toList();
+  public static List<ReplicaDisk> sent(List<ReplicaDisk> disks) {
+    return disks.stream().filter(disk -> disk.basis() != SyncBase.SAME).toList();
   }
 
   /**
@@ -151,12 +151,12 @@ public final class Replicas {
   }
 
   /** Removes what was arriving, but for these disks. */
-  public void drop(List<CopiedDisk> arriving, List<CopiedDisk> but)
+  public void drop(List<ReplicaDisk> arriving, List<ReplicaDisk> but)
       throws IOException, InterruptedException {
-    for (CopiedDisk disk : available(sent(arriving))) {
+    for (ReplicaDisk disk : available(sent(arriving))) {
       boolean kept =
           but.stream()
-              .anyMatch(one -> one.volume().equals(disk.volume()) && one.basis() == Basis.REST);
+              .anyMatch(one -> one.volume().equals(disk.volume()) && one.basis() == SyncBase.REST);
       if (!kept) {
         of(disk).drop(disk);
       }
@@ -164,14 +164,14 @@ public final class Replicas {
   }
 
   /** As {@link ReplicaStore#requireRoom}. */
-  public void requireRoom(List<CopiedDisk> arrived) throws IOException, InterruptedException {
-    for (CopiedDisk disk : sent(arrived)) {
+  public void requireRoom(List<ReplicaDisk> arrived) throws IOException, InterruptedException {
+    for (ReplicaDisk disk : sent(arrived)) {
       of(disk).requireRoom(disk);
     }
   }
 
   /** As {@link ReplicaStore#mark}. */
-  public void mark(CopiedDisk disk, String bitmap) throws IOException {
+  public void mark(ReplicaDisk disk, String bitmap) throws IOException {
     of(disk).mark(disk, bitmap);
   }
 }

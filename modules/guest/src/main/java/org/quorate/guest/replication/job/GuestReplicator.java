@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.quorate.guest.migration.MigrationOptions;
-import org.quorate.guest.replication.Point;
+import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.source.Replication;
 import org.quorate.model.Progress;
 import org.quorate.model.replication.ReplicationJob;
@@ -33,7 +33,7 @@ public final class GuestReplicator implements Replicator {
             job.bytesPerSecond(),
             MigrationOptions.network(datacenter.get(), "replication"),
             progress)
-        .map(Point::seconds);
+        .map(SyncPoint::seconds);
   }
 
   @Override

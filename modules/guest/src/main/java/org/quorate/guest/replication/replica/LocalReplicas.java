@@ -17,19 +17,19 @@ import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.CleanupNotes;
 import org.quorate.guest.migration.tls.TlsDirectory;
-import org.quorate.guest.replication.Basis;
-import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.Replica.Input;
 import org.quorate.guest.replication.Replica.Phase;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.files.ReplicaReceiver;
 import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.files.Replicas;
 import org.quorate.guest.replication.files.SourceTokens;
-import org.quorate.guest.replication.files.StillDisks;
-import org.quorate.guest.replication.nodes.Arrival;
-import org.quorate.guest.replication.nodes.CopiedDisk;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.files.StoppedDiskTracker;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
+import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -59,8 +59,8 @@ public final class LocalReplicas {
   private final GuestSettings settings;
   private final ConfigStore store;
   private final Replicas files;
-  private final ReplicaRecords holdings;
-  private final StillDisks still;
+  private final ReplicaRecords replicaRecords;
+  private final StoppedDiskTracker still;
   private final Storages storages;
   private final ReplicaTakeover takeover;
   private final ReplicaIntegrity integrity;
@@ -81,10 +81,11 @@ public final class LocalReplicas {
     this.settings = settings;
     this.store = store;
     this.files = new Replicas(storages, settings.node());
-    this.holdings = new ReplicaRecords(settings.replicas());
-    this.still = new StillDisks(settings.replicas());
+    this.replicaRecords = new ReplicaRecords(settings.replicas());
+    this.still = new StoppedDiskTracker(settings.replicas());
     this.storages = storages;
-    this.takeover = new ReplicaTakeover(settings.node(), store, storages, files, still, holdings);
+    this.takeover =
+        new ReplicaTakeover(settings.node(), store, storages, files, still, replicaRecords);
     this.integrity = new ReplicaIntegrity(settings, store, storages, files, still);
     this.notes = store.catalogs().notes();
   }
@@ -101,7 +102,7 @@ public final class LocalReplicas {
    *
    * @throws Refused if the last recovery point cannot be written into the replica
    */
-  public Holding holding(VmId guest) throws IOException, InterruptedException {
+  public ReplicaInventory holding(VmId guest) throws IOException, InterruptedException {
     ReentrantLock turn = turns.computeIfAbsent(guest, id -> new ReentrantLock());
     if (turn.tryLock()) { // else it is being written or checked right now
       try {
@@ -109,8 +110,9 @@ public final class LocalReplicas {
         verify(guest);
       } catch (InvalidInput cannotBeRenamed) { // it stays in the record, but must not be promised
         log.warn("VM {}: {}", guest, cannotBeRenamed.getMessage());
-        Holding kept = holdings.read(guest);
-        return new Holding(kept.job(), kept.replica(), intact(guest, kept), kept.arriving());
+        ReplicaInventory kept = replicaRecords.read(guest);
+        return new ReplicaInventory(
+            kept.job(), kept.replica(), intact(guest, kept), kept.arriving());
       } finally {
         turn.unlock();
       }
@@ -119,8 +121,8 @@ public final class LocalReplicas {
   }
 
   /** The record; a recovery point that has arrived is applied, again if that failed. */
-  private Holding applying(VmId guest) throws IOException {
-    Holding kept = holdings.read(guest);
+  private ReplicaInventory applying(VmId guest) throws IOException {
+    ReplicaInventory kept = replicaRecords.read(guest);
     if (kept.replica().phase() == Phase.COMPLETE) {
       String failure = losses.remove(guest);
       apply(guest, Optional.empty());
@@ -140,22 +142,23 @@ public final class LocalReplicas {
    * @throws InvalidInput if another guest uses one, so that it cannot be renamed
    */
   private void verify(VmId guest) throws IOException, InterruptedException {
-    Holding kept = holdings.read(guest);
-    List<CopiedDisk> intact = intact(guest, kept);
+    ReplicaInventory kept = replicaRecords.read(guest);
+    List<ReplicaDisk> intact = intact(guest, kept);
     if (intact.size() < kept.disks().size()) {
       drop(guest);
-      for (CopiedDisk disk : kept.disks()) {
+      for (ReplicaDisk disk : kept.disks()) {
         if (!intact.contains(disk) && files.isAvailable(disk)) {
           files.keepAsConflict(disk.volume(), "it was modified after the last sync");
         }
       }
-      Holding now = holdings.read(guest);
-      holdings.write(guest, new Holding(now.job(), now.replica(), intact, List.of()));
+      ReplicaInventory now = replicaRecords.read(guest);
+      replicaRecords.write(
+          guest, new ReplicaInventory(now.job(), now.replica(), intact, List.of()));
     }
   }
 
-  private List<CopiedDisk> intact(VmId guest, Holding kept) throws IOException {
-    Optional<Point> whole = kept.replica().whole();
+  private List<ReplicaDisk> intact(VmId guest, ReplicaInventory kept) throws IOException {
+    Optional<SyncPoint> whole = kept.replica().whole();
     if (whole.isEmpty() || kept.replica().phase() == Phase.COMPLETE) {
       return kept.disks();
     }
@@ -165,8 +168,8 @@ public final class LocalReplicas {
     }
     // The QEMU and the TPM of an incoming migration have the files open.
     boolean inUse = integrity.isInUse(guest);
-    List<CopiedDisk> intact = new ArrayList<>();
-    for (CopiedDisk disk : kept.disks()) {
+    List<ReplicaDisk> intact = new ArrayList<>();
+    for (ReplicaDisk disk : kept.disks()) {
       if (inUse || integrity.isIntact(guest, whole.get(), disk)) {
         intact.add(disk);
       } else {
@@ -183,7 +186,7 @@ public final class LocalReplicas {
       return;
     }
     if (notes.isObsolete(node, guest)) {
-      Replica replica = holdings.read(guest).replica();
+      Replica replica = replicaRecords.read(guest).replica();
       Optional<ReplicaCatalog> current = store.catalogs().read(guest);
       if (replica
           .whole()
@@ -196,7 +199,7 @@ public final class LocalReplicas {
     }
     Optional<CleanupNotes.Abandoned> abandoned = notes.abandoned(node, guest);
     if (abandoned.isPresent()) {
-      takeover.setAsideAbandoned(guest, abandoned.get(), holdings.read(guest));
+      takeover.setAsideAbandoned(guest, abandoned.get(), replicaRecords.read(guest));
       notes.clearAbandoned(node, guest);
     }
   }
@@ -220,7 +223,7 @@ public final class LocalReplicas {
    *
    * @param address this node's
    */
-  public Mirrors.Peer open(Arrival arrival, String address)
+  public Mirrors.Peer open(SyncRequest arrival, String address)
       throws IOException, InterruptedException {
     VmId guest = arrival.guest();
     ReentrantLock turn = turn(guest);
@@ -228,16 +231,17 @@ public final class LocalReplicas {
       requireLeft(arrival);
       SourceTokens.requireNone(storages, settings.node(), volumes(arrival.disks()));
       followNotes(guest);
-      Holding before = holdings.read(guest);
+      ReplicaInventory before = replicaRecords.read(guest);
       if (before.replica().phase() == Phase.COMPLETE) {
         throw new Refused("the last copy of VM " + guest + " is still being written: ask again");
       }
       files.requireReplaceable(guest, arrival.disks());
       endWriting(guest);
       Replica replica = before.replica().step(Input.OPEN, Optional.of(arrival.point()));
-      List<CopiedDisk> known = before.disks();
+      List<ReplicaDisk> known = before.disks();
       // Before anything is written: what rested is nothing any more should this node crash.
-      holdings.write(guest, new Holding(arrival.job(), replica, known, arrival.disks()));
+      replicaRecords.write(
+          guest, new ReplicaInventory(arrival.job(), replica, known, arrival.disks()));
       files.drop(before.arriving(), arrival.disks());
       return listen(arrival, address);
     } finally {
@@ -245,7 +249,7 @@ public final class LocalReplicas {
     }
   }
 
-  private void requireLeft(Arrival arrival) throws IOException {
+  private void requireLeft(SyncRequest arrival) throws IOException {
     VmId guest = arrival.guest();
     boolean theirs =
         !arrival.source().equals(settings.node())
@@ -255,11 +259,11 @@ public final class LocalReplicas {
     }
   }
 
-  private static List<VolumeId> volumes(List<CopiedDisk> disks) {
-    return disks.stream().map(CopiedDisk::volume).toList();
+  private static List<VolumeId> volumes(List<ReplicaDisk> disks) {
+    return disks.stream().map(ReplicaDisk::volume).toList();
   }
 
-  private Mirrors.Peer listen(Arrival arrival, String address)
+  private Mirrors.Peer listen(SyncRequest arrival, String address)
       throws IOException, InterruptedException {
     ReplicaReceiver receiver = new ReplicaReceiver(settings.run());
     open.put(arrival.guest(), receiver);
@@ -268,7 +272,7 @@ public final class LocalReplicas {
         TlsDirectory.of(settings.run(), settings.nodes(), settings.node())) {
       int port = receiver.listen(address, identity);
       for (int i = 0; i < arrival.disks().size(); i++) {
-        if (arrival.disks().get(i).basis() != Basis.SAME) {
+        if (arrival.disks().get(i).basis() != SyncBase.SAME) {
           receiver.export(i, files.make(arrival.disks().get(i)));
         }
       }
@@ -290,7 +294,7 @@ public final class LocalReplicas {
   }
 
   /** Ends it, with proof that all that was written is durable. */
-  private boolean close(VmId guest, List<CopiedDisk> arriving)
+  private boolean close(VmId guest, List<ReplicaDisk> arriving)
       throws IOException, InterruptedException {
     ReplicaReceiver receiver = open.get(guest);
     if (receiver == null) {
@@ -304,31 +308,31 @@ public final class LocalReplicas {
 
   private void drop(VmId guest) throws IOException, InterruptedException {
     endWriting(guest);
-    Holding kept = holdings.read(guest);
+    ReplicaInventory kept = replicaRecords.read(guest);
     if (kept.replica().phase() != Phase.COMPLETE) {
       files.drop(kept.arriving(), List.of());
       note(guest, kept.with(kept.replica().step(Input.DROP, Optional.empty())));
     }
   }
 
-  private void note(VmId guest, Holding kept) throws IOException {
+  private void note(VmId guest, ReplicaInventory kept) throws IOException {
     if (kept.replica().equals(Replica.NONE)) {
-      holdings.remove(guest);
+      replicaRecords.remove(guest);
     } else {
-      holdings.write(guest, kept);
+      replicaRecords.write(guest, kept);
     }
   }
 
-  private static boolean isWriting(Holding kept, Point point) {
+  private static boolean isWriting(ReplicaInventory kept, SyncPoint point) {
     Replica replica = kept.replica();
     return replica.phase() == Phase.WRITING && replica.arriving().equals(Optional.of(point));
   }
 
   /** Keeps what arrived for a source that broke off. */
-  public void keep(VmId guest, Point point) throws IOException, InterruptedException {
+  public void keep(VmId guest, SyncPoint point) throws IOException, InterruptedException {
     ReentrantLock turn = turn(guest);
     try {
-      Holding kept = holdings.read(guest);
+      ReplicaInventory kept = replicaRecords.read(guest);
       if (isWriting(kept, point)) {
         boolean closed = false;
         try {
@@ -348,8 +352,8 @@ public final class LocalReplicas {
   }
 
   /** Everything has arrived: writes it into the replica, in the background. */
-  public Holding complete(VmId guest, Point point) throws IOException {
-    Holding kept = applying(guest);
+  public ReplicaInventory complete(VmId guest, SyncPoint point) throws IOException {
+    ReplicaInventory kept = applying(guest);
     if (isWriting(kept, point)) {
       apply(guest, Optional.of(point));
     } else if (!kept.replica().has(point)) {
@@ -359,7 +363,7 @@ public final class LocalReplicas {
     return kept;
   }
 
-  private void apply(VmId guest, Optional<Point> sent) {
+  private void apply(VmId guest, Optional<SyncPoint> sent) {
     if (completing.add(guest)) {
       Thread.ofPlatform()
           .daemon()
@@ -385,8 +389,9 @@ public final class LocalReplicas {
   /**
    * @param sent the point of which its source said that all is sent; another may be arriving by now
    */
-  private void applyNow(VmId guest, Optional<Point> sent) throws IOException, InterruptedException {
-    Holding kept = holdings.read(guest);
+  private void applyNow(VmId guest, Optional<SyncPoint> sent)
+      throws IOException, InterruptedException {
+    ReplicaInventory kept = replicaRecords.read(guest);
     if (sent.isPresent() && isWriting(kept, sent.get())) {
       boolean closed = false;
       try {
@@ -401,7 +406,7 @@ public final class LocalReplicas {
       }
       takeover.keepIfDiverged(guest, kept);
       kept = kept.with(kept.replica().step(Input.COMPLETE, Optional.empty()));
-      holdings.write(guest, kept);
+      replicaRecords.write(guest, kept);
     }
     if (kept.replica().phase() == Phase.COMPLETE) {
       files.apply(guest, kept.arriving(), kept.disks());
@@ -410,7 +415,8 @@ public final class LocalReplicas {
         storages.deleteForeignReplicationSnapshots(volume);
       }
       integrity.noteFiles(guest, replica.whole().orElseThrow(), kept.arriving());
-      holdings.write(guest, new Holding(kept.job(), replica, kept.arriving(), List.of()));
+      replicaRecords.write(
+          guest, new ReplicaInventory(kept.job(), replica, kept.arriving(), List.of()));
       losses.remove(guest);
     }
   }
@@ -432,9 +438,9 @@ public final class LocalReplicas {
 
   private void free(VmId guest) throws IOException, InterruptedException {
     endWriting(guest);
-    Holding kept = holdings.read(guest);
-    List<CopiedDisk> arriving = files.available(kept.arriving());
-    List<CopiedDisk> disks = files.available(kept.disks());
+    ReplicaInventory kept = replicaRecords.read(guest);
+    List<ReplicaDisk> arriving = files.available(kept.arriving());
+    List<ReplicaDisk> disks = files.available(kept.disks());
     if (kept.replica().phase() == Phase.COMPLETE) {
       disks.addAll(files.placed(arriving));
     }
@@ -443,7 +449,7 @@ public final class LocalReplicas {
     for (VolumeId volume : volumes(disks)) {
       files.free(guest, volume);
     }
-    holdings.remove(guest);
+    replicaRecords.remove(guest);
     still.forget(guest);
   }
 
@@ -452,13 +458,13 @@ public final class LocalReplicas {
    * replica becomes its disks, as they were at the last complete recovery point.
    */
   public void takeOver(VmId guest) throws IOException, InterruptedException {
-    if (!holdings.has(guest) && !notes.exist(settings.node(), guest)) {
+    if (!replicaRecords.has(guest) && !notes.exist(settings.node(), guest)) {
       return;
     }
     ReentrantLock turn = turn(guest);
     try {
       followNotes(guest);
-      if (!holdings.has(guest)) {
+      if (!replicaRecords.has(guest)) {
         return;
       }
       Optional<VmConfig> config = store.read(guest);
@@ -466,16 +472,16 @@ public final class LocalReplicas {
         verify(guest); // a disk that is allocated next may get the name of one that is gone
         return;
       }
-      if (holdings.read(guest).replica().phase() == Phase.COMPLETE) {
+      if (replicaRecords.read(guest).replica().phase() == Phase.COMPLETE) {
         applyNow(guest, Optional.empty());
       } else {
         drop(guest);
       }
       verify(guest);
-      Holding kept = holdings.read(guest);
-      Optional<Point> whole = kept.replica().whole();
+      ReplicaInventory kept = replicaRecords.read(guest);
+      Optional<SyncPoint> whole = kept.replica().whole();
       if (whole.isEmpty()) {
-        holdings.remove(guest);
+        replicaRecords.remove(guest);
       } else {
         takeover.takeOver(guest, config.get(), kept, whole.get());
       }
@@ -485,7 +491,7 @@ public final class LocalReplicas {
   }
 
   /** What is remembered of raw disks while their guest does not run. */
-  public StillDisks still() {
+  public StoppedDiskTracker still() {
     return still;
   }
 
@@ -494,13 +500,13 @@ public final class LocalReplicas {
    *
    * @return false if the guest's new node was faster and is sending a full copy
    */
-  public boolean leave(VmId guest, Holding as) throws IOException {
+  public boolean leave(VmId guest, ReplicaInventory as) throws IOException {
     ReentrantLock turn = turn(guest);
     try {
-      if (holdings.has(guest)) {
+      if (replicaRecords.has(guest)) {
         return false;
       }
-      holdings.write(guest, as);
+      replicaRecords.write(guest, as);
       integrity.noteFiles(guest, as.replica().whole().orElseThrow(), as.disks());
       return true;
     } finally {
@@ -510,14 +516,14 @@ public final class LocalReplicas {
 
   /** Whether this node has a replica of the guest, or what arrives of it. */
   public boolean has(VmId guest) {
-    return holdings.has(guest);
+    return replicaRecords.has(guest);
   }
 
   /** The replicas that were being updated. Call when the daemon starts. */
   public List<Operation> detect() throws IOException {
     List<Operation> updates = new ArrayList<>();
-    for (VmId guest : holdings.all()) {
-      switch (holdings.read(guest).replica().phase()) {
+    for (VmId guest : replicaRecords.all()) {
+      switch (replicaRecords.read(guest).replica().phase()) {
         case WRITING -> updates.add(KIND.of(guest.toString()));
         case COMPLETE -> updates.add(KIND.of(guest.toString()).inPhase("complete"));
         case NOTHING, RESTING -> {}
@@ -535,7 +541,7 @@ public final class LocalReplicas {
     VmId guest = VmId.parse(operation.subject());
     ReentrantLock turn = turn(guest);
     try {
-      Phase phase = holdings.read(guest).replica().phase();
+      Phase phase = replicaRecords.read(guest).replica().phase();
       if (phase == Phase.WRITING && !open.containsKey(guest)) { // else a new sync has begun
         drop(guest);
       } else if (phase == Phase.COMPLETE) {

@@ -9,10 +9,10 @@ import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
-import org.quorate.guest.replication.Point;
+import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.files.Replicas;
-import org.quorate.guest.replication.files.StillDisks;
-import org.quorate.guest.replication.nodes.CopiedDisk;
+import org.quorate.guest.replication.files.StoppedDiskTracker;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -25,19 +25,19 @@ record ReplicaIntegrity(
     ConfigStore store,
     Storages storages,
     Replicas files,
-    StillDisks still) {
+    StoppedDiskTracker still) {
   /** Whether the QEMU of an incoming migration, or of the guest itself, runs here. */
   boolean isInUse(VmId guest) throws IOException {
     return QemuProcess.find(new RunFiles(settings.run().toString()), guest).isPresent();
   }
 
   /** Whether the volume still exists, is large enough and, if a file, was not written to. */
-  boolean isIntact(VmId guest, Point whole, CopiedDisk disk) throws IOException {
+  boolean isIntact(VmId guest, SyncPoint whole, ReplicaDisk disk) throws IOException {
     VolumeId volume = disk.volume();
     if (!files.isAvailable(disk)) {
       return storages.config().storage(volume.storage()).isPresent(); // disabled, not lost
     }
-    Optional<Path> file = Optional.of(storages.path(volume)).filter(StillDisks::isAble);
+    Optional<Path> file = Optional.of(storages.path(volume)).filter(StoppedDiskTracker::supports);
     boolean unchanged =
         !(file.isPresent() && still.isModified(guest, whole, volume, file.get()))
             && storages
@@ -60,10 +60,10 @@ record ReplicaIntegrity(
   }
 
   /** Remembers the files' modification times, by which later writes to them are noticed. */
-  void noteFiles(VmId guest, Point point, List<CopiedDisk> disks) throws IOException {
-    for (CopiedDisk disk : disks) {
+  void noteFiles(VmId guest, SyncPoint point, List<ReplicaDisk> disks) throws IOException {
+    for (ReplicaDisk disk : disks) {
       VolumeId volume = disk.volume();
-      if (StillDisks.isAble(storages.path(volume))) {
+      if (StoppedDiskTracker.supports(storages.path(volume))) {
         still.note(guest, point, volume, storages.path(volume));
       }
     }

@@ -18,14 +18,14 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.CleanupNotes;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.lifecycle.Hibernation;
-import org.quorate.guest.replication.Basis;
-import org.quorate.guest.replication.Point;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.files.ReplicaNames;
 import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.files.Replicas;
-import org.quorate.guest.replication.files.StillDisks;
-import org.quorate.guest.replication.nodes.CopiedDisk;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.files.StoppedDiskTracker;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.snapshot.LostSnapshots;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.InvalidInput;
@@ -50,8 +50,8 @@ record ReplicaTakeover(
     ConfigStore store,
     Storages storages,
     Replicas files,
-    StillDisks still,
-    ReplicaRecords holdings) {
+    StoppedDiskTracker still,
+    ReplicaRecords replicaRecords) {
   private static final Logger log = LoggerFactory.getLogger(ReplicaTakeover.class);
 
   /**
@@ -60,7 +60,7 @@ record ReplicaTakeover(
    * repeated until it has removed the replica's record. If the guest cannot start here for lack of
    * a disk, the replica stays one, and the disks on the failed node keep their names.
    */
-  void takeOver(VmId guest, VmConfig config, Holding kept, Point whole)
+  void takeOver(VmId guest, VmConfig config, ReplicaInventory kept, SyncPoint whole)
       throws IOException, InterruptedException {
     ReplicaCatalogs catalogs = store.catalogs();
     LocalDisks disks = catalogs.lookup().disks(config.text());
@@ -72,7 +72,7 @@ record ReplicaTakeover(
     boolean sameGuest = listed.isPresent() || migrated || whole.seconds() >= disks.createdSeconds();
     // After a cancelled migration the guest never left, and has written since the point.
     boolean arrived = !catalog.owner().equals(Optional.of(node));
-    for (CopiedDisk disk : kept.disks()) {
+    for (ReplicaDisk disk : kept.disks()) {
       String volume = disk.volume().toString();
       boolean replaced =
           disks.disk(volume).isPresent()
@@ -82,14 +82,14 @@ record ReplicaTakeover(
       }
     }
     if (!sameGuest) {
-      holdings.remove(guest);
+      replicaRecords.remove(guest);
       return;
     }
     if (!migrated && arrived && lacksDisk(guest, disks, listed)) {
       return;
     }
-    List<CopiedDisk> continued = new ArrayList<>();
-    for (CopiedDisk disk : kept.disks()) {
+    List<ReplicaDisk> continued = new ArrayList<>();
+    for (ReplicaDisk disk : kept.disks()) {
       String volume = disk.volume().toString();
       if (disks.disk(volume).isEmpty()) {
         // It may have been moved or reassigned, and this may be its only copy now.
@@ -115,9 +115,9 @@ record ReplicaTakeover(
     var unused =
         catalogs.change(
             guest, now -> now.resumedFrom(node, sequence, whole.seconds()).ownedBy(node));
-    holdings.remove(guest);
+    replicaRecords.remove(guest);
     // Last, because it writes to the files: a repeated takeover would find them modified.
-    for (CopiedDisk disk : continued) {
+    for (ReplicaDisk disk : continued) {
       String identity = Objects.requireNonNull(catalog.disks().get(disk.volume().toString()));
       trackChanges(guest, kept.job(), whole, identity, disk);
     }
@@ -155,14 +155,15 @@ record ReplicaTakeover(
   }
 
   /** From now on, so that a sync back to the former node can be incremental. */
-  private void trackChanges(VmId guest, int job, Point whole, String identity, CopiedDisk disk) {
+  private void trackChanges(
+      VmId guest, int job, SyncPoint whole, String identity, ReplicaDisk disk) {
     if (disk.volume().isBase()) {
       return;
     }
     try {
-      files.mark(disk, Basis.since(job, whole.forDisk(identity)));
+      files.mark(disk, SyncBase.since(job, whole.forDisk(identity)));
       Path path = storages.path(disk.volume());
-      if (disk.format() == DiskFormat.RAW && StillDisks.isAble(path)) {
+      if (disk.format() == DiskFormat.RAW && StoppedDiskTracker.supports(path)) {
         still.note(guest, whole, disk.volume(), path);
       }
     } catch (IOException | InvalidInput no) {
@@ -232,7 +233,7 @@ record ReplicaTakeover(
    *
    * @param kept this node's replica of the guest, which is left alone
    */
-  void setAsideAbandoned(VmId guest, CleanupNotes.Abandoned abandoned, Holding kept)
+  void setAsideAbandoned(VmId guest, CleanupNotes.Abandoned abandoned, ReplicaInventory kept)
       throws IOException {
     ReplicaCatalogs catalogs = store.catalogs();
     boolean movedBack =
@@ -296,15 +297,15 @@ record ReplicaTakeover(
   }
 
   /** A replica that is newer than the point from which its guest went on is never overwritten. */
-  void keepIfDiverged(VmId guest, Holding kept) throws IOException {
+  void keepIfDiverged(VmId guest, ReplicaInventory kept) throws IOException {
     Optional<ReplicaCatalog> catalog = store.catalogs().read(guest);
-    Optional<Point> whole = kept.replica().whole();
+    Optional<SyncPoint> whole = kept.replica().whole();
     if (catalog.isEmpty() || whole.isEmpty()) {
       return;
     }
     String id = catalog.get().listedId(node, whole.get().id(), whole.get().seconds());
     if (catalog.get().point(node, id).filter(RecoveryPoint::diverged).isPresent()) {
-      for (VolumeId volume : kept.disks().stream().map(CopiedDisk::volume).toList()) {
+      for (VolumeId volume : kept.disks().stream().map(ReplicaDisk::volume).toList()) {
         if (!volume.isBase()) {
           files.keepAsConflict(volume, "VM " + guest + " failed over to an older replica");
         }

@@ -12,15 +12,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Bitmaps;
+import org.quorate.guest.blocks.DiskTransfer;
 import org.quorate.guest.blocks.Mirrors;
-import org.quorate.guest.blocks.SentDisk;
 import org.quorate.guest.qmp.QmpException;
-import org.quorate.guest.replication.Basis;
-import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
-import org.quorate.guest.replication.files.StillDisks;
-import org.quorate.guest.replication.nodes.CopiedDisk;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.SyncPoint;
+import org.quorate.guest.replication.files.StoppedDiskTracker;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.replication.source.ReplicatedDisks.Disk;
 import org.quorate.guest.volume.PointInTimeDisks;
@@ -45,7 +45,7 @@ final class DiskSync {
   private final StoredChanges stored;
 
   /** What the transfer starts from; set by {@link #plan}. */
-  private Basis basis = Basis.NOTHING;
+  private SyncBase basis = SyncBase.NOTHING;
 
   /** Marks what is to be sent; empty for all of the disk. Set by {@link #plan}. */
   private Optional<String> bitmap = Optional.empty();
@@ -57,7 +57,7 @@ final class DiskSync {
   private boolean persistent;
 
   /** Set by {@link #prepareTransfer}. */
-  private @Nullable SentDisk transfer;
+  private @Nullable DiskTransfer transfer;
 
   /**
    * @param idle whether no QEMU has the disk open
@@ -67,7 +67,7 @@ final class DiskSync {
       GuestSettings settings,
       Storages storages,
       LocalReplicas replicas,
-      Replication.Wish wish,
+      Replication.Request request,
       Disk disk,
       PointInTimeDisks open,
       boolean idle,
@@ -76,8 +76,8 @@ final class DiskSync {
     this.storages = storages;
     this.replicas = replicas;
 
-    this.vmid = wish.guest();
-    this.job = wish.job();
+    this.vmid = request.guest();
+    this.job = request.job();
     this.disk = disk;
     this.open = open;
     this.idle = idle;
@@ -93,9 +93,9 @@ final class DiskSync {
     return bitmap;
   }
 
-  CopiedDisk copy() {
+  ReplicaDisk copy() {
     Volume volume = disk.volume();
-    return new CopiedDisk(volume.id().own(), volume.format(), volume.size().bytes(), basis);
+    return new ReplicaDisk(volume.id().own(), volume.format(), volume.size().bytes(), basis);
   }
 
   /**
@@ -104,13 +104,13 @@ final class DiskSync {
    * @param catalog says which disks the target's points are of
    * @param settled whether nothing can have opened an idle disk since the target's replica was made
    */
-  void plan(Holding there, ReplicaCatalog catalog, NodeName target, boolean settled)
+  void plan(ReplicaInventory there, ReplicaCatalog catalog, NodeName target, boolean settled)
       throws IOException, InterruptedException {
     persistent = disk.volume().format() == DiskFormat.QCOW2 && !open.isReadOnly(disk);
     Replica replica = there.replica();
     long bytes = disk.volume().size().bytes();
     boolean base = disk.volume().id().isBase();
-    Predicate<Point> ofThisDisk =
+    Predicate<SyncPoint> ofThisDisk =
         point ->
             catalog
                 .point(target, point.id())
@@ -124,25 +124,25 @@ final class DiskSync {
         replica.arriving().filter(ofThisDisk).isPresent()
             && among(there.arriving()).filter(old -> old.bytes() == bytes).isPresent();
     if (held && base) {
-      basis = Basis.SAME;
+      basis = SyncBase.SAME;
     } else if (held && settled && idle) {
-      basis = Basis.REPLICA;
+      basis = SyncBase.REPLICA;
       unchanged = true;
     } else if (!disk.seen()) {
-      basis = held ? Basis.REPLICA : Basis.NOTHING;
+      basis = held ? SyncBase.REPLICA : SyncBase.NOTHING;
     } else {
       Replica named = replica.forDisk(identity);
       Set<String> reliable = reliableBitmaps(named);
-      reliable.removeIf(name -> !(name.startsWith(Basis.LACKING) ? resumable : held));
-      basis = Basis.of(job, named, reliable);
+      reliable.removeIf(name -> !(name.startsWith(SyncBase.LACKING) ? resumable : held));
+      basis = SyncBase.of(job, named, reliable);
       bitmap = basis.bitmap(job, named);
-      unchanged = basis == Basis.NOTHING && held && isUnchanged(replica.whole().orElseThrow());
-      basis = unchanged ? Basis.REPLICA : basis;
+      unchanged = basis == SyncBase.NOTHING && held && isUnchanged(replica.whole().orElseThrow());
+      basis = unchanged ? SyncBase.REPLICA : basis;
     }
   }
 
-  private Optional<CopiedDisk> among(List<CopiedDisk> disks) {
-    CopiedDisk now = copy();
+  private Optional<ReplicaDisk> among(List<ReplicaDisk> disks) {
+    ReplicaDisk now = copy();
     return disks.stream()
         .filter(old -> old.volume().equals(now.volume()) && old.format() == now.format())
         .findFirst();
@@ -153,8 +153,8 @@ final class DiskSync {
     String own = open.own(disk);
     stored.recall(there, open.blocks(disk), own);
     Set<String> reliable = new HashSet<>(bitmaps.of(own, true));
-    Set<String> useless = Basis.useless(job, there, reliable);
-    useless.addAll(bitmaps.of(own, false).stream().filter(Basis::isOurs).toList());
+    Set<String> useless = SyncBase.useless(job, there, reliable);
+    useless.addAll(bitmaps.of(own, false).stream().filter(SyncBase::isOurs).toList());
     for (String name : useless) {
       bitmaps.remove(own, name);
     }
@@ -168,22 +168,22 @@ final class DiskSync {
 
   /** Whether only its file's modification time tells that it has not changed. */
   private boolean isStill() throws IOException {
-    return disk.seen() && idle && !persistent && StillDisks.isAble(path());
+    return disk.seen() && idle && !persistent && StoppedDiskTracker.supports(path());
   }
 
-  private boolean isUnchanged(Point since) throws IOException {
+  private boolean isUnchanged(SyncPoint since) throws IOException {
     return isStill() && replicas.still().isSame(vmid, since, copy().volume(), path());
   }
 
   /** Has the storage track changes; call before the point is taken. */
-  void markOnStorage(Point point) throws IOException {
-    if (disk.seen() && basis != Basis.SAME) {
+  void markOnStorage(SyncPoint point) throws IOException {
+    if (disk.seen() && basis != SyncBase.SAME) {
       stored.mark(point.forDisk(identity));
     }
   }
 
   /** Tracks changes from the point on; call while it is being taken. */
-  void mark(Point point) throws IOException, InterruptedException {
+  void mark(SyncPoint point) throws IOException, InterruptedException {
     if (isStill()) {
       replicas.still().note(vmid, point, copy().volume(), path());
     }
@@ -201,16 +201,16 @@ final class DiskSync {
     }
   }
 
-  private String since(Point point) {
-    return Basis.since(job, point.forDisk(identity));
+  private String since(SyncPoint point) {
+    return SyncBase.since(job, point.forDisk(identity));
   }
 
   /** Call after the point was taken. */
   void prepareTransfer() throws IOException, InterruptedException {
-    if (basis == Basis.SAME) {
+    if (basis == SyncBase.SAME) {
       return;
     }
-    SentDisk sent = new SentDisk(open.blocks(disk), open.shown(disk));
+    DiskTransfer sent = new DiskTransfer(open.blocks(disk), open.shown(disk));
     if (unchanged) {
       sent.prepareNothing();
     } else {
@@ -219,7 +219,7 @@ final class DiskSync {
     transfer = sent;
   }
 
-  /** As {@link SentDisk#send}. */
+  /** As {@link DiskTransfer#send}. */
   void send(
       Mirrors.Peer peer,
       String export,
@@ -237,9 +237,9 @@ final class DiskSync {
   }
 
   /** Records what an interrupted transfer left out, so that the next round resumes it. */
-  void keep(Point point) throws IOException, InterruptedException {
+  void keep(SyncPoint point) throws IOException, InterruptedException {
     if (transfer != null && disk.seen()) {
-      String lacking = Basis.lacking(job, point.forDisk(identity));
+      String lacking = SyncBase.lacking(job, point.forDisk(identity));
       var known = transfer.keep(open.own(disk), lacking, since(point), persistent);
     }
   }

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.migration.MigrationOptions;
-import org.quorate.guest.process.Polling;
-import org.quorate.guest.replication.Point;
+import org.quorate.guest.process.PollBackoff;
 import org.quorate.guest.replication.Replica;
-import org.quorate.guest.replication.Round;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.SyncPoint;
+import org.quorate.guest.replication.SyncRound;
 import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -37,21 +37,21 @@ public final class ReplicaHandOver {
   private final VmId vmid;
   private final NodeName target;
   private final Supplier<ReplicaHost> way;
-  private final MigrationOptions terms;
+  private final MigrationOptions options;
   private final Progress progress;
 
   /** The last round, prepared while the guest runs; null when there is none. */
   private @Nullable ReplicaSource prepared;
 
   /** What this node's disks are once the guest has left; set by {@link #finish}. */
-  private @Nullable Holding left;
+  private @Nullable ReplicaInventory left;
 
   private ReplicaHandOver(
       Factory factory,
       VmId vmid,
       NodeName target,
       Supplier<ReplicaHost> way,
-      MigrationOptions terms,
+      MigrationOptions options,
       Progress progress) {
     this.settings = factory.settings;
     this.store = factory.store;
@@ -61,7 +61,7 @@ public final class ReplicaHandOver {
     this.vmid = vmid;
     this.target = target;
     this.way = way;
-    this.terms = terms;
+    this.options = options;
     this.progress = progress;
   }
 
@@ -124,7 +124,7 @@ public final class ReplicaHandOver {
     prepared = null;
     ReplicaSource last = run(ready == null ? source(alive, true, open) : ready);
     awaitApplied(last.point(), alive);
-    left = new Holding(job(), shows(last.point()), last.copied(), List.of());
+    left = new ReplicaInventory(job(), shows(last.point()), last.copied(), List.of());
     var unused = store.catalogs().change(vmid, now -> now.leaving(settings.node(), target));
   }
 
@@ -135,13 +135,13 @@ public final class ReplicaHandOver {
    * @return false if there was no last sync
    */
   public boolean keepAsReplica() throws IOException {
-    Holding record = left;
+    ReplicaInventory record = left;
     return record != null && replicas.leave(vmid, record);
   }
 
-  private void awaitApplied(Point point, BooleanSupplier alive)
+  private void awaitApplied(SyncPoint point, BooleanSupplier alive)
       throws IOException, InterruptedException {
-    Polling polling = new Polling(PAUSE);
+    PollBackoff polling = new PollBackoff(PAUSE);
     while (!way.get().complete(vmid, point).replica().equals(shows(point))) {
       if (!alive.getAsBoolean()) {
         throw new IOException("node '" + target + "' did not confirm the last changes");
@@ -155,29 +155,29 @@ public final class ReplicaHandOver {
         .orElseThrow(() -> new Refused("the replication job of VM " + vmid + " was removed"));
   }
 
-  private static Replica shows(Point point) {
+  private static Replica shows(SyncPoint point) {
     return new Replica(Optional.of(point), Optional.empty(), Replica.Phase.NOTHING);
   }
 
   private ReplicaSource source(BooleanSupplier alive, boolean still, boolean inPlace)
       throws IOException {
-    Replication.Wish wish =
-        new Replication.Wish(
+    Replication.Request request =
+        new Replication.Request(
             vmid,
             target,
             job(),
-            terms.bytesPerSecond(),
-            terms.network(),
+            options.bytesPerSecond(),
+            options.network(),
             alive,
             true,
             still,
             inPlace);
-    return replicaSourceFactory.create(wish, way.get(), () -> {}, progress);
+    return replicaSourceFactory.create(request, way.get(), () -> {}, progress);
   }
 
   private static ReplicaSource run(ReplicaSource source) throws IOException, InterruptedException {
-    Round end = source.run();
-    if (end.stage() != Round.Stage.WHOLE) {
+    SyncRound end = source.run();
+    if (end.stage() != SyncRound.Stage.WHOLE) {
       throw new IOException("the VM's replica is not up to date: " + end.reason());
     }
     return source;
@@ -193,9 +193,9 @@ public final class ReplicaHandOver {
         VmId vmid,
         NodeName target,
         Supplier<ReplicaHost> way,
-        MigrationOptions terms,
+        MigrationOptions options,
         Progress progress) {
-      return new ReplicaHandOver(this, vmid, target, way, terms, progress);
+      return new ReplicaHandOver(this, vmid, target, way, options, progress);
     }
   }
 }

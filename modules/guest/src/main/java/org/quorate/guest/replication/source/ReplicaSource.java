@@ -21,18 +21,18 @@ import org.quorate.guest.LockWaiters;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.files.ReplicaCatalogs;
-import org.quorate.guest.process.Polling;
-import org.quorate.guest.replication.Basis;
-import org.quorate.guest.replication.Point;
+import org.quorate.guest.process.PollBackoff;
 import org.quorate.guest.replication.Replica;
-import org.quorate.guest.replication.Round;
-import org.quorate.guest.replication.Round.Answer;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.SyncPoint;
+import org.quorate.guest.replication.SyncRound;
+import org.quorate.guest.replication.SyncRound.Answer;
 import org.quorate.guest.replication.files.ReplicaReceiver;
 import org.quorate.guest.replication.files.SourceTokens;
-import org.quorate.guest.replication.nodes.Arrival;
-import org.quorate.guest.replication.nodes.CopiedDisk;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
+import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.replication.replica.IncompleteFailover;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.replication.source.ReplicatedDisks.Disk;
@@ -54,7 +54,7 @@ import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
 
 /**
- * One round of a guest's replication, its source: carries out what {@link Round} decides. The
+ * One round of a guest's replication, its source: carries out what {@link SyncRound} decides. The
  * guest's lock is held while its disks are open here; whoever waits for it gets it soon.
  */
 public final class ReplicaSource {
@@ -70,7 +70,7 @@ public final class ReplicaSource {
   private final QemuProcesses processes;
   private final GuestFreeze guestFreeze;
   private final PointInTimeDisks.Factory pointInTimeDisksFactory;
-  private final Replication.Wish wish;
+  private final Replication.Request request;
   private final VmId vmid;
   private final ReplicaHost host;
   private final Progress progress;
@@ -84,19 +84,19 @@ public final class ReplicaSource {
   /** Set when the disks are opened. */
   private List<DiskSync> disks = List.of();
 
-  private Holding there = Holding.NONE;
-  private Point point = new Point("0000000000000000", 0);
+  private ReplicaInventory there = ReplicaInventory.NONE;
+  private SyncPoint point = new SyncPoint("0000000000000000", 0);
   private Mirrors.@Nullable Peer peer;
 
   /** The wait for the other node; each stage has a new one. */
-  private Polling polling = new Polling(PAUSE);
+  private PollBackoff polling = new PollBackoff(PAUSE);
 
   /**
    * @param lock of the guest
    */
   private ReplicaSource(
       Factory factory,
-      Replication.Wish wish,
+      Replication.Request request,
       ReplicaHost host,
       GuestLocks.Held lock,
       Progress progress) {
@@ -109,20 +109,20 @@ public final class ReplicaSource {
     this.guestFreeze = factory.guestFreeze;
     this.pointInTimeDisksFactory = factory.pointInTimeDisksFactory;
 
-    this.wish = wish;
-    this.vmid = wish.guest();
+    this.request = request;
+    this.vmid = request.guest();
     this.host = host;
     this.lock = lock;
     this.progress = progress;
   }
 
   /** The moment that the replica shows now. */
-  Point point() {
+  SyncPoint point() {
     return point;
   }
 
   /** The disks that it has. */
-  List<CopiedDisk> copied() {
+  List<ReplicaDisk> copied() {
     return disks.stream().map(DiskSync::copy).toList();
   }
 
@@ -138,8 +138,8 @@ public final class ReplicaSource {
   }
 
   /** Goes on until it is over. */
-  Round run() throws IOException, InterruptedException {
-    Round round = Round.begin(now());
+  SyncRound run() throws IOException, InterruptedException {
+    SyncRound round = SyncRound.begin(now());
     try {
       while (!round.over()) {
         Answer answer;
@@ -147,7 +147,8 @@ public final class ReplicaSource {
         try {
           answer = carryOut(round.stage());
         } catch (IOException | Refused | InvalidInput failed) {
-          boolean unknown = round.stage() == Round.Stage.COMMIT && failed instanceof IOException;
+          boolean unknown =
+              round.stage() == SyncRound.Stage.COMMIT && failed instanceof IOException;
           answer = unknown ? Answer.UNKNOWN : Answer.NOT_DONE;
           why = String.valueOf(failed.getMessage());
           if (unknown) {
@@ -155,7 +156,7 @@ public final class ReplicaSource {
           }
         }
         if (answer == Answer.DONE) {
-          polling = new Polling(PAUSE);
+          polling = new PollBackoff(PAUSE);
         }
         round = round.answered(answer, why, now());
       }
@@ -177,7 +178,7 @@ public final class ReplicaSource {
     }
   }
 
-  private Answer carryOut(Round.Stage stage) throws IOException, InterruptedException {
+  private Answer carryOut(SyncRound.Stage stage) throws IOException, InterruptedException {
     return switch (stage) {
       case ASK -> ask();
       case TAKE -> take();
@@ -205,7 +206,7 @@ public final class ReplicaSource {
   }
 
   private boolean isWanted() {
-    return !wish.migrating() && lockWaiters.isWanted(vmid);
+    return !request.migrating() && lockWaiters.isWanted(vmid);
   }
 
   private ReplicaCatalog change(UnaryOperator<ReplicaCatalog> change) throws IOException {
@@ -217,7 +218,7 @@ public final class ReplicaSource {
 
   /** From now on the replica counts only as far as its node still has it. */
   private void recordAnswer() throws IOException {
-    NodeName target = wish.target();
+    NodeName target = request.target();
     Set<String> present = volumes(there.disks());
     var unused =
         change(
@@ -236,7 +237,7 @@ public final class ReplicaSource {
             });
   }
 
-  private static Set<String> volumes(List<CopiedDisk> disks) {
+  private static Set<String> volumes(List<ReplicaDisk> disks) {
     return disks.stream().map(disk -> disk.volume().toString()).collect(Collectors.toSet());
   }
 
@@ -245,8 +246,8 @@ public final class ReplicaSource {
     if (replicas.has(vmid)) {
       throw new Refused(IncompleteFailover.advice(vmid));
     }
-    ReplicatedDisks wanted = ReplicatedDisks.of(storages, store.require(vmid), wish.target());
-    if (!wish.migrating() && !wanted.obstacles().isEmpty()) {
+    ReplicatedDisks wanted = ReplicatedDisks.of(storages, store.require(vmid), request.target());
+    if (!request.migrating() && !wanted.obstacles().isEmpty()) {
       throw new Refused(wanted.obstacles().getFirst());
     }
     NodeName node = settings.node();
@@ -255,11 +256,11 @@ public final class ReplicaSource {
         change(
             now -> now.identifying(volumes, ReplicaCatalogs::random).without(node).ownedBy(node));
     disks = openDisks(wanted, catalog);
-    point = Point.of(RANDOM.nextLong(), System.currentTimeMillis() / 1000);
+    point = SyncPoint.of(RANDOM.nextLong(), System.currentTimeMillis() / 1000);
     Map<String, Long> bytes = new HashMap<>();
     for (DiskSync disk : disks) {
-      disk.plan(there, catalog, wish.target(), wish.inPlace());
-      if (wish.inPlace() && disk.copy().basis() == Basis.NOTHING) {
+      disk.plan(there, catalog, request.target(), request.inPlace());
+      if (request.inPlace() && disk.copy().basis() == SyncBase.NOTHING) {
         throw new Refused(disk.key() + " is not on the other node yet");
       }
       disk.markOnStorage(point);
@@ -270,8 +271,10 @@ public final class ReplicaSource {
         .disks()
         .forEach(d -> bytes.computeIfPresent(d.volume(), (v, b) -> Math.max(b, d.bytes())));
     var listed =
-        change(now -> now.sending(wish.target(), wish.job(), point.id(), point.seconds(), bytes));
-    announce(new Arrival(vmid, settings.node(), wish.job(), point, copied()));
+        change(
+            now ->
+                now.sending(request.target(), request.job(), point.id(), point.seconds(), bytes));
+    announce(new SyncRequest(vmid, settings.node(), request.job(), point, copied()));
   }
 
   private List<DiskSync> openDisks(ReplicatedDisks wanted, ReplicaCatalog catalog)
@@ -304,7 +307,7 @@ public final class ReplicaSource {
       boolean attached = drives.contains(group.getFirst());
       PointInTimeDisks now =
           attached
-              ? pointInTimeDisksFactory.create(vmid, group, wish.still())
+              ? pointInTimeDisksFactory.create(vmid, group, request.still())
               : pointInTimeDisksFactory.detached(vmid, group);
       open.add(now);
       for (Disk disk : group) {
@@ -315,7 +318,7 @@ public final class ReplicaSource {
                 settings,
                 storages,
                 replicas,
-                wish,
+                request,
                 disk,
                 now,
                 stopped || !attached,
@@ -326,11 +329,11 @@ public final class ReplicaSource {
     return all;
   }
 
-  private void announce(Arrival arrival) throws IOException, InterruptedException {
-    List<VolumeId> volumes = arrival.disks().stream().map(CopiedDisk::volume).toList();
+  private void announce(SyncRequest arrival) throws IOException, InterruptedException {
+    List<VolumeId> volumes = arrival.disks().stream().map(ReplicaDisk::volume).toList();
     try (SourceTokens tokens = SourceTokens.place(storages, arrival.source(), volumes)) {
       FutureTask<Mirrors.Peer> listening =
-          new FutureTask<>(() -> host.open(arrival, wish.network()));
+          new FutureTask<>(() -> host.open(arrival, request.network()));
       Thread.ofVirtual().name("replica-open-" + vmid).start(listening);
       try {
         for (PointInTimeDisks group : open) {
@@ -349,7 +352,7 @@ public final class ReplicaSource {
     Map<String, String> bitmaps = new HashMap<>();
     disks.forEach(disk -> disk.bitmap().ifPresent(name -> bitmaps.put(disk.key(), name)));
     PointInTimeDisks first = open.getFirst(); // the others do not change
-    if (first.isRunning() && !wish.migrating()) {
+    if (first.isRunning() && !request.migrating()) {
       guestFreeze.during(
           vmid, store.require(vmid), progress, () -> first.take(this::mark, bitmaps));
     } else {
@@ -378,8 +381,8 @@ public final class ReplicaSource {
         disk.send(
             to,
             ReplicaReceiver.name(i),
-            wish.bytesPerSecond(),
-            () -> !isWanted() && wish.there().getAsBoolean(),
+            request.bytesPerSecond(),
+            () -> !isWanted() && request.there().getAsBoolean(),
             DiskCopy.percent(disk.key(), progress));
       } catch (IOException failed) {
         if (isWanted()) {
@@ -387,7 +390,7 @@ public final class ReplicaSource {
         }
         throw new IOException(
             "%s could not be copied to node '%s': %s"
-                .formatted(disk.key(), wish.target(), failed.getMessage()),
+                .formatted(disk.key(), request.target(), failed.getMessage()),
             failed);
       }
     }
@@ -396,7 +399,7 @@ public final class ReplicaSource {
   }
 
   private Answer commit() throws IOException, InterruptedException {
-    if (!wish.migrating()) {
+    if (!request.migrating()) {
       close();
     }
     if (!host.complete(vmid, point).replica().has(point)) {
@@ -409,8 +412,8 @@ public final class ReplicaSource {
             .change(
                 vmid,
                 now ->
-                    now.point(wish.target(), point.id()).isPresent()
-                        ? now.reported(wish.target(), Optional.of(point.id()), volumes(copied()))
+                    now.point(request.target(), point.id()).isPresent()
+                        ? now.reported(request.target(), Optional.of(point.id()), volumes(copied()))
                         : now);
     return Answer.DONE;
   }
@@ -439,8 +442,8 @@ public final class ReplicaSource {
       GuestFreeze guestFreeze,
       PointInTimeDisks.Factory pointInTimeDisksFactory) {
     public ReplicaSource create(
-        Replication.Wish wish, ReplicaHost host, GuestLocks.Held lock, Progress progress) {
-      return new ReplicaSource(this, wish, host, lock, progress);
+        Replication.Request request, ReplicaHost host, GuestLocks.Held lock, Progress progress) {
+      return new ReplicaSource(this, request, host, lock, progress);
     }
   }
 }

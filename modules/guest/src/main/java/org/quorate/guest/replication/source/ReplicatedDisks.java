@@ -97,7 +97,7 @@ public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacle
     if (storage.isEmpty()) {
       return Optional.of(storages.absence(id));
     }
-    return Replicas.isAble(storage.get())
+    return Replicas.supports(storage.get())
         ? storage.get().refusal(target)
         : Optional.of(
             "storage '%s' has type '%s', not a directory, thin LVM or ZFS"

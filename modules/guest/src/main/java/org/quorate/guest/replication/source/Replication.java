@@ -8,20 +8,20 @@ import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.GuestSettings;
-import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.BlockLayer;
+import org.quorate.guest.blocks.DiskTransfer;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.blocks.PointInTimeView;
-import org.quorate.guest.blocks.SentDisk;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.ReplicaCatalogs;
+import org.quorate.guest.migration.nodes.Cidr;
 import org.quorate.guest.migration.nodes.Cluster;
-import org.quorate.guest.migration.nodes.Network;
-import org.quorate.guest.replication.Point;
-import org.quorate.guest.replication.Round;
-import org.quorate.guest.replication.nodes.Arrival;
-import org.quorate.guest.replication.nodes.CopiedDisk;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.SyncPoint;
+import org.quorate.guest.replication.SyncRound;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
+import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.NodeName;
@@ -80,7 +80,7 @@ public final class Replication {
    * @param still whether the guest does nothing until the copy is made
    * @param inPlace whether the other node has the replica's files open, so that they must stay
    */
-  record Wish(
+  record Request(
       VmId guest,
       NodeName target,
       int job,
@@ -101,7 +101,7 @@ public final class Replication {
    *     copy will go on later
    * @throws IOException when it still shows an earlier one
    */
-  public Optional<Point> copy(
+  public Optional<SyncPoint> copy(
       VmId vmid,
       int job,
       NodeName target,
@@ -130,8 +130,8 @@ public final class Replication {
       progress.line("VM " + vmid + " is locked: the copy waits for that operation");
       return Optional.empty();
     }
-    Wish wish =
-        new Wish(
+    Request request =
+        new Request(
             vmid,
             target,
             job,
@@ -142,12 +142,12 @@ public final class Replication {
             false,
             false);
     ReplicaSource source =
-        replicaSourceFactory.create(wish, cluster.replicas(target), held, progress);
-    Round end = source.run();
-    if (end.stage() == Round.Stage.WHOLE) {
+        replicaSourceFactory.create(request, cluster.replicas(target), held, progress);
+    SyncRound end = source.run();
+    if (end.stage() == SyncRound.Stage.WHOLE) {
       // A node of an earlier release ignores the note; later it would apply to other disks.
       catalogs().notes().clearAbandoned(target, vmid);
-      for (CopiedDisk disk : source.copied()) {
+      for (ReplicaDisk disk : source.copied()) {
         storages.deleteForeignReplicationSnapshots(disk.volume());
       }
       return Optional.of(source.point());
@@ -203,23 +203,23 @@ public final class Replication {
   }
 
   /** As {@link ReplicaHost#holding}, on the node that keeps it. */
-  public Holding holding(VmId guest) throws IOException {
+  public ReplicaInventory holding(VmId guest) throws IOException {
     return Uninterruptible.get(() -> localReplicas.holding(guest));
   }
 
   /** As {@link ReplicaHost#open}, on the node that keeps it. */
-  public Mirrors.Peer open(Arrival arrival, Optional<String> network)
+  public Mirrors.Peer open(SyncRequest arrival, Optional<String> network)
       throws IOException, InterruptedException {
-    return localReplicas.open(arrival, Network.localAddress(settings.node(), cluster, network));
+    return localReplicas.open(arrival, Cidr.localAddress(settings.node(), cluster, network));
   }
 
   /** As {@link ReplicaHost#keep}, on the node that keeps it. */
-  public void keep(VmId guest, Point point) throws IOException, InterruptedException {
+  public void keep(VmId guest, SyncPoint point) throws IOException, InterruptedException {
     localReplicas.keep(guest, point);
   }
 
   /** As {@link ReplicaHost#complete}, on the node that keeps it. */
-  public Holding complete(VmId guest, Point point) throws IOException {
+  public ReplicaInventory complete(VmId guest, SyncPoint point) throws IOException {
     return localReplicas.complete(guest, point);
   }
 
@@ -231,8 +231,8 @@ public final class Replication {
   /** Ends a copy of a running guest's disks that a daemon began which died. */
   public static void releaseInterruptedSync(QemuProcesses processes, VmId vmid)
       throws IOException, InterruptedException {
-    Blocks blocks = processes.blocks(vmid);
-    SentDisk.release(blocks);
+    BlockLayer blocks = processes.blocks(vmid);
+    DiskTransfer.release(blocks);
     PointInTimeView.release(blocks);
   }
 }

@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Bitmaps;
-import org.quorate.guest.blocks.Blocks;
-import org.quorate.guest.blocks.RecalledBitmap;
-import org.quorate.guest.replication.Basis;
-import org.quorate.guest.replication.Point;
+import org.quorate.guest.blocks.BlockLayer;
+import org.quorate.guest.blocks.RebuiltBitmap;
 import org.quorate.guest.replication.Replica;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.SyncPoint;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
@@ -31,11 +31,11 @@ record StoredChanges(
     int job,
     Progress progress) {
   /** Call before the moment is taken: what changes in between is only sent twice. */
-  void mark(Point point) throws IOException {
+  void mark(SyncPoint point) throws IOException {
     Optional<VolumeChanges> changes = storages.changes(volume.id());
     if (changes.isPresent()) {
       try {
-        changes.get().mark(Basis.since(job, point));
+        changes.get().mark(SyncBase.since(job, point));
       } catch (IOException no) {
         progress.line("'" + volume.id() + "' is copied whole after a restart: " + no.getMessage());
       }
@@ -45,21 +45,22 @@ record StoredChanges(
   /**
    * Gives the node the bitmap of the replica's moment if it lacks it, and forgets older moments.
    */
-  void recall(Replica there, Blocks blocks, String node) throws IOException, InterruptedException {
+  void recall(Replica there, BlockLayer blocks, String node)
+      throws IOException, InterruptedException {
     VolumeChanges changes = storages.changes(volume.id()).orElse(null);
     if (changes == null) {
       return;
     }
     try {
       Set<String> marks = Set.copyOf(changes.marks());
-      for (String useless : Basis.useless(job, there, marks)) {
+      for (String useless : SyncBase.useless(job, there, marks)) {
         changes.forget(useless);
       }
-      String wanted = Basis.REPLICA.bitmap(job, there).orElse("");
+      String wanted = SyncBase.REPLICA.bitmap(job, there).orElse("");
       if (marks.contains(wanted) && !new Bitmaps(blocks).of(node, true).contains(wanted)) {
         Path scratch =
             Files.createDirectories(settings.replicas()).resolve("." + vmid + ".recalled");
-        new RecalledBitmap(blocks, node, volume.size(), scratch)
+        new RebuiltBitmap(blocks, node, volume.size(), scratch)
             .add(
                 wanted,
                 () -> {

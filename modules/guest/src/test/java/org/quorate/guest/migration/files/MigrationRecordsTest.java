@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.migration.MigrationId;
-import org.quorate.guest.migration.files.MigrationRecords.Mark;
+import org.quorate.guest.migration.files.MigrationRecords.Entry;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -18,24 +18,24 @@ import org.quorate.operations.journal.Journal;
 /** What a daemon leaves for the one that comes after it. */
 class MigrationRecordsTest {
   private static final VmId VM = new VmId(100);
-  private static final Mark MARK = new Mark(new NodeName("node2"), MigrationId.of(7));
+  private static final Entry MARK = new Entry(new NodeName("node2"), MigrationId.of(7));
 
   @TempDir Path dir;
 
   @Test
   void aMarkIsFoundAgainAndRemoved() throws IOException {
-    MigrationRecords marks =
+    MigrationRecords migrationRecords =
         new MigrationRecords(Journal.in(dir), new RunFiles(dir.resolve("run").toString()));
-    assertThat(marks.allIncoming()).isEmpty();
-    marks.writeIncoming(VM, MARK);
-    assertThat(marks.incoming(VM)).contains(MARK);
-    assertThat(marks.outgoing(VM)).isEmpty();
+    assertThat(migrationRecords.allIncoming()).isEmpty();
+    migrationRecords.writeIncoming(VM, MARK);
+    assertThat(migrationRecords.incoming(VM)).contains(MARK);
+    assertThat(migrationRecords.outgoing(VM)).isEmpty();
     assertThat(dir.resolve("run/100.incoming")).as("for quorate-ha").isEmptyFile();
     Files.writeString(dir.resolve("run-operations/migration-incoming.102.json"), "what is this");
     Files.writeString(dir.resolve("run/101.incoming"), "what is this");
-    assertThat(marks.allIncoming()).isEqualTo(Map.of(VM, MARK));
-    marks.removeIncoming(VM);
-    assertThat(marks.incoming(VM)).isEmpty();
+    assertThat(migrationRecords.allIncoming()).isEqualTo(Map.of(VM, MARK));
+    migrationRecords.removeIncoming(VM);
+    assertThat(migrationRecords.incoming(VM)).isEmpty();
     assertThat(dir.resolve("run/100.incoming")).doesNotExist();
   }
 }

@@ -62,8 +62,8 @@ class EjectedCdMigrationTest extends TwoNodes {
     Files.write(iso, new byte[4096]);
     restartWith("store:iso/a.iso");
     Files.delete(iso);
-    for (MigrationOptions terms : List.of(TERMS, TERMS.withLocalDisks(TargetStorages.SAME))) {
-      assertThatThrownBy(() -> source.migrationConditions().check(VM, NODE2, false, terms))
+    for (MigrationOptions options : List.of(TERMS, TERMS.withLocalDisks(TargetStorages.SAME))) {
+      assertThatThrownBy(() -> source.migrationConditions().check(VM, NODE2, false, options))
           .hasMessageContaining("ide2: volume 'store:iso/a.iso' does not exist");
     }
   }

@@ -23,18 +23,18 @@ import org.quorate.guest.GuestSettings;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.TwoNodes;
-import org.quorate.guest.migration.Incoming;
+import org.quorate.guest.migration.IncomingState;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.files.MigrationRecords;
-import org.quorate.guest.migration.files.MigrationRecords.Mark;
+import org.quorate.guest.migration.files.MigrationRecords.Entry;
 import org.quorate.guest.migration.nodes.StreamAddress;
-import org.quorate.guest.migration.nodes.Target;
+import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.process.HostProbe;
-import org.quorate.guest.qemu.Hardware;
 import org.quorate.guest.qemu.RunFiles;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.vm.Guests;
@@ -170,12 +170,12 @@ class LiveMigrationTest extends TwoNodes {
   void aNodeWhoseDaemonIsStartingIsNotRefusedBeforehand() {
     InvocationHandler starting =
         (proxy, method, arguments) -> {
-          throw new Target.Unreached("node2: Connection refused");
+          throw new TargetNode.Unreachable("node2: Connection refused");
         };
     way.set(
-        (Target)
+        (TargetNode)
             Proxy.newProxyInstance(
-                Target.class.getClassLoader(), new Class<?>[] {Target.class}, starting));
+                TargetNode.class.getClassLoader(), new Class<?>[] {TargetNode.class}, starting));
     assertThatCode(() -> source.migrationConditions().check(VM, NODE2, false))
         .doesNotThrowAnyException();
   }
@@ -210,19 +210,19 @@ class LiveMigrationTest extends TwoNodes {
   }
 
   /** The way to a target whose QEMU has everything and cannot say so. */
-  private static final class Muffled implements Target {
-    private final Target way;
+  private static final class Muffled implements TargetNode {
+    private final TargetNode way;
     private final boolean answers;
     private final AtomicReference<StreamProxy> proxy = new AtomicReference<>();
 
-    Muffled(Target way, boolean answers) {
+    Muffled(TargetNode way, boolean answers) {
       this.way = way;
       this.answers = answers;
     }
 
     @Override
-    public StreamAddress prepare(Migration migration, Hardware hardware, StreamOptions options)
-        throws IOException {
+    public StreamAddress prepare(
+        Migration migration, RunningHardware hardware, StreamOptions options) throws IOException {
       StreamOptions oneConnection = options.offeringMultifd(false);
       proxy.set(new StreamProxy(way.prepare(migration, hardware, oneConnection)));
       return proxy.get().streamAddress();
@@ -231,7 +231,7 @@ class LiveMigrationTest extends TwoNodes {
     @Override
     public void tell(Migration migration) throws IOException {
       if (!answers) {
-        throw new Unreached("silent");
+        throw new Unreachable("silent");
       }
       way.tell(migration);
     }
@@ -308,7 +308,7 @@ class LiveMigrationTest extends TwoNodes {
     Path config = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
     Files.writeString(config, Files.readString(config) + "lock: migrate\n");
     String line = Files.readString(Path.of("/proc/" + qemu("run1").pid() + "/cmdline"));
-    Hardware hardware = Hardware.of(List.of(line.split("\0")));
+    RunningHardware hardware = RunningHardware.of(List.of(line.split("\0")));
     Migration migration = new Migration(VM, MigrationId.of(1), NODE1);
     StreamAddress first =
         destination.liveMigration().prepare(migration, hardware, StreamOptions.USUAL);
@@ -326,7 +326,7 @@ class LiveMigrationTest extends TwoNodes {
     Path config = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
     Files.writeString(config, Files.readString(config) + "lock: migrate\n");
     String line = Files.readString(Path.of("/proc/" + qemu("run1").pid() + "/cmdline"));
-    Hardware hardware = Hardware.of(List.of(line.split("\0")));
+    RunningHardware hardware = RunningHardware.of(List.of(line.split("\0")));
     StreamAddress streamAddress =
         destination
             .liveMigration()
@@ -362,7 +362,7 @@ class LiveMigrationTest extends TwoNodes {
   @Test
   void aGuestThatEndsWhileNothingCanBeWrittenIsUnlockedLater() throws Exception {
     Path directory = dir.resolve("run1/qemu-server");
-    records("run1").beginOutgoing(VM, new Mark(NODE2, MigrationId.of(1))).close();
+    records("run1").beginOutgoing(VM, new Entry(NODE2, MigrationId.of(1))).close();
     Path outgoing = dir.resolve("run1/quorate/operations/migration-outgoing.100.json");
     ProcessHandle qemu = qemu("run1");
     qemu.destroyForcibly();
@@ -382,14 +382,14 @@ class LiveMigrationTest extends TwoNodes {
     source.driver().stop(VM, true, Progress.SILENT);
     Path mark = dir.resolve("run2/qemu-server/100.incoming");
 
-    records("run2").writeIncoming(VM, new Mark(NODE1, MigrationId.of(1)));
+    records("run2").writeIncoming(VM, new Entry(NODE1, MigrationId.of(1)));
     Files.writeString(config, Files.readString(config) + "lock: migrate\n");
     Files.move(config, dir.resolve("pve/nodes/node2/qemu-server/100.conf"));
     assertThat(destination.liveMigration().resume(VM, MigrationId.of(1), true))
         .as("it never ran here")
-        .isEqualTo(Target.Resumption.RETURNED);
+        .isEqualTo(TargetNode.Resumption.RETURNED);
     assertThat(config).exists();
-    records("run2").writeIncoming(VM, new Mark(NODE1, MigrationId.of(1)));
+    records("run2").writeIncoming(VM, new Entry(NODE1, MigrationId.of(1)));
     Files.move(config, dir.resolve("pve/nodes/node2/qemu-server/100.conf"));
     destination.driver().start(VM, StartOptions.DEFAULT.withIgnoreLock(true), Progress.SILENT);
     assertThat(destination.driver().running(VM)).isTrue();
@@ -402,15 +402,15 @@ class LiveMigrationTest extends TwoNodes {
     Path config = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
     Files.writeString(config, Files.readString(config) + "lock: migrate\n");
     String line = Files.readString(Path.of("/proc/" + qemu("run1").pid() + "/cmdline"));
-    Hardware hardware = Hardware.of(List.of(line.split("\0")));
+    RunningHardware hardware = RunningHardware.of(List.of(line.split("\0")));
     Migration migration = new Migration(VM, MigrationId.of(1), NODE1);
     var unused = destination.liveMigration().prepare(migration, hardware, StreamOptions.USUAL);
     ProcessHandle waiting = qemu("run2");
     NextDaemon.start(destination);
-    await().atMost(Incoming.SILENCE_MAX.plus(LIMIT)).until(() -> !waiting.isAlive());
+    await().atMost(IncomingState.SILENCE_MAX.plus(LIMIT)).until(() -> !waiting.isAlive());
     Files.move(config, dir.resolve("pve/nodes/node2/qemu-server/100.conf"));
     assertThat(destination.liveMigration().resume(VM, migration.id(), true))
-        .isEqualTo(Target.Resumption.RETURNED);
+        .isEqualTo(TargetNode.Resumption.RETURNED);
     assertThat(config).exists();
     assertThat(destination.liveMigration().drop(VM, migration.id())).isTrue();
     assertThat(dir.resolve("run2/qemu-server")).isEmptyDirectory();

@@ -179,8 +179,8 @@ class LocalDisksTest extends TwoNodes {
     assertThat(Program.run(written, LIMIT).output()).contains("ops");
     source.clones().template(template, Progress.SILENT);
     Optional<String> same = Optional.empty();
-    Clones.Wish linked =
-        new Clones.Wish(VM, same, same, same, Optional.empty(), Optional.empty(), false);
+    Clones.Request linked =
+        new Clones.Request(VM, same, same, same, Optional.empty(), Optional.empty(), false);
     source.clones().clone(template, linked, Progress.SILENT);
     assertThat(source.config(VM).get("scsi0").orElseThrow()).startsWith("own:101/base-101-disk-0");
     source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);

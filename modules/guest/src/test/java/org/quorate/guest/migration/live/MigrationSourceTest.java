@@ -16,13 +16,13 @@ import org.quorate.guest.Quorum;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.MigrationOptions;
-import org.quorate.guest.migration.Outgoing;
+import org.quorate.guest.migration.OutgoingState;
 import org.quorate.guest.migration.Stage;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.StreamAddress;
-import org.quorate.guest.migration.nodes.Target;
-import org.quorate.guest.qemu.Hardware;
+import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -38,7 +38,7 @@ class MigrationSourceTest {
   @TempDir Path dir;
 
   /** A target that never answers, in a cluster with quorum. */
-  private static final class Silent implements Cluster, Target {
+  private static final class Silent implements Cluster, TargetNode {
     @Override
     public boolean quorate() {
       return true;
@@ -55,33 +55,33 @@ class MigrationSourceTest {
     }
 
     @Override
-    public Target target(NodeName node) {
+    public TargetNode target(NodeName node) {
       return this;
     }
 
     @Override
-    public StreamAddress prepare(Migration migration, Hardware hardware, StreamOptions options)
-        throws IOException {
-      throw new Unreached("silent");
+    public StreamAddress prepare(
+        Migration migration, RunningHardware hardware, StreamOptions options) throws IOException {
+      throw new Unreachable("silent");
     }
 
     @Override
     public void tell(Migration migration) throws IOException {
-      throw new Unreached("silent");
+      throw new Unreachable("silent");
     }
 
     @Override
     public Resumption resume(Migration migration) throws IOException {
-      throw new Unreached("silent");
+      throw new Unreachable("silent");
     }
 
     @Override
     public boolean drop(Migration migration) throws IOException {
-      throw new Unreached("silent");
+      throw new Unreachable("silent");
     }
   }
 
-  private Outgoing settled(Progress progress) {
+  private OutgoingState settled(Progress progress) {
     GuestSettings settings = GuestSettings.of(NODE1, dir.resolve("pve"), dir.resolve("run"));
     GuestWiring wiring =
         new GuestWiring(
@@ -96,7 +96,7 @@ class MigrationSourceTest {
             NODE2,
             new MigrationOptions(0, MigrationOptions.DOWNTIME_MS, Optional.empty()),
             progress);
-    return source.run(new Outgoing(Stage.SETTLE, "", 0));
+    return source.run(new OutgoingState(Stage.SETTLE, "", 0));
   }
 
   private void gives(NodeName node, VmId vmid) throws IOException {

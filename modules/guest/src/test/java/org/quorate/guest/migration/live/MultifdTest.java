@@ -39,18 +39,18 @@ class MultifdTest extends TwoNodes {
   }
 
   /** Moves the guest to the other node; returns whether multifd was chosen automatically. */
-  private boolean move(MigrationOptions terms) throws Exception {
+  private boolean move(MigrationOptions options) throws Exception {
     boolean back = destination.driver().running(VM);
     Guests to = back ? source : destination;
     way.set(new Direct(to));
     log.clear();
     (back ? destination : source)
         .liveMigration()
-        .migrate(VM, back ? NODE1 : NODE2, terms, false, progress);
+        .migrate(VM, back ? NODE1 : NODE2, options, false, progress);
     await().atMost(LIMIT).until(() -> to.config(VM).get("lock").isEmpty());
     assertThat(state(to)).isEqualTo("running");
     assertThat(to.machines().monitor(VM, "info migrate_capabilities"))
-        .contains("multifd: " + (terms.compressed() || log.contains(SEVERAL) ? "on" : "off"));
+        .contains("multifd: " + (options.compressed() || log.contains(SEVERAL) ? "on" : "off"));
     return log.contains(SEVERAL);
   }
 

@@ -24,7 +24,7 @@ import org.quorate.guest.migration.disks.IncomingDisks;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
-import org.quorate.guest.migration.nodes.Target;
+import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.model.NodeName;
@@ -68,11 +68,11 @@ class OrphanedMigrationDisksTest {
         }
 
         @Override
-        public Target target(NodeName of) {
-          return (Target)
+        public TargetNode target(NodeName of) {
+          return (TargetNode)
               Proxy.newProxyInstance(
-                  Target.class.getClassLoader(),
-                  new Class<?>[] {Target.class},
+                  TargetNode.class.getClassLoader(),
+                  new Class<?>[] {TargetNode.class},
                   (proxy, obstacles, arguments) -> lacking);
         }
 
@@ -106,8 +106,8 @@ class OrphanedMigrationDisksTest {
             wiring.runtime.storages,
             wiring.runtime.locks,
             wiring.runtime.processes,
-            wiring.runtime.movedDisks,
-            wiring.runtime.marks,
+            wiring.runtime.diskRecords,
+            wiring.runtime.migrationRecords,
             wiring.migration.sourceDiskCleanup,
             quorate,
             disks,
@@ -117,7 +117,7 @@ class OrphanedMigrationDisksTest {
                 wiring.runtime.locker,
                 wiring.runtime.processes,
                 wiring.runtime.cleanup,
-                wiring.runtime.marks,
+                wiring.runtime.migrationRecords,
                 wiring.runtime.journal,
                 disks,
                 (vm, runs) -> {}));
@@ -127,7 +127,7 @@ class OrphanedMigrationDisksTest {
     }
     write(THERE, LOCKED);
     DiskRequest room = new DiskRequest(1 << 20, Optional.of(new StorageId("own")));
-    disks.makeRoom(
+    disks.allocateDisks(
         MIGRATION, VmConfig.parse(LOCKED.getBytes(UTF_8)), new TreeMap<>(Map.of("scsi0", room)));
   }
 

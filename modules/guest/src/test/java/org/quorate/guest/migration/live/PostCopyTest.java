@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.quorate.guest.BootSector;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TwoNodes;
-import org.quorate.guest.blocks.Blocks;
+import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationOptions;
-import org.quorate.guest.migration.nodes.Target.Resumption;
+import org.quorate.guest.migration.nodes.TargetNode.Resumption;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.Progress;
 import org.quorate.model.process.Uninterruptible;
@@ -82,7 +82,7 @@ class PostCopyTest extends TwoNodes {
 
   @Test
   void aConnectionThatEndsMeanwhileEndsTheGuestWhichStartsAgain() throws Exception {
-    Blocks leaving = new Blocks(dir.resolve("run1/qemu-server/100.qmp"));
+    BlockLayer leaving = new BlockLayer(dir.resolve("run1/qemu-server/100.qmp"));
     way.set(
         new Disturbed(way.get(), () -> {}, () -> {}) {
           @Override

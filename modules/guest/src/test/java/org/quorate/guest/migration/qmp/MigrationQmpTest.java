@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.quorate.guest.migration.Incoming;
-import org.quorate.guest.migration.Sending;
-import org.quorate.guest.migration.Transfer;
+import org.quorate.guest.migration.IncomingState;
+import org.quorate.guest.migration.StreamState;
+import org.quorate.guest.migration.TransferStats;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 import tools.jackson.databind.json.JsonMapper;
@@ -18,7 +18,7 @@ class MigrationQmpTest {
 
   @Test
   void progressIsRead() {
-    Transfer transfer =
+    TransferStats transfer =
         SendingQemu.transfer(
             JSON.readTree(
                 """
@@ -28,35 +28,36 @@ class MigrationQmpTest {
                 """));
     assertThat(transfer)
         .isEqualTo(
-            new Transfer("active", "", 1 << 20, 2 << 20, 134_225_920, 8.5, 409_600, 3, 0, 1_200));
+            new TransferStats(
+                "active", "", 1 << 20, 2 << 20, 134_225_920, 8.5, 409_600, 3, 0, 1_200));
   }
 
   @Test
   void everyEndIsKnown() {
-    assertThat(sending("{}")).isEqualTo(Sending.NONE);
-    assertThat(sending("{\"status\": \"setup\"}")).isEqualTo(Sending.ACTIVE);
-    assertThat(sending("{\"status\": \"device\"}")).isEqualTo(Sending.ACTIVE);
-    assertThat(sending("{\"status\": \"completed\"}")).isEqualTo(Sending.COMPLETED);
-    assertThat(sending("{\"status\": \"cancelled\"}")).isEqualTo(Sending.FAILED);
-    Transfer failed =
+    assertThat(sending("{}")).isEqualTo(StreamState.NONE);
+    assertThat(sending("{\"status\": \"setup\"}")).isEqualTo(StreamState.ACTIVE);
+    assertThat(sending("{\"status\": \"device\"}")).isEqualTo(StreamState.ACTIVE);
+    assertThat(sending("{\"status\": \"completed\"}")).isEqualTo(StreamState.COMPLETED);
+    assertThat(sending("{\"status\": \"cancelled\"}")).isEqualTo(StreamState.FAILED);
+    TransferStats failed =
         SendingQemu.transfer(JSON.readTree("{\"status\": \"failed\", \"error-desc\": \"TLS\"}"));
     assertThat(failed.error()).isEqualTo("TLS");
   }
 
-  private static Sending sending(String json) {
+  private static StreamState sending(String json) {
     return SendingQemu.transfer(JSON.readTree(json)).sending();
   }
 
   @Test
   void onlyAGuestThatRunsCountsAsRunning() {
-    assertThat(ReceivingQemu.seen("running", "completed")).isEqualTo(Incoming.Qemu.RUNNING);
-    assertThat(ReceivingQemu.seen("inmigrate", "active")).isEqualTo(Incoming.Qemu.LOADING);
-    assertThat(ReceivingQemu.seen("inmigrate", "completed")).isEqualTo(Incoming.Qemu.LOADING);
+    assertThat(ReceivingQemu.seen("running", "completed")).isEqualTo(IncomingState.Qemu.RUNNING);
+    assertThat(ReceivingQemu.seen("inmigrate", "active")).isEqualTo(IncomingState.Qemu.LOADING);
+    assertThat(ReceivingQemu.seen("inmigrate", "completed")).isEqualTo(IncomingState.Qemu.LOADING);
     for (String state : List.of("paused", "prelaunch", "io-error", "internal-error", "shutdown")) {
-      assertThat(ReceivingQemu.seen(state, "active")).isEqualTo(Incoming.Qemu.LOADING);
+      assertThat(ReceivingQemu.seen(state, "active")).isEqualTo(IncomingState.Qemu.LOADING);
       assertThat(ReceivingQemu.seen(state, "completed"))
           .as("%s", state)
-          .isEqualTo(Incoming.Qemu.COMPLETE);
+          .isEqualTo(IncomingState.Qemu.COMPLETE);
     }
   }
 

@@ -55,7 +55,7 @@ class ReadOnlyReplicationTest extends ReplicatedGuest {
     VmId clone = new VmId(900_138);
     Optional<String> same = Optional.empty();
     var linked =
-        new Clones.Wish(clone, same, same, same, Optional.empty(), Optional.empty(), false);
+        new Clones.Request(clone, same, same, same, Optional.empty(), Optional.empty(), false);
     source.clones().clone(VM, linked, Progress.SILENT);
     source.driver().start(clone, StartOptions.DEFAULT, Progress.SILENT);
     try {

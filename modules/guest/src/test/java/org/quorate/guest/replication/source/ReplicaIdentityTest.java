@@ -20,11 +20,11 @@ import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.recovery.NextDaemon;
-import org.quorate.guest.replication.Basis;
-import org.quorate.guest.replication.Point;
-import org.quorate.guest.replication.nodes.Arrival;
-import org.quorate.guest.replication.nodes.CopiedDisk;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.SyncPoint;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
+import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -116,16 +116,16 @@ class ReplicaIdentityTest extends ReplicaScenario {
       source
           .disks()
           .give(
-              new Reassignment.Place(VM, key, Optional.empty()),
-              new Reassignment.Place(other, key, Optional.empty()),
+              new Reassignment.DriveSlot(VM, key, Optional.empty()),
+              new Reassignment.DriveSlot(other, key, Optional.empty()),
               progress);
     }
     for (String key : List.of("scsi1", "scsi0")) {
       source
           .disks()
           .give(
-              new Reassignment.Place(other, key, Optional.empty()),
-              new Reassignment.Place(VM, key, Optional.empty()),
+              new Reassignment.DriveSlot(other, key, Optional.empty()),
+              new Reassignment.DriveSlot(VM, key, Optional.empty()),
               progress);
     }
     assertThat(replicaOn(NODE2)).contains("scsi0 was replaced", "scsi1 was replaced");
@@ -176,8 +176,8 @@ class ReplicaIdentityTest extends ReplicaScenario {
     source
         .disks()
         .give(
-            new Reassignment.Place(VM, "scsi0", Optional.empty()),
-            new Reassignment.Place(new VmId(101), "scsi0", Optional.empty()),
+            new Reassignment.DriveSlot(VM, "scsi0", Optional.empty()),
+            new Reassignment.DriveSlot(new VmId(101), "scsi0", Optional.empty()),
             progress);
 
     giveToNode2();
@@ -469,14 +469,14 @@ class ReplicaIdentityTest extends ReplicaScenario {
   @Test
   void aLateCompletionOfAnEarlierSyncDoesNotApplyTheOneThatIsArriving() throws Exception {
     replicated();
-    Holding kept = destination.replication().holding(VM);
-    Point earlier = kept.replica().whole().orElseThrow();
-    CopiedDisk disk = kept.disks().getFirst();
-    Point next = new Point("0123456789abcdef", earlier.seconds() + 1);
-    var empty = new CopiedDisk(disk.volume(), disk.format(), disk.bytes(), Basis.NOTHING);
+    ReplicaInventory kept = destination.replication().holding(VM);
+    SyncPoint earlier = kept.replica().whole().orElseThrow();
+    ReplicaDisk disk = kept.disks().getFirst();
+    SyncPoint next = new SyncPoint("0123456789abcdef", earlier.seconds() + 1);
+    var empty = new ReplicaDisk(disk.volume(), disk.format(), disk.bytes(), SyncBase.NOTHING);
     destination
         .replication()
-        .open(new Arrival(VM, NODE1, 0, next, List.of(empty)), Optional.empty());
+        .open(new SyncRequest(VM, NODE1, 0, next, List.of(empty)), Optional.empty());
 
     destination.replication().complete(VM, earlier);
     destination.replication().keep(VM, next);
@@ -524,7 +524,7 @@ class ReplicaIdentityTest extends ReplicaScenario {
       fill(file(NODE1, "vm-100-disk-0.raw"), "-P 1 0 1M");
       copy(source, NODE2);
       fill(file(NODE1, "vm-100-disk-0.raw"), "-P 2 0 24M");
-      Optional<Point> before = destination.replication().holding(VM).replica().whole();
+      Optional<SyncPoint> before = destination.replication().holding(VM).replica().whole();
 
       assertThatThrownBy(
               () -> source.replication().copy(VM, 0, NODE2, 0, Optional.empty(), progress))

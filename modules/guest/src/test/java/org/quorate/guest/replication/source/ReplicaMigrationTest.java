@@ -15,8 +15,8 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.clone.Clones;
-import org.quorate.guest.replication.Basis;
-import org.quorate.guest.replication.nodes.Holding;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -141,7 +141,7 @@ class ReplicaMigrationTest extends ReplicaScenario {
 
     failedMigration();
 
-    assertThat(source.replication().holding(VM)).isEqualTo(Holding.NONE);
+    assertThat(source.replication().holding(VM)).isEqualTo(ReplicaInventory.NONE);
     assertThat(source.replication().catalogs().read(VM).orElseThrow().replica(NODE1)).isEmpty();
     write(source, "scsi0", "-P 1 0 1M");
     migrate(source, NODE2, TERMS);
@@ -272,13 +272,13 @@ class ReplicaMigrationTest extends ReplicaScenario {
         .clones()
         .clone(
             VM,
-            new Clones.Wish(clone, none, none, none, Optional.empty(), Optional.empty(), false),
+            new Clones.Request(clone, none, none, none, Optional.empty(), Optional.empty(), false),
             progress);
     source.driver().start(clone, StartOptions.DEFAULT, Progress.SILENT);
     try {
       copy(source, NODE2);
       copy(source, NODE2);
-      assertThat(bases(destination)).containsExactly(Basis.SAME);
+      assertThat(bases(destination)).containsExactly(SyncBase.SAME);
       migrate(source, NODE2, TERMS);
       copy(destination, NODE1);
 
@@ -304,7 +304,7 @@ class ReplicaMigrationTest extends ReplicaScenario {
         .clones()
         .clone(
             template,
-            new Clones.Wish(VM, none, none, none, Optional.empty(), Optional.empty(), false),
+            new Clones.Request(VM, none, none, none, Optional.empty(), Optional.empty(), false),
             progress);
     copy(source, NODE2);
     assertThat(replicaOn(NODE2)).isEqualTo("OK");

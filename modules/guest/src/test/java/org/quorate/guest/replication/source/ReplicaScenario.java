@@ -72,13 +72,13 @@ abstract class ReplicaScenario extends ReplicatedGuest {
     reads(format(disk), disk, patterns);
   }
 
-  void migrate(Guests from, NodeName to, MigrationOptions terms) throws Exception {
+  void migrate(Guests from, NodeName to, MigrationOptions options) throws Exception {
     Guests there = to.equals(NODE1) ? source : destination;
     way.set(new Direct(there));
     if (from.driver().running(VM)) {
-      from.liveMigration().migrate(VM, to, terms, false, progress);
-    } else if (terms.localDisks()) {
-      from.driver().migrateOffline(VM, to, terms, false, progress);
+      from.liveMigration().migrate(VM, to, options, false, progress);
+    } else if (options.localDisks()) {
+      from.driver().migrateOffline(VM, to, options, false, progress);
     } else {
       from.offlineMigration().handOver(VM, to, false, progress);
     }

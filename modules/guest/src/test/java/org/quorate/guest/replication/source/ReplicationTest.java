@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.ReplicatedGuest;
 import org.quorate.guest.StartOptions;
-import org.quorate.guest.replication.Basis;
-import org.quorate.guest.replication.Point;
 import org.quorate.guest.replication.Replica;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -59,17 +59,17 @@ class ReplicationTest extends ReplicatedGuest {
     reads(NODE2, "-P 5 1M 1M", "-P 0 2M 18M");
     write(source, "-P 6 3M 64k");
     copy(source, NODE2);
-    assertThat(bases(destination)).doesNotContain(Basis.NOTHING);
+    assertThat(bases(destination)).doesNotContain(SyncBase.NOTHING);
     reads(NODE2, "-P 5 1M 1M", "-P 6 3M 64k");
 
     // What a qcow2 file remembers outlives the guest's QEMU.
     write(source, "-P 7 4M 1M");
     source.driver().stop(VM, false, Progress.SILENT);
     copy(source, NODE2);
-    assertThat(bases(destination).getFirst()).isNotEqualTo(Basis.NOTHING);
+    assertThat(bases(destination).getFirst()).isNotEqualTo(SyncBase.NOTHING);
     reads(NODE2, "-P 7 4M 1M");
     copy(source, NODE2);
-    assertThat(bases(destination)).containsExactly(Basis.REPLICA, Basis.REPLICA);
+    assertThat(bases(destination)).containsExactly(SyncBase.REPLICA, SyncBase.REPLICA);
 
     // Node 1 is lost after it wrote more.
     source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
@@ -102,7 +102,7 @@ class ReplicationTest extends ReplicatedGuest {
     assertThat(destination.replication().holding(VM).replica().phase())
         .isEqualTo(Replica.Phase.RESTING);
     copy(source, NODE2);
-    assertThat(bases(destination)).containsExactly(Basis.REST, Basis.REST);
+    assertThat(bases(destination)).containsExactly(SyncBase.REST, SyncBase.REST);
     reads(NODE2, "-P 6 0 1M", "-P 7 1M 1M", "-P 6 2M 10M", "-P 5 12M 8M");
     assertThat(source.machines().monitor(VM, "info block-jobs")).contains("No active jobs");
     destination.replication().removeHere(VM);
@@ -126,7 +126,7 @@ class ReplicationTest extends ReplicatedGuest {
     source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     reads(NODE1, "-P 5 0 1M", "-P 6 1M 1M", "-P 7 2M 1M");
     copy(source, NODE2);
-    assertThat(bases(destination)).startsWith(Basis.REPLICA);
+    assertThat(bases(destination)).startsWith(SyncBase.REPLICA);
     try (var files = Files.list(dir.resolve("own-node2/images/100"))) {
       assertThat(files).hasSize(2);
     }
@@ -145,7 +145,7 @@ class ReplicationTest extends ReplicatedGuest {
     reads(NODE2, "-P 5 1M 1M", "-P 6 2M 1M");
   }
 
-  private Optional<Point> slowly() {
+  private Optional<SyncPoint> slowly() {
     try {
       return source.replication().copy(VM, 0, NODE2, SLOW, Optional.empty(), progress);
     } catch (Exception failed) {

@@ -1,0 +1,45 @@
+package org.quorate.api.qemu;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.function.Supplier;
+import org.quorate.api.Call;
+import org.quorate.api.Parameters;
+import org.quorate.api.Type;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.StorageId;
+
+/**
+ * How fast a call copies disks.
+ *
+ * @param datacenter the text of datacenter.cfg
+ */
+record BandwidthLimit(Guests guests, Supplier<String> datacenter) {
+  private static final String LIMIT = "bwlimit";
+  private static final long KIB = 1024;
+
+  static Parameters.Builder declare(Parameters.Builder to) {
+    return to.optional(
+        LIMIT,
+        Type.integer(0, Integer.MAX_VALUE),
+        "KiB/s; 0 = no limit (default: that of the storages, which only those may exceed who may"
+            + " change them)");
+  }
+
+  /**
+   * @param work {@code clone}, {@code move} or {@code restore}
+   * @return bytes a second; 0 for no limit
+   */
+  long of(Call call, String work, Collection<StorageId> storages) throws IOException {
+    long usual = guests.disks().copyLimit(work, storages, datacenter.get());
+    if (call.optional(LIMIT).isEmpty()) {
+      return usual;
+    }
+    long wanted = call.integer(LIMIT, 0) * KIB;
+    boolean slower = usual == 0 || (wanted > 0 && wanted <= usual);
+    return slower
+            || storages.stream().allMatch(one -> call.may("/storage/" + one, "Datastore.Allocate"))
+        ? wanted
+        : usual;
+  }
+}

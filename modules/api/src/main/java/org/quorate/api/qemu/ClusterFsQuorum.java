@@ -1,0 +1,98 @@
+package org.quorate.api.qemu;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.clusterfs.client.Durability;
+import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.guest.Quorum;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+
+/** Asks quorate-clusterfs, at each look anew, whether /etc/pve is what a majority has. */
+public final class ClusterFsQuorum implements Quorum {
+  private static final String NO_QUORUM =
+      "cluster not ready - no quorum? Another node may run it, and running twice destroys its"
+          + " disks: 'pvecm status' shows which nodes are missing; in an emergency, when they are"
+          + " surely off and stay off, 'pvecm expected 1' lets this node decide alone";
+
+  private static final String APART =
+      "quorate-clusterfs runs apart from the cluster (--local, or not restarted since the node"
+          + " joined), so another node may run it: end it and 'systemctl start quorate-clusterfs'";
+
+  private static final String SETTLING =
+      "the members are still finding together, try again: see 'quorate clusterfs status'";
+
+  private static final View PRESENT = new View(State.PRESENT, "");
+
+  private static final View NOT_MOUNTED =
+      new View(State.SETTLING, "/etc/pve is not mounted: see 'systemctl status quorate-clusterfs'");
+
+  private final ClusterFsClient client;
+  private final Path etcPve;
+  private final PublishedStatus published;
+  private final ClusterView cluster;
+
+  public ClusterFsQuorum(ClusterFsClient client, ClusterView cluster, Path etcPve) {
+    this.client = client;
+    this.cluster = cluster;
+    this.published = new PublishedStatus(cluster);
+    this.etcPve = etcPve;
+  }
+
+  @Override
+  public View look() {
+    try {
+      // In this order: an epoch that is open after the members were counted is theirs.
+      ClusterInfo info = client.info();
+      Durability durability = client.durability();
+      return Files.exists(etcPve.resolve(".version"))
+          ? view(info, durability, Files.exists(etcPve.resolve("corosync.conf")))
+          : NOT_MOUNTED;
+    } catch (IOException silent) {
+      return new View(State.SETTLING, String.valueOf(silent.getMessage()));
+    }
+  }
+
+  @Override
+  public Optional<NodeName> runsOn(VmId vmid) {
+    try {
+      ClusterInfo info = cluster.info();
+      return info.nodes().stream()
+          .filter(node -> node.member() && !node.name().equals(info.node()))
+          .map(ClusterNode::name)
+          .filter(node -> published.guests(node).containsKey(vmid.toString()))
+          .findFirst();
+    } catch (Refused away) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Right after a node came back it is quorate and still shows its old files. They are the
+   * cluster's when the members have opened an epoch together; those with a member that knows no
+   * epochs, when they have exchanged their files.
+   *
+   * @param member whether the files say that this node belongs to a cluster
+   */
+  static View view(ClusterInfo info, Durability durability, boolean member) {
+    if (!info.clustered()) {
+      return member ? new View(State.MISSING, APART) : PRESENT;
+    }
+    if (!info.quorate()) {
+      return new View(State.MISSING, NO_QUORUM);
+    }
+    boolean together = durability.epoch() > 0 || !durability.foreign().isEmpty();
+    if (info.synced() && durability.writable() && together) {
+      return PRESENT;
+    }
+    boolean known = !durability.writable() && !durability.because().isEmpty();
+    return new View(State.SETTLING, known ? durability.because() : SETTLING);
+  }
+}

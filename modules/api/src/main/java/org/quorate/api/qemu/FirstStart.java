@@ -1,0 +1,43 @@
+package org.quorate.api.qemu;
+
+import java.io.IOException;
+import org.quorate.api.Call;
+import org.quorate.api.Parameters;
+import org.quorate.api.Type;
+import org.quorate.guest.StartOptions;
+import org.quorate.guest.vm.Guests;
+import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.model.GuestType;
+import org.quorate.model.Progress;
+import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
+
+/**
+ * What becomes of a guest that was just made.
+ *
+ * @param start whether it runs at once
+ * @param managed whether HA looks after it from now on
+ */
+record FirstStart(boolean start, boolean managed) {
+  private static final String MANAGED = "ha-managed";
+
+  static Parameters.Builder declare(Parameters.Builder to) {
+    return to.optional("start", Type.BOOLEAN, "Start it when it is made")
+        .optional(MANAGED, Type.BOOLEAN, "Put it under HA management when it is made");
+  }
+
+  static FirstStart of(Call call) {
+    return new FirstStart(call.flag("start", false), call.flag(MANAGED, false));
+  }
+
+  void begin(Guests guests, HaRequests ha, VmId vmid, Progress log)
+      throws IOException, InterruptedException {
+    if (managed) {
+      ServiceId sid = GuestType.VM.service(vmid);
+      ha.manage(sid, start);
+      log.line(sid + " is under HA management, to be " + (start ? "started" : "stopped"));
+    } else if (start) {
+      guests.driver().start(vmid, StartOptions.DEFAULT, log);
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package org.quorate.api.qemu;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.quorate.access.pool.GuestPools;
+import org.quorate.access.store.VmidClaims;
+import org.quorate.api.ApiException;
+import org.quorate.guest.edit.JobReferences;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
+
+/** What is left of a destroyed guest in the cluster's files, HA's aside. */
+public final class GuestRegistrations {
+  /** How a file reads without a guest. */
+  private interface Edit {
+    String without(String text, VmId vmid);
+  }
+
+  private static final Map<String, Edit> PERMISSIONS = Map.of("user.cfg", GuestPools::withoutGuest);
+  private static final Map<String, Edit> JOBS =
+      Map.of(
+          "jobs.cfg",
+          JobReferences::withoutBackupJobs,
+          "replication.cfg",
+          JobReferences::withoutReplicationJobs);
+
+  private final Tree tree;
+  private final FileLock lock;
+
+  public GuestRegistrations(Tree tree, FileLock lock) {
+    this.tree = tree;
+    this.lock = lock;
+  }
+
+  /** Puts new guests where they belong from the start. */
+  PoolPlacement pools() {
+    return new PoolPlacement(tree, lock);
+  }
+
+  /**
+   * Removes them. The guest is gone, so a file that resists is only named.
+   *
+   * @param purge also from jobs of backup and replication
+   */
+  void remove(VmId vmid, boolean purge, Progress log) throws InterruptedException {
+    remove(vmid, PERMISSIONS, log);
+    if (purge) {
+      remove(vmid, JOBS, log);
+    }
+    try {
+      pools().preallocatedDisks().forget(vmid);
+    } catch (IOException | ApiException | Refused resists) {
+      log.warn("the record of who allocated its disks was left: " + resists.getMessage());
+    }
+    for (String file : List.of("firewall/" + vmid + ".fw", VmidClaims.path(vmid))) {
+      try {
+        if (tree.exists(file)) {
+          tree.remove(file);
+          log.line("removed " + file);
+        }
+      } catch (IOException resists) {
+        log.warn(file + " was left: " + resists.getMessage());
+      }
+    }
+  }
+
+  private void remove(VmId vmid, Map<String, Edit> edits, Progress log)
+      throws InterruptedException {
+    for (Map.Entry<String, Edit> entry : edits.entrySet()) {
+      String file = entry.getKey();
+      try {
+        if (isNamed(file, entry.getValue(), vmid)) {
+          lock.hold(
+              file,
+              () -> {
+                String text = tree.read(file).orElse("");
+                tree.write(file, entry.getValue().without(text, vmid));
+                return null;
+              });
+          log.line("removed VM " + vmid + " from " + file);
+        }
+      } catch (InterruptedException ending) {
+        throw ending;
+      } catch (Exception resists) {
+        log.warn(file + " still names VM " + vmid + ": " + resists.getMessage());
+      }
+    }
+  }
+
+  private boolean isNamed(String file, Edit edit, VmId vmid) throws IOException {
+    String text = tree.read(file).orElse("");
+    return !edit.without(text, vmid).equals(text);
+  }
+}

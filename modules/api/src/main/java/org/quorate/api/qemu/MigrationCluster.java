@@ -1,0 +1,72 @@
+package org.quorate.api.qemu;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.quorate.api.NodeForwarder;
+import org.quorate.api.replication.RemoteReplicas;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.guest.Quorum;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+
+/** The cluster as a migration needs it; while nobody tells, this node counts as alone. */
+public final class MigrationCluster implements Cluster {
+  private final ClusterView cluster;
+  private final NodeForwarder others;
+  private final Quorum quorum;
+
+  public MigrationCluster(ClusterView cluster, NodeForwarder others, Quorum quorum) {
+    this.cluster = cluster;
+    this.others = others;
+    this.quorum = quorum;
+  }
+
+  private Optional<ClusterInfo> info() {
+    try {
+      return Optional.of(cluster.info());
+    } catch (Refused away) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public boolean quorate() {
+    return quorum.look().state() == Quorum.State.PRESENT;
+  }
+
+  @Override
+  public Set<NodeName> online() {
+    Set<NodeName> online = new TreeSet<>();
+    info().stream()
+        .flatMap(info -> info.nodes().stream())
+        .filter(ClusterNode::member)
+        .map(ClusterNode::name)
+        .forEach(online::add);
+    return online;
+  }
+
+  @Override
+  public Optional<String> address(NodeName node) {
+    return info()
+        .flatMap(info -> info.node(node))
+        .map(ClusterNode::ip)
+        .filter(Predicate.not(String::isEmpty));
+  }
+
+  @Override
+  public TargetNode target(NodeName node) {
+    return new RemoteTargetNode(node, others);
+  }
+
+  @Override
+  public ReplicaHost replicas(NodeName node) {
+    return new RemoteReplicas(node, others);
+  }
+}

@@ -1,0 +1,277 @@
+package org.quorate.api.qemu;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.ApiException;
+import org.quorate.api.Caller;
+import org.quorate.api.NodeForwarder;
+import org.quorate.api.Request;
+import org.quorate.api.Verb;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.StreamOptions;
+import org.quorate.guest.migration.nodes.DiskRequest;
+import org.quorate.guest.migration.nodes.FoundVolume;
+import org.quorate.guest.migration.nodes.StreamAddress;
+import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.guest.qemu.CpuFlags;
+import org.quorate.guest.qemu.DeviceTopology;
+import org.quorate.guest.qemu.RunningHardware;
+import org.quorate.guest.start.StartObstacle;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.VolumeId;
+
+/** Another node's {@link MigrationTargetMethods}, asked by this node as root. */
+final class RemoteTargetNode implements TargetNode {
+  /** The call did not go out. */
+  private static final int CONNECT_FAILED = 595;
+
+  /** The call went out, and no answer came. */
+  private static final int ANSWER_FAILED = 596;
+
+  /** Parameters that a migration can do without. */
+  private static final List<String> DISPENSABLE =
+      List.of(
+          MigrationTargetMethods.ENCRYPTED,
+          MigrationTargetMethods.MULTIFD,
+          MigrationTargetMethods.EJECTED);
+
+  private final NodeName node;
+  private final NodeForwarder others;
+
+  RemoteTargetNode(NodeName node, NodeForwarder others) {
+    this.node = node;
+    this.others = others;
+  }
+
+  @Override
+  public Set<String> cpuFlags() throws IOException {
+    Object info = call(Verb.GET, "/nodes/" + node + "/status", Map.of()).get("cpuinfo");
+    Object flags = info instanceof Map<?, ?> cpu ? cpu.get("flags") : null;
+    return flags instanceof String line && !line.isBlank() ? CpuFlags.words(line) : Set.of();
+  }
+
+  @Override
+  public List<String> obstacles(VmId vmid, boolean running) throws IOException {
+    String url = "/nodes/" + node + "/qemu/" + vmid + "/quorate/obstacles";
+    try {
+      return call(Verb.GET, url, Map.of("running", running ? "1" : "0")).get("missing")
+              instanceof List<?> missing
+          ? missing.stream().map(String::valueOf).toList()
+          : List.of();
+    } catch (Refused unknown) {
+      return List.of(); // an earlier release, which says it when the QEMU is to be started there
+    }
+  }
+
+  @Override
+  public List<StartObstacle> startObstacles(VmId vmid) throws IOException {
+    String url = "/nodes/" + node + "/qemu/" + vmid + "/start-check";
+    Object answer;
+    try {
+      answer = call(Verb.GET, url, Map.of()).get("obstacles");
+    } catch (Refused failed) {
+      throw new Refused(
+          "cannot ask node '%s' for the disks of VM %s, which an earlier release does not tell: %s"
+              .formatted(node, vmid, failed.getMessage()),
+          failed);
+    }
+    List<StartObstacle> obstacles = new ArrayList<>();
+    for (Object row : answer instanceof List<?> rows ? rows : List.of()) {
+      for (StartObstacle.Kind kind : StartObstacle.Kind.values()) {
+        if (row instanceof Map<?, ?> one && kind.word().equals(one.get("kind"))) {
+          obstacles.add(
+              new StartObstacle(
+                  kind, String.valueOf(one.get("name")), String.valueOf(one.get("text"))));
+        }
+      }
+    }
+    return obstacles;
+  }
+
+  @Override
+  public Optional<FoundVolume> findVolume(VmId vmid, VolumeId volume) throws IOException {
+    String url = "/nodes/" + node + "/qemu/" + vmid + "/quorate/volume";
+    Map<?, ?> answer = call(Verb.GET, url, Map.of("volume", volume.toString()));
+    if (!(answer.get("size") instanceof Number size)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new FoundVolume(
+            new DiskSize(size.longValue()),
+            answer.get("mtime") instanceof Number seconds
+                ? Optional.of(Instant.ofEpochSecond(seconds.longValue()))
+                : Optional.empty(),
+            answer.get("copy") instanceof String kind ? Optional.of(kind) : Optional.empty()));
+  }
+
+  @Override
+  public StreamAddress prepare(Migration migration, RunningHardware hardware, StreamOptions options)
+      throws IOException {
+    Map<String, String> parameters = new LinkedHashMap<>();
+    parameters.put("source", migration.source().value());
+    parameters.put("machine", hardware.machine());
+    parameters.put("kvm", hardware.kvm() ? "1" : "0");
+    parameters.put("memory", Long.toString(hardware.memoryKibibytes()));
+    options.network().ifPresent(cidr -> parameters.put("network", cidr));
+    if (options.compressed()) {
+      parameters.put("compressed", "1");
+    }
+    if (options.postCopy()) {
+      parameters.put("post-copy", "1");
+    }
+    if (!hardware.mtus().isEmpty()) {
+      parameters.put("mtus", MigrationTargetMethods.text(hardware.mtus()));
+    }
+    if (!hardware.arrangement().equals(DeviceTopology.FIRST)) {
+      // A node that does not know this yet cannot build such a machine, and says so.
+      parameters.put("arrangement", hardware.arrangement().toString());
+    }
+    if (!hardware.ejected().isEmpty()) {
+      parameters.put(
+          MigrationTargetMethods.EJECTED, String.join(",", new TreeSet<>(hardware.ejected())));
+    }
+    if (!options.encrypted()) {
+      parameters.put(MigrationTargetMethods.ENCRYPTED, "0");
+    }
+    if (options.multifd()) {
+      parameters.put(MigrationTargetMethods.MULTIFD, "1");
+    }
+    Map<?, ?> answer = prepare(migration, parameters);
+    try {
+      return new StreamAddress(
+          String.valueOf(answer.get("address")),
+          Integer.parseInt(String.valueOf(answer.get("port"))),
+          !Flag.isOff(String.valueOf(answer.get(MigrationTargetMethods.ENCRYPTED))),
+          Flag.isOn(String.valueOf(answer.get(MigrationTargetMethods.MULTIFD))));
+    } catch (InvalidInput | NumberFormatException wrong) {
+      throw new IOException("node '" + node + "' answered: " + wrong.getMessage(), wrong);
+    }
+  }
+
+  /**
+   * A node of an earlier release refuses parameters that it does not know. It is asked again
+   * without them, and then encrypts, uses one connection and inserts all CD images.
+   */
+  private Map<?, ?> prepare(Migration migration, Map<String, String> parameters)
+      throws IOException {
+    try {
+      return ask(Verb.POST, "", migration, parameters);
+    } catch (Refused no) {
+      Map<String, String> known = new LinkedHashMap<>(parameters);
+      if (no.getCause() instanceof ApiException refusal) {
+        DISPENSABLE.stream().filter(refusal.errors()::containsKey).forEach(known::remove);
+      }
+      if (known.size() == parameters.size()) {
+        throw no;
+      }
+      return prepare(migration, known);
+    }
+  }
+
+  @Override
+  public void allocateDisks(Migration migration, SortedMap<String, DiskRequest> rooms)
+      throws IOException {
+    if (!rooms.isEmpty()) {
+      Map<String, String> parameters = new LinkedHashMap<>();
+      parameters.put("source", migration.source().value());
+      parameters.put("disks", joined(rooms, room -> Optional.of(Long.toString(room.bytes()))));
+      String storages = joined(rooms, room -> room.storage().map(StorageId::value));
+      if (!storages.isEmpty()) { // a node of an earlier release knows only its own names
+        parameters.put("storages", storages);
+      }
+      var unused = ask(Verb.POST, "/disks", migration, parameters);
+    }
+  }
+
+  private static String joined(
+      SortedMap<String, DiskRequest> rooms, Function<DiskRequest, Optional<String>> part) {
+    return rooms.entrySet().stream()
+        .flatMap(disk -> part.apply(disk.getValue()).map(one -> disk.getKey() + "=" + one).stream())
+        .collect(Collectors.joining(","));
+  }
+
+  @Override
+  public int openDisks(Migration migration) throws IOException {
+    Map<?, ?> answer =
+        ask(Verb.POST, "/open", migration, Map.of("source", migration.source().value()));
+    if (answer.get("port") instanceof Number port) {
+      return port.intValue();
+    }
+    throw new IOException("node '" + node + "' answered something else");
+  }
+
+  @Override
+  public Set<String> zeroedDisks(Migration migration) throws IOException {
+    Map<String, String> source = Map.of("source", migration.source().value());
+    try {
+      return ask(Verb.GET, "/zeroed", migration, source).get("disks") instanceof List<?> keys
+          ? keys.stream().map(String::valueOf).collect(Collectors.toSet())
+          : Set.of();
+    } catch (Refused unknown) {
+      return Set.of(); // an earlier release: zeros are written
+    }
+  }
+
+  @Override
+  public void tell(Migration migration) throws IOException {
+    var unused = ask(Verb.PUT, "", migration, Map.of());
+  }
+
+  @Override
+  public Resumption resume(Migration migration) throws IOException {
+    Object state = ask(Verb.POST, "/resume", migration, Map.of()).get("state");
+    for (Resumption resumption : Resumption.values()) {
+      if (MigrationTargetMethods.word(resumption).equals(state)) {
+        return resumption;
+      }
+    }
+    throw new IOException("node '" + node + "' answered something else");
+  }
+
+  @Override
+  public boolean drop(Migration migration) throws IOException {
+    Object gone = ask(Verb.DELETE, "", migration, Map.of()).get("gone");
+    return Flag.parse(String.valueOf(gone))
+        .orElseThrow(() -> new IOException("node '" + node + "' answered something else"));
+  }
+
+  private Map<?, ?> ask(Verb verb, String path, Migration migration, Map<String, String> more)
+      throws IOException {
+    Map<String, String> parameters = new LinkedHashMap<>(more);
+    parameters.put("id", migration.id().value());
+    return call(
+        verb, "/nodes/" + node + "/qemu/" + migration.vmid() + "/incoming" + path, parameters);
+  }
+
+  private Map<?, ?> call(Verb verb, String url, Map<String, String> parameters) throws IOException {
+    @Nullable Object answer;
+    try {
+      answer = others.ask(node, new Request(verb, url, parameters, Caller.LOCAL_ROOT));
+    } catch (ApiException failed) {
+      switch (failed.status()) {
+        case CONNECT_FAILED, MigrationTargetMethods.NOT_YET ->
+            throw new Unreachable(failed.sentence());
+        case ANSWER_FAILED -> throw new IOException(failed.sentence(), failed);
+        default -> throw new Refused(failed.sentence(), failed);
+      }
+    }
+    return answer instanceof Map<?, ?> map ? map : Map.of();
+  }
+}

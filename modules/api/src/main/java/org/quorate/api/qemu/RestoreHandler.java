@@ -1,0 +1,57 @@
+package org.quorate.api.qemu;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Set;
+import org.quorate.api.ApiException;
+import org.quorate.api.Call;
+import org.quorate.guest.backup.Restores;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.vm.Guests;
+import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+
+/** Making a guest from its backup, as an order to create one. */
+record RestoreHandler(Guests guests, HaRequests ha, PoolPlacement pools, BandwidthLimit speed) {
+  /** Checks what can be checked, and restores in a task. */
+  Object start(Call call) throws IOException {
+    if (!GuestOptions.given(call).isEmpty()) {
+      throw ApiException.parameter(
+          "archive", "A restored VM is as it was saved: change it afterwards, with 'qm set'.");
+    }
+    VmId vmid = call.vmid();
+    Path archive = archive(call);
+    Restores.Request request =
+        new Restores.Request(
+            call.optional("storage").map(StorageId::new),
+            call.flag("force", false) && CreationRights.mayReplace(call, vmid),
+            call.flag("unique", false));
+    VmConfig saved = guests.restores().config(archive);
+
+    Set<StorageId> storages = Restores.targetStorages(saved, request);
+
+    guests.restores().check(archive, vmid, request);
+    long bytesPerSecond = speed.of(call, "restore", storages);
+    FirstStart first = FirstStart.of(call);
+    PoolPlacement.Placement pool =
+        pools.wanted(call, vmid, !guests.configs().everywhere().containsKey(vmid));
+    return call.tasks()
+        .start(
+            "qmrestore",
+            vmid.toString(),
+            call.user(),
+            log -> {
+              guests.restores().limited(bytesPerSecond).restore(archive, vmid, request, log);
+              pools.put(pool, log);
+              first.begin(guests, ha, vmid, log);
+            })
+        .toString();
+  }
+
+  private Path archive(Call call) throws IOException {
+    String text = call.string("archive");
+    return text.startsWith("/") ? Path.of(text) : guests.restores().file(VolumeId.parse(text));
+  }
+}

@@ -1,0 +1,91 @@
+package org.quorate.guest.balloon;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.model.VmId;
+
+/**
+ * Divides a host's memory among guests that can do with less than all of theirs.
+ *
+ * <pre>
+ * the host's memory in use     guests
+ * above the target             give up what is above it, none below its least
+ * just below the target        stay as they are, so that nobody breathes in and out
+ * well below the target        get back what there is room for, up to all of theirs
+ * </pre>
+ *
+ * What is above their least is divided by their shares.
+ */
+public final class BalloonPolicy {
+  /** Room below the target, in percent of the host's memory, in which nothing changes. */
+  static final int CALM_PERCENT = 5;
+
+  private static final int ALL = 100;
+
+  /**
+   * A guest that runs; sizes in bytes.
+   *
+   * @param least what it is left with in any case
+   * @param most all of its memory
+   * @param now what it has
+   * @param shares its weight beside the others, above 0
+   */
+  public record Guest(VmId vmid, long least, long most, long now, int shares) {
+    private Guest between(long low, long high) {
+      return new Guest(vmid, low, high, now, shares);
+    }
+
+    private long spread() {
+      return most - least;
+    }
+  }
+
+  private BalloonPolicy() {}
+
+  /**
+   * What guests shall have from now on; without those that keep what they have.
+   *
+   * @param total the host's memory in bytes
+   * @param used how much of it is in use
+   * @param target how many percent of it are to be in use
+   */
+  public static SortedMap<VmId, Long> divide(
+      long total, long used, int target, List<Guest> guests) {
+    long room = total / ALL * target - used;
+    SortedMap<VmId, Long> changes = new TreeMap<>();
+    if (room >= 0 && room <= total / ALL * CALM_PERCENT) {
+      return changes;
+    }
+    // A host that is short takes from guests and gives to none, and the other way round.
+    boolean takes = room < 0;
+    List<Guest> open = new ArrayList<>();
+    long all = room;
+    for (Guest guest : guests) {
+      open.add(
+          takes
+              ? guest.between(guest.least(), guest.now())
+              : guest.between(guest.now(), guest.most()));
+      all += takes ? guest.now() - guest.least() : 0;
+    }
+    while (!open.isEmpty()) {
+      long shares = open.stream().mapToLong(Guest::shares).sum();
+      double each = Math.max(0, (double) all / shares);
+      List<Guest> full =
+          open.stream().filter(guest -> guest.spread() <= each * guest.shares()).toList();
+      if (full.isEmpty()) {
+        open.forEach(
+            guest -> changes.put(guest.vmid(), guest.least() + (long) (each * guest.shares())));
+        break;
+      }
+      for (Guest guest : full) { // and the others divide what they leave
+        changes.put(guest.vmid(), guest.most());
+        all -= guest.spread();
+      }
+      open.removeAll(full);
+    }
+    guests.forEach(guest -> changes.remove(guest.vmid(), guest.now()));
+    return changes;
+  }
+}

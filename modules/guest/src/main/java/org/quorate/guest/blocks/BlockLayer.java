@@ -1,0 +1,405 @@
+package org.quorate.guest.blocks;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.IntConsumer;
+import org.quorate.guest.process.PidFile;
+import org.quorate.guest.process.PollBackoff;
+import org.quorate.guest.process.TcpOptions;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.qmp.QmpException;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Uninterruptible;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The block layer of one QEMU program. Its monitor serves one client at a time, so each command has
+ * a connection of its own: a job may take hours, in which others ask too.
+ */
+public final class BlockLayer {
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  /** For queries, which wait while QEMU is busy with a storage. */
+  private static final Duration SLOW = Duration.ofMinutes(5);
+
+  private static final Duration SHORT_PAUSE = Duration.ofMillis(20);
+  private static final Duration LONG_PAUSE = Duration.ofSeconds(1);
+
+  private static final Duration REMOVE_PAUSE = Duration.ofMillis(100);
+  private static final int REMOVE_TRIES = 50;
+  private static final int PERCENT = 100;
+
+  /** Of the file that tells a guest that stands still for a moment from one that was paused. */
+  private static final String STILL = "still";
+
+  /** One for each guest; it also covers a guest that was paused already, which gets no file. */
+  private static final Map<Path, ReadWriteLock> PAUSE_LOCKS = new ConcurrentHashMap<>();
+
+  private final Path socket;
+
+  /**
+   * @param socket where its monitor listens
+   */
+  public BlockLayer(Path socket) {
+    this.socket = socket;
+  }
+
+  /** The program's other files are called as its monitor's socket, with another ending. */
+  public Path beside(String ending) {
+    return Path.of(socket.toString().replaceFirst("qmp$", ending));
+  }
+
+  Optional<ProcessHandle> process() throws IOException {
+    return PidFile.process(beside("pid"));
+  }
+
+  /**
+   * As {@link TcpOptions#answerAtOnce}; where the kernel forbids it, the program is only slower.
+   */
+  public void answerAtOnce(int port) throws IOException {
+    Optional<ProcessHandle> program = process();
+    if (program.isPresent()) {
+      var orSlower = TcpOptions.answerAtOnce(program.get().pid(), port);
+    }
+  }
+
+  /** A connection of one's own, while which nobody else is served. */
+  public QmpClient connect() throws IOException, InterruptedException {
+    return QmpClient.connect(socket, LIMIT);
+  }
+
+  /**
+   * Runs one QMP command. Only queries have a time limit: the others may open, drain or flush a
+   * disk, which takes longer the larger it is.
+   */
+  public JsonNode execute(String command, Map<String, ?> arguments)
+      throws IOException, InterruptedException {
+    try (QmpClient qmp = connect()) {
+      return qmp.execute(
+          command, arguments, command.startsWith("query-") ? SLOW : Program.NO_LIMIT);
+    }
+  }
+
+  public void add(Map<String, ?> node) throws IOException, InterruptedException {
+    execute("blockdev-add", node);
+  }
+
+  /** Removes a node, which is in use for a moment longer than its job; one that is gone is fine. */
+  public void remove(String node) throws IOException, InterruptedException {
+    for (int tries = 1; true; tries++) {
+      try {
+        execute("blockdev-del", Map.of("node-name", node));
+        return;
+      } catch (QmpException inUse) {
+        if (!nodes().contains(node)) {
+          return;
+        }
+        if (tries == REMOVE_TRIES) {
+          throw inUse;
+        }
+        Thread.sleep(REMOVE_PAUSE);
+      }
+    }
+  }
+
+  /** The names of all nodes. */
+  public Set<String> nodes() throws IOException, InterruptedException {
+    Set<String> names = new TreeSet<>();
+    for (JsonNode one : execute("query-named-block-nodes", Map.of("flat", true))) {
+      names.add(one.path("node-name").asString(""));
+    }
+    return names;
+  }
+
+  /** The file that a node reads and writes. */
+  public String file(String node) throws IOException, InterruptedException {
+    for (JsonNode one : execute("query-named-block-nodes", Map.of("flat", true))) {
+      if (one.path("node-name").asString("").equals(node)) {
+        return one.path("file").asString("");
+      }
+    }
+    return "";
+  }
+
+  /** A node's size in bytes, as its users see it. */
+  public long size(String node) throws IOException, InterruptedException {
+    for (JsonNode one : execute("query-named-block-nodes", Map.of("flat", true))) {
+      if (one.path("node-name").asString("").equals(node)) {
+        return one.path("image").path("virtual-size").asLong(0);
+      }
+    }
+    throw new IOException("QEMU has no block node '" + node + "'");
+  }
+
+  /** The jobs that there are. */
+  public Set<String> jobs() throws IOException, InterruptedException {
+    Set<String> ids = new TreeSet<>();
+    for (JsonNode job : execute("query-jobs", Map.of())) {
+      ids.add(job.path("id").asString(""));
+    }
+    return ids;
+  }
+
+  /** What a drive's own node is called: {@code drive-KEY}, with an ending after a move. */
+  public static String own(String drive, Set<String> nodes) throws IOException {
+    for (String node : nodes) {
+      if (node.equals("drive-" + drive) || node.startsWith("drive-" + drive + "-")) {
+        return node;
+      }
+    }
+    throw new IOException("the running VM has no disk '" + drive + "'");
+  }
+
+  /** Lets a guest's drive read and write another node, which shows the same content. */
+  public void use(String drive, String node) throws IOException, InterruptedException {
+    execute(
+        "qom-set",
+        Map.of("path", "/machine/peripheral/" + drive, "property", "drive", "value", node));
+  }
+
+  /**
+   * The node that a guest's drive reads and writes; another one after the drive moved.
+   *
+   * @param drive its device's id
+   */
+  public Optional<String> top(String drive) throws IOException, InterruptedException {
+    for (JsonNode block : execute("query-block", Map.of())) {
+      String device = block.path("qdev").asString("");
+      if (device.equals(drive) || (device + "/").contains("/" + drive + "/")) {
+        return Optional.of(block.path("inserted").path("node-name").asString(""))
+            .filter(name -> !name.isEmpty());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Starts a job and returns when it has ended, or is ready to be completed.
+   *
+   * @param command as {@code blockdev-mirror}
+   * @param percent hears how far it is
+   * @throws IOException when it fails; nothing of it is left then, nor after an interruption
+   */
+  public void run(String id, String command, Map<String, ?> arguments, IntConsumer percent)
+      throws IOException, InterruptedException {
+    boolean done = false;
+    try {
+      start(id, command, arguments);
+      done = await(id, percent);
+    } finally {
+      if (!done) {
+        cancel(id);
+      }
+    }
+  }
+
+  /** The first half of {@link #run}, for a job that its caller ends when it fails. */
+  public void start(String id, String command, Map<String, ?> arguments)
+      throws IOException, InterruptedException {
+    Map<String, Object> all = new HashMap<>(arguments);
+    all.put("job-id", id);
+    if (!command.equals("blockdev-create")) { // which never ends by itself
+      all.put("auto-dismiss", false);
+    }
+    execute(command, all);
+  }
+
+  /** Does something while the guest stands still, and none of its writes is under way. */
+  public void whilePaused(Uninterruptible.Action work) throws IOException, InterruptedException {
+    Lock shared = pauseLock().readLock();
+    shared.lock();
+    try {
+      pauseFor(work);
+    } finally {
+      shared.unlock();
+    }
+  }
+
+  /** Runs work that resumes the guest, or skips it while {@link #whilePaused} needs the pause. */
+  public void unlessPaused(Uninterruptible.Action work) throws IOException, InterruptedException {
+    Lock exclusive = pauseLock().writeLock();
+    if (exclusive.tryLock()) {
+      try {
+        work.run();
+      } finally {
+        exclusive.unlock();
+      }
+    }
+  }
+
+  private ReadWriteLock pauseLock() {
+    return PAUSE_LOCKS.computeIfAbsent(beside(STILL), guest -> new ReentrantReadWriteLock());
+  }
+
+  private void pauseFor(Uninterruptible.Action work) throws IOException, InterruptedException {
+    boolean runs = execute("query-status", Map.of()).path("running").asBoolean(false);
+    try {
+      if (runs) {
+        Files.write(beside(STILL), new byte[0]);
+        execute("stop", Map.of());
+      }
+      work.run();
+    } finally {
+      if (runs) {
+        Uninterruptible.run(this::endPause);
+      }
+    }
+  }
+
+  /** Lets a guest go on that {@link #whilePaused} stopped, also in a daemon that died meanwhile. */
+  public void endPause() throws IOException, InterruptedException {
+    if (Files.exists(beside(STILL))) {
+      execute("cont", Map.of());
+      forgetPause();
+    }
+  }
+
+  /** From now on the guest stands still because somebody wants it to. */
+  public void forgetPause() throws IOException {
+    Files.deleteIfExists(beside(STILL));
+  }
+
+  /**
+   * Completes a job that is ready, as a mirror whose copy the guest shall use from now on. The job
+   * stays, to tell of what was begun, until it is cancelled.
+   *
+   * @return why it failed; empty when it did not
+   */
+  public String complete(String id) throws IOException, InterruptedException {
+    try {
+      execute("job-complete", Map.of("id", id));
+    } catch (QmpException refused) {
+      if (!isOver(id)) {
+        throw refused;
+      }
+    }
+    PollBackoff polling = new PollBackoff(SHORT_PAUSE);
+    while (!isOver(id)) {
+      String error = stoppedBy(id);
+      if (!error.isEmpty()) {
+        return error;
+      }
+      polling.pause();
+    }
+    return find(id).map(job -> job.path("error").asString("")).orElse("it was cancelled");
+  }
+
+  /** The error at which a job waits that is not to end by itself; empty when there is none. */
+  private String stoppedBy(String id) throws IOException, InterruptedException {
+    for (JsonNode job : execute("query-block-jobs", Map.of())) {
+      String status = job.path("io-status").asString("ok");
+      if (job.path("device").asString("").equals(id)) {
+        if (!status.equals("ok")) {
+          return status.equals("nospace") ? "No space left on device" : "Input/output error";
+        }
+        if (job.path("paused").asBoolean(false)) {
+          meetErrorAgain(id);
+        }
+      }
+    }
+    return "";
+  }
+
+  /** When a guest is let run, QEMU forgets why its jobs wait, and lets them wait on. */
+  private void meetErrorAgain(String id) throws IOException, InterruptedException {
+    try {
+      execute("job-resume", Map.of("id", id));
+    } catch (QmpException none) {
+      // QEMU itself paused it, for a moment.
+    }
+  }
+
+  private Optional<JsonNode> find(String id) throws IOException, InterruptedException {
+    for (JsonNode job : execute("query-jobs", Map.of())) {
+      if (job.path("id").asString("").equals(id)) {
+        return Optional.of(job);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The second half of {@link #run}. */
+  public boolean await(String id, IntConsumer percent) throws IOException, InterruptedException {
+    PollBackoff polling = new PollBackoff(LONG_PAUSE);
+    while (true) {
+      JsonNode job = find(id).orElseThrow(() -> new IOException("the copy was cancelled"));
+      String status = job.path("status").asString("");
+      if (status.equals("ready")) {
+        return true;
+      }
+      if (status.equals("concluded")) {
+        dismiss(id);
+        return true;
+      }
+      String error = status.matches("paused|standby") ? stoppedBy(id) : "";
+      if (!error.isEmpty()) {
+        throw new IOException(error);
+      }
+      long total = job.path("total-progress").asLong(0);
+      percent.accept(
+          total == 0 ? 0 : (int) (job.path("current-progress").asLong(0) * PERCENT / total));
+      polling.pause();
+    }
+  }
+
+  /**
+   * Ends a mirror that is ready without switching to its target, which then equals the source. Call
+   * while nothing writes to the source.
+   *
+   * @throws IOException when the target does not take the last writes
+   */
+  public void finishMirror(String id) throws IOException, InterruptedException {
+    execute("block-job-cancel", Map.of("device", id, "force", false));
+    PollBackoff polling = new PollBackoff(SHORT_PAUSE);
+    while (!isOver(id)) {
+      String error = stoppedBy(id);
+      if (!error.isEmpty()) {
+        throw new IOException(error);
+      }
+      polling.pause();
+    }
+    dismiss(id);
+  }
+
+  /** Whether a job has ended, or is gone. */
+  boolean isOver(String id) throws IOException, InterruptedException {
+    return find(id).filter(job -> !job.path("status").asString("").equals("concluded")).isEmpty();
+  }
+
+  /** Forgets a job that has ended. */
+  void dismiss(String id) throws IOException, InterruptedException {
+    Optional<JsonNode> job = find(id);
+    if (job.isPresent()) {
+      execute("job-dismiss", Map.of("id", id));
+      String error = job.get().path("error").asString("");
+      if (!error.isEmpty()) {
+        throw new IOException(error);
+      }
+    }
+  }
+
+  /** Ends a job, whatever it is doing; one that is gone is fine. */
+  public void cancel(String id) throws IOException, InterruptedException {
+    PollBackoff polling = new PollBackoff(SHORT_PAUSE);
+    for (Optional<JsonNode> job = find(id); job.isPresent(); job = find(id)) {
+      boolean ended = job.get().path("status").asString("").equals("concluded");
+      try {
+        execute(ended ? "job-dismiss" : "job-cancel", Map.of("id", id));
+      } catch (QmpException meanwhile) {
+        // It ended between the two: the next look tells.
+      }
+      polling.pause();
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package org.quorate.guest.blocks;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.VolumeChanges;
+import org.quorate.storage.block.ProgramRunner;
+
+/**
+ * A bitmap that ended with its QEMU, made again from what the storage knows. QEMU cannot be told
+ * which bits to set, so an empty image gets the same changes, and its bitmap is merged.
+ *
+ * @param node the disk's, which its guest may write to meanwhile
+ * @param scratch where that image lies for a moment
+ */
+public record RebuiltBitmap(BlockLayer blocks, String node, DiskSize size, Path scratch) {
+  private static final String RECALLED = "recalled";
+
+  /** qemu-io writes less than 2 GiB at once. */
+  private static final int PARTS_AT_ONCE = 1024;
+
+  /**
+   * Adds it to the node, whole or not at all.
+   *
+   * @param changed asked when QEMU marks what changes; as {@link VolumeChanges#since}
+   */
+  public void add(String name, Uninterruptible.Work<BitSet> changed)
+      throws IOException, InterruptedException {
+    tidy();
+    try {
+      new Bitmaps(blocks).add(node, RECALLED, false);
+      write(changed.run());
+      blocks.add(
+          Map.of(
+              "driver",
+              "qcow2",
+              "node-name",
+              RECALLED,
+              "read-only",
+              true,
+              "file",
+              Map.of("driver", "file", "filename", scratch.toString())));
+      List<Object> both = List.of(RECALLED, Map.of("node", RECALLED, "name", RECALLED));
+      blocks.execute(
+          "transaction",
+          Map.of(
+              "actions",
+              List.of(
+                  action(
+                      "add",
+                      Map.of("node", node, "name", name, "granularity", Bitmaps.GRANULARITY)),
+                  action("merge", Map.of("node", node, "target", name, "bitmaps", both)))));
+    } finally {
+      tidy();
+    }
+  }
+
+  private static Map<String, Object> action(String what, Map<String, Object> data) {
+    return Map.of("type", "block-dirty-bitmap-" + what, "data", data);
+  }
+
+  private void write(BitSet parts) throws IOException, InterruptedException {
+    String file = scratch.toString();
+    long part = VolumeChanges.PART_BYTES;
+    ProgramRunner.REAL.run(
+        List.of(
+            "qemu-img",
+            "create",
+            "-q",
+            "-f",
+            "qcow2",
+            "-o",
+            "cluster_size=" + part,
+            file,
+            "" + size.bytes()));
+    ProgramRunner.REAL.run(
+        List.of("qemu-img", "bitmap", "--add", "-g", "" + Bitmaps.GRANULARITY, file, RECALLED));
+    StringBuilder commands = new StringBuilder();
+    for (int from = parts.nextSetBit(0); from >= 0; ) {
+      int to = Math.min(parts.nextClearBit(from), from + PARTS_AT_ONCE);
+      commands.append(
+          "write -q -z "
+              + from * part
+              + " "
+              + (Math.min(size.bytes(), to * part) - from * part)
+              + "\n");
+      from = parts.nextSetBit(to);
+    }
+    Program.Result written =
+        Program.run(
+            List.of("qemu-io", "-t", "unsafe", "-f", "qcow2", file),
+            commands.toString(),
+            Program.NO_LIMIT);
+    if (written.exitCode() != 0) {
+      throw new IOException("qemu-io: " + written.errors());
+    }
+  }
+
+  private void tidy() throws IOException, InterruptedException {
+    Bitmaps bitmaps = new Bitmaps(blocks);
+    if (bitmaps.of(node, true).contains(RECALLED)) {
+      bitmaps.remove(node, RECALLED);
+    }
+    blocks.remove(RECALLED);
+    Files.deleteIfExists(scratch);
+  }
+}

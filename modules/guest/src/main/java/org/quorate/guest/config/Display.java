@@ -1,0 +1,64 @@
+package org.quorate.guest.config;
+
+import java.util.OptionalInt;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.config.PropertyString;
+
+/**
+ * The {@code vga} option: {@code virtio,memory=32,clipboard=vnc}.
+ *
+ * @param type the card; {@code serialN} for a guest that is looked at through that port
+ * @param mebibytes its memory; empty for the card's usual
+ * @param clipboard whether viewers and guest share theirs
+ */
+public record Display(String type, OptionalInt mebibytes, boolean clipboard) {
+  private static final String TYPES =
+      "cirrus|none|qxl[2-4]?|serial[0-3]|std|virtio|virtio-gl|vmware";
+
+  private static final int MEMORY_MIN = 4;
+  private static final int MEMORY_MAX = 512;
+
+  public static Display parse(String text) {
+    PropertyString given = PropertyString.parse(text, "type");
+    String type = given.get("type").orElse("std");
+    if (!type.matches(TYPES)) {
+      throw new InvalidInput(
+          "vga '" + Quoted.of(type) + "' is not supported: use " + TYPES.replace("|", ", "));
+    }
+    for (String part : given.asMap().keySet()) {
+      if (!part.matches("type|memory|clipboard")) {
+        throw new InvalidInput("vga: '" + Quoted.of(part) + "' is not known");
+      }
+    }
+    String memory = given.get("memory").orElse(Integer.toString(MEMORY_MIN));
+    if (!memory.matches("[0-9]{1,4}")
+        || Integer.parseInt(memory) < MEMORY_MIN
+        || Integer.parseInt(memory) > MEMORY_MAX) {
+      throw new InvalidInput(
+          "vga: memory '" + Quoted.of(memory) + "' is outside " + MEMORY_MIN + " to " + MEMORY_MAX);
+    }
+    if (!given.get("clipboard").orElse("vnc").equals("vnc")) {
+      throw new InvalidInput("vga: the only clipboard is vnc");
+    }
+    return new Display(
+        type,
+        given.get("memory").map(Integer::parseInt).map(OptionalInt::of).orElse(OptionalInt.empty()),
+        given.get("clipboard").isPresent());
+  }
+
+  /** Whether there is a picture to look at. */
+  public boolean isGraphical() {
+    return !type.equals("none") && !type.startsWith("serial");
+  }
+
+  /** Whether the card is made for SPICE. */
+  public boolean isSpice() {
+    return type.startsWith("qxl");
+  }
+
+  /** How many screens it drives. */
+  public int heads() {
+    return type.matches("qxl[2-4]") ? type.charAt(type.length() - 1) - '0' : 1;
+  }
+}

@@ -1,0 +1,118 @@
+package org.quorate.guest.config;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.apache.commons.codec.digest.Sha2Crypt;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+
+/** Refuses values that an option cannot have, before anything is done with them. */
+public final class OptionValidator {
+  /** Longer values are refused: no real option comes near, and the file has a limit of its own. */
+  private static final int MAX_LENGTH = 1 << 16;
+
+  private OptionValidator() {}
+
+  /**
+   * The value in the form the file keeps.
+   *
+   * @throws InvalidInput naming the option, when the key is unknown or the value is wrong
+   */
+  public static String normal(String key, String value) {
+    VmOption option =
+        VmOption.of(key)
+            .orElseThrow(
+                () -> new InvalidInput("'" + Quoted.of(key) + "' is not an option of a VM"));
+    if (value.length() > MAX_LENGTH) {
+      throw new InvalidInput("option '" + key + "' is longer than " + MAX_LENGTH + " characters");
+    }
+    return switch (option.kind()) {
+      case VmOption.Kind.Bool() ->
+          Flag.text(Flag.parse(value).orElseThrow(() -> wrong(key, value, "use 1 or 0")));
+      case VmOption.Kind.Whole(long min, long max) -> whole(key, value, min, max);
+      case VmOption.Kind.Real() -> {
+        if (!value.matches("[0-9]{1,9}(\\.[0-9]{1,9})?")) {
+          throw wrong(key, value, "use a number such as 0.5");
+        }
+        yield value;
+      }
+      case VmOption.Kind.Choice(var words) -> {
+        if (!words.contains(value)) {
+          throw wrong(key, value, "use one of " + String.join(", ", words));
+        }
+        yield value;
+      }
+      case VmOption.Kind.Text(String regex) -> {
+        if (!value.strip().matches(regex)) {
+          throw wrong(key, value, "see the option's form in the documentation");
+        }
+        content(key, value.strip());
+        yield key.equals("cipassword") ? hashed(value.strip()) : value.strip();
+      }
+      case VmOption.Kind.Disk(Drive.Bus bus) ->
+          Drive.parse(bus, Integer.parseInt(key.substring(bus.word().length())), value).toString();
+      case VmOption.Kind.Card() -> Net.parse(key, value).toString();
+      case VmOption.Kind.Keys() -> SshKeys.normal(value);
+      case VmOption.Kind.Notes() -> value;
+    };
+  }
+
+  /** A password is kept as crypt(3) has it, which cloud-init takes as well. */
+  private static String hashed(String password) {
+    return password.matches("\\$[0-9a-zA-Z]+\\$.+")
+        ? password
+        : Sha2Crypt.sha256Crypt(password.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Options whose text has an inner form. */
+  private static void content(String key, String value) {
+    switch (key) {
+      case "amd-sev", "intel-tdx" -> MemoryEncryption.parse(key, value);
+      case "args" -> ShellWords.split(value);
+      case "audio0" -> Audio.parse(value);
+      case "memory" -> Memory.parse(value);
+      case "cicustom" -> CustomCloudInit.parse(value);
+      case "cpu" -> Cpu.parse(value);
+      case "hotplug" -> Hotplug.parse(value);
+      case "ivshmem" -> SharedMemory.parse(new VmId(VmId.MIN), value);
+      case "rng0" -> Rng.parse(value);
+      case "vga" -> Display.parse(value);
+      case "watchdog" -> Watchdog.parse(value);
+      case "boot" -> BootOrder.parse(Optional.of(value), Optional.empty());
+      case "smbios1" -> Smbios.parse(value);
+      case "machine" -> {
+        MachineType.parse(value);
+      }
+      case "startup" -> Startup.parse(value);
+      default -> device(key, value);
+    }
+  }
+
+  private static void device(String key, String value) {
+    switch (key.replaceFirst("[0-9]+$", "")) {
+      case "hostpci" -> HostPci.parse(key, value);
+      case "ipconfig" -> IpConfig.parse(key, value);
+      case "numa" -> NumaNode.parse(key, value);
+      case "virtiofs" -> VirtiofsShare.parse(key, value);
+      case "usb" -> HostUsb.parse(key, value);
+      default -> {
+        // Kept as it is: what it means is checked where it is used.
+      }
+    }
+  }
+
+  private static String whole(String key, String value, long min, long max) {
+    if (!value.matches("[0-9]{1,18}")
+        || Long.parseLong(value) < min
+        || Long.parseLong(value) > max) {
+      throw wrong(key, value, "use a whole number from " + min + " to " + max);
+    }
+    return Long.toString(Long.parseLong(value));
+  }
+
+  private static InvalidInput wrong(String key, String value, String remedy) {
+    return new InvalidInput("option '" + key + "' cannot be '" + Quoted.of(value) + "': " + remedy);
+  }
+}

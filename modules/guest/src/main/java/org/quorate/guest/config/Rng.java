@@ -1,0 +1,35 @@
+package org.quorate.guest.config;
+
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.config.PropertyString;
+
+/**
+ * The option {@code rng0}: random numbers of the host for the guest.
+ *
+ * @param maxBytes at most so many in each period; 0 for any number
+ */
+public record Rng(String source, int maxBytes, int periodMs) {
+  /** Proxmox VE's defaults: a guest cannot use up what the host has. */
+  private static final String BYTES = "1024";
+
+  private static final String PERIOD_MS = "1000";
+
+  public static Rng parse(String text) {
+    PropertyString given = PropertyString.parse(text, "source");
+    String source = given.get("source").orElse("/dev/urandom");
+    if (!source.matches("/dev/(u?random|hwrng)")) {
+      throw new InvalidInput(
+          "rng0: '" + Quoted.of(source) + "' is not a random source: use source=/dev/urandom");
+    }
+    return new Rng(source, number(given, "max_bytes", BYTES), number(given, "period", PERIOD_MS));
+  }
+
+  private static int number(PropertyString rng, String part, String fallback) {
+    String text = rng.get(part).orElse(fallback);
+    if (!text.matches("[0-9]{1,9}")) {
+      throw new InvalidInput("rng0: " + part + " '" + Quoted.of(text) + "' is not a number");
+    }
+    return Integer.parseInt(text);
+  }
+}

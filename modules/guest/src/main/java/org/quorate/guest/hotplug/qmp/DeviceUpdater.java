@@ -1,0 +1,172 @@
+package org.quorate.guest.hotplug.qmp;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.guest.config.Throttle;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.qmp.QmpException;
+import org.quorate.model.process.Program;
+import org.quorate.storage.image.Image;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * A running QEMU whose devices are changed, on one connection. Drives and cards are known by their
+ * key in the configuration, which is their device's id.
+ */
+public final class DeviceUpdater {
+  private static final Duration LIMIT = Duration.ofSeconds(5);
+
+  /**
+   * How long a guest that has locked the tray may take to let go of the medium by itself. Linux
+   * does so within a moment when it is asked; the door is opened by force after that.
+   */
+  private static final Duration LET_GO = Duration.ofSeconds(2);
+
+  /** Each takes a millisecond, in which a guest hardly ever closes the tray. */
+  private static final int TRAY_ATTEMPTS = 20;
+
+  private static final int CLOSE_ATTEMPTS = 10;
+  private static final Duration CLOSE_PAUSE = Duration.ofMillis(50);
+
+  /** As the command line counts them: QEMU wants every place once. */
+  private static final int FIRST_BOOT_INDEX = 100;
+
+  private final QmpClient qmp;
+
+  public DeviceUpdater(QmpClient qmp) {
+    this.qmp = qmp;
+  }
+
+  /**
+   * Ejects the medium of a CD drive and puts another one in.
+   *
+   * @param image empty to eject only
+   */
+  public void medium(String drive, Optional<Image> image) throws IOException, InterruptedException {
+    JsonNode before = block(drive);
+    String old = before.path("inserted").path("node-name").asString("");
+    // A name of its own each time: an old node may be in use for a moment longer.
+    String fresh = "drive-" + drive + "-" + Long.toString(System.nanoTime(), Character.MAX_RADIX);
+    if (image.isPresent()) {
+      // First, so that a file that cannot be opened leaves the drive as it is.
+      qmp.execute("blockdev-add", node(fresh, image.get()), LIMIT);
+    }
+    if (before.path("locked").asBoolean(false)) {
+      askToLetGo(drive);
+    }
+    withOpenTray(drive, "blockdev-remove-medium", Map.of("id", drive));
+    if (image.isPresent()) {
+      withOpenTray(drive, "blockdev-insert-medium", Map.of("id", drive, "node-name", fresh));
+      qmp.execute("blockdev-close-tray", Map.of("id", drive), LIMIT);
+    }
+    if (!old.isEmpty()) {
+      close(old);
+    }
+  }
+
+  /** Closes an ejected medium's file; a read that is still under way ends first. */
+  private void close(String node) throws IOException, InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        qmp.execute("blockdev-del", Map.of("node-name", node), LIMIT);
+        return;
+      } catch (QmpException inUse) {
+        if (attempt == CLOSE_ATTEMPTS) {
+          return; // the file stays open until the guest ends, which harms nobody
+        }
+        Thread.sleep(CLOSE_PAUSE);
+      }
+    }
+  }
+
+  private static Map<String, Object> node(String name, Image image) {
+    Map<String, Object> node = image.node();
+    node.put("node-name", name);
+    node.put("read-only", true);
+    return node;
+  }
+
+  /** A guest that has the medium in use can unmount it before the tray is opened by force. */
+  private void askToLetGo(String drive) throws IOException, InterruptedException {
+    qmp.execute("blockdev-open-tray", Map.of("id", drive), LIMIT);
+    var moved =
+        qmp.await(
+            event ->
+                event.name().equals("DEVICE_TRAY_MOVED")
+                    && event.data().path("id").asString("").equals(drive),
+            LET_GO);
+  }
+
+  /** Opens the tray and goes on; a guest that looks for a medium closes it again at any time. */
+  private void withOpenTray(String drive, String command, Map<String, ?> arguments)
+      throws IOException, InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      qmp.execute("blockdev-open-tray", Map.of("id", drive, "force", true), LIMIT);
+      try {
+        qmp.execute(command, arguments, LIMIT);
+        return;
+      } catch (QmpException closed) {
+        boolean again = String.valueOf(closed.getMessage()).contains("not open");
+        if (!again || attempt == TRAY_ATTEMPTS) {
+          throw closed;
+        }
+      }
+    }
+  }
+
+  /** Limits how fast a drive may be. */
+  public void speed(String drive, Throttle limits) throws IOException, InterruptedException {
+    Map<String, Object> arguments = new HashMap<>(limits.values());
+    arguments.put("id", block(drive).path("qdev").asString(drive));
+    qmp.execute("block_set_io_throttle", arguments, LIMIT);
+  }
+
+  /** Makes a drive larger, its file too, and tells the guest. */
+  public void size(String drive, long bytes) throws IOException, InterruptedException {
+    String node = block(drive).path("inserted").path("node-name").asString("");
+    qmp.execute("block_resize", Map.of("node-name", node, "size", bytes), Program.NO_LIMIT);
+  }
+
+  /** Pulls the cable out of a card, or plugs it in. */
+  public void link(int card, boolean up) throws IOException, InterruptedException {
+    qmp.execute("set_link", Map.of("name", "net" + card, "up", up), LIMIT);
+  }
+
+  /** Asks the guest to make do with so much memory. */
+  public void balloon(long bytes) throws IOException, InterruptedException {
+    qmp.execute("balloon", Map.of("value", bytes), LIMIT);
+  }
+
+  /** Sets what the firmware tries after the next reset. */
+  public void boot(Map<String, Integer> places) throws IOException, InterruptedException {
+    for (String device : places.keySet()) {
+      place(device, -1); // no two devices may have one place, not even for a moment
+    }
+    for (Map.Entry<String, Integer> device : places.entrySet()) {
+      if (device.getValue() >= 0) {
+        place(device.getKey(), FIRST_BOOT_INDEX + device.getValue());
+      }
+    }
+  }
+
+  private void place(String device, int index) throws IOException, InterruptedException {
+    qmp.execute(
+        "qom-set",
+        Map.of("path", "/machine/peripheral/" + device, "property", "bootindex", "value", index),
+        LIMIT);
+  }
+
+  /** The drive as QEMU sees it; its device is named by the id or by a path that holds it. */
+  private JsonNode block(String drive) throws IOException, InterruptedException {
+    for (JsonNode block : qmp.execute("query-block", LIMIT)) {
+      String device = block.path("qdev").asString("");
+      if (device.equals(drive) || (device + "/").contains("/" + drive + "/")) {
+        return block;
+      }
+    }
+    throw new IOException("the running VM has no drive '" + drive + "'");
+  }
+}

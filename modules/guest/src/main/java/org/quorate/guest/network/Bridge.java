@@ -1,0 +1,80 @@
+package org.quorate.guest.network;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * A bridge of the host, as far as virtual networks are concerned.
+ *
+ * @param aware whether it keeps virtual networks apart itself (VLAN aware)
+ * @param uplinks its ports that lead out of the host
+ * @param interfaces all interfaces of the host
+ * @param masters the bridge or bond of each VLAN interface ({@code eno1.5}) that is a port of one
+ * @param addressed the interfaces on which the host has an address; may be empty without VLANs
+ */
+record Bridge(
+    boolean aware,
+    List<String> uplinks,
+    Set<String> interfaces,
+    Map<String, String> masters,
+    Set<String> addressed) {
+  Bridge {
+    uplinks = List.copyOf(uplinks);
+    interfaces = Set.copyOf(interfaces);
+    masters = Map.copyOf(masters);
+    addressed = Set.copyOf(addressed);
+  }
+
+  /**
+   * @param all normally {@code /sys/class/net}
+   */
+  static Bridge of(Path all, String bridge) throws IOException {
+    Path filtering = all.resolve(bridge).resolve("bridge/vlan_filtering");
+    boolean aware =
+        Files.isReadable(filtering) && ReadLimit.DEFAULT.readString(filtering).strip().equals("1");
+    List<String> uplinks =
+        names(all.resolve(bridge).resolve("brif")).stream()
+            .filter(port -> leadsOut(all.resolve(port)))
+            .toList();
+    Set<String> interfaces = names(all);
+    List<String> vlans = interfaces.stream().filter(name -> name.contains(".")).toList();
+    Map<String, String> masters = new HashMap<>();
+    for (String vlan : vlans) {
+      Path master = all.resolve(vlan).resolve("master");
+      if (Files.isSymbolicLink(master)) {
+        masters.put(vlan, String.valueOf(Files.readSymbolicLink(master).getFileName()));
+      }
+    }
+    return new Bridge(
+        aware,
+        uplinks,
+        interfaces,
+        masters,
+        vlans.isEmpty() ? Set.of() : HostIsolation.addressed());
+  }
+
+  /** A network card, a bond of them, or a VLAN on one: not a guest's or container's cable. */
+  private static boolean leadsOut(Path port) {
+    return Files.exists(port.resolve("device"))
+        || Files.exists(port.resolve("bonding"))
+        || String.valueOf(port.getFileName()).contains(".");
+  }
+
+  static Set<String> names(Path directory) throws IOException {
+    Set<String> names = new TreeSet<>();
+    if (Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> found = Files.newDirectoryStream(directory)) {
+        found.forEach(path -> names.add(String.valueOf(path.getFileName())));
+      }
+    }
+    return names;
+  }
+}

@@ -1,0 +1,170 @@
+package org.quorate.guest.network;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.quorate.guest.qemu.Tap;
+import org.quorate.model.InvalidInput;
+
+/**
+ * How a guest's card is plugged in. A bridge that keeps virtual networks apart is told the card's;
+ * beside one that does not, each virtual network gets a bridge of its own, {@code vmbr0v5}, over
+ * its share of the uplink, {@code eno1.5}. The host's own bridge is not changed.
+ *
+ * @param links commands for {@code ip}
+ * @param vlans commands for {@code bridge}
+ * @param limits commands for {@code tc}
+ */
+record TapCommands(List<String> links, List<String> vlans, List<String> limits) {
+  /** Linux's limit. */
+  private static final int MAX_NAME = 15;
+
+  /** Several of the largest packets that a card can be given at once. */
+  private static final long BURST_MIN = 1 << 18;
+
+  private static final int LATENCY_MS = 50;
+
+  static TapCommands of(Tap tap, Bridge bridge) {
+    List<String> links = new ArrayList<>();
+    String plugged = tap.bridge();
+    if (tap.tag().isPresent() && !bridge.aware()) {
+      plugged = ownBridge(tap, tap.tag().getAsInt(), bridge, links);
+    }
+    links.add("tuntap add dev " + tap.name() + " mode tap" + (tap.queues() ? " multi_queue" : ""));
+    links.add("link set dev " + tap.name() + " address " + tap.address());
+    tap.mtu().ifPresent(mtu -> links.add("link set dev " + tap.name() + " mtu " + mtu));
+    links.add("link set dev " + tap.name() + " master " + plugged);
+    links.add("link set dev " + tap.name() + (tap.linkDown() ? " down" : " up"));
+    List<String> limits = new ArrayList<>();
+    if (tap.bytesPerSecond() > 0) {
+      links.addAll(limiter(tap.name()));
+      limits.addAll(limits(tap.name(), tap.bytesPerSecond()));
+    }
+    return new TapCommands(links, bridge.aware() ? vlans(tap) : withoutTrunks(tap), limits);
+  }
+
+  /** The bridge for a VLAN beside one that is not VLAN-aware. */
+  static String vlanBridge(String bridge, int tag) {
+    return bridge + "v" + tag;
+  }
+
+  /** The commands for {@code ip} that give the card's VLAN bridge its uplinks. */
+  static List<String> uplinks(Tap tap, Bridge bridge) {
+    List<String> links = new ArrayList<>();
+    var unused = ownBridge(tap, tap.tag().orElseThrow(), bridge, links);
+    return links;
+  }
+
+  /** Those commands for {@code ip} that lay the cable of a card which is there. */
+  List<String> moving(String tap) {
+    return links.stream()
+        .filter(command -> !command.startsWith("tuntap ") && !command.contains(back(tap)))
+        .toList();
+  }
+
+  /** What the guest sends goes round by an interface of its own, since only queues can be slow. */
+  static String back(String tap) {
+    return tap.replaceFirst("^tap", "ifb");
+  }
+
+  /** Makes that interface. */
+  static List<String> limiter(String tap) {
+    return List.of("link add dev " + back(tap) + " type ifb", "link set dev " + back(tap) + " up");
+  }
+
+  /** Limits a card in both directions. */
+  static List<String> limits(String tap, long bytesPerSecond) {
+    long burst = Math.max(BURST_MIN, bytesPerSecond / 100);
+    String queue =
+        " root tbf rate "
+            + bytesPerSecond
+            + "bps burst "
+            + burst
+            + "b latency "
+            + LATENCY_MS
+            + "ms";
+    return List.of(
+        "qdisc add dev " + tap + queue,
+        "qdisc add dev " + back(tap) + queue,
+        "qdisc add dev " + tap + " ingress",
+        "filter add dev "
+            + tap
+            + " parent ffff: protocol all u32 match u32 0 0 action mirred egress redirect dev "
+            + back(tap));
+  }
+
+  private static List<String> withoutTrunks(Tap tap) {
+    if (!tap.trunks().isEmpty()) {
+      throw new InvalidInput(
+          tap.name()
+              + ": trunks need a bridge that knows VLANs: set bridge-vlan-aware yes for "
+              + tap.bridge()
+              + " in /etc/network/interfaces, or remove them");
+    }
+    return List.of();
+  }
+
+  private static List<String> vlans(Tap tap) {
+    List<String> commands = new ArrayList<>();
+    String port = "vlan add dev " + tap.name() + " vid ";
+    if (tap.tag().isPresent()) {
+      commands.add("vlan del dev " + tap.name() + " vid 1");
+      commands.add(port + tap.tag().getAsInt() + " pvid untagged");
+    }
+    if (!tap.trunks().isEmpty()) {
+      Arrays.stream(tap.trunks().split(";")).forEach(range -> commands.add(port + range));
+    } else if (tap.tag().isEmpty()) {
+      commands.add(port + "2-4094");
+    }
+    return commands;
+  }
+
+  private static String ownBridge(Tap tap, int tag, Bridge bridge, List<String> links) {
+    String own = name(vlanBridge(tap.bridge(), tag));
+    if (!bridge.interfaces().contains(own)) {
+      links.add("link add name " + own + " type bridge");
+    }
+    for (String uplink : bridge.uplinks()) {
+      String share = name(uplink + "." + tag);
+      if (!own.equals(bridge.masters().get(share))) {
+        refuseUsedVlan(tap, tag, bridge, share);
+        refuseUsedVlan(tap, tag, bridge, tap.bridge() + "." + tag);
+      }
+      if (!bridge.interfaces().contains(share)) {
+        links.add("link add link " + uplink + " name " + share + " type vlan id " + tag);
+      }
+      tap.mtu().ifPresent(mtu -> links.add("link set dev " + share + " mtu " + mtu));
+      links.add("link set dev " + share + " master " + own);
+      links.add("link set dev " + share + " up");
+    }
+    links.add("link set dev " + own + " up");
+    return own;
+  }
+
+  /**
+   * All frames of the VLAN will go from the uplink to the VLAN bridge. Whatever receives them now
+   * would be cut off: the host, perhaps its Corosync link, or the guests of another bridge.
+   */
+  private static void refuseUsedVlan(Tap tap, int tag, Bridge bridge, String vlan) {
+    if (bridge.addressed().contains(vlan)) {
+      throw new InvalidInput(
+          "%s: tag %d would disconnect the host's address on '%s': move the address to a bridge '%s' in /etc/network/interfaces"
+              .formatted(tap.name(), tag, vlan, vlanBridge(tap.bridge(), tag)));
+    }
+    String master = bridge.masters().get(vlan);
+    // The VLAN bridge of a bridge that the uplink has left does not need it any more.
+    if (master != null && (!master.endsWith("v" + tag) || bridge.addressed().contains(master))) {
+      throw new InvalidInput(
+          "%s: tag %d would disconnect '%s' from its port '%s': connect the card to '%s' without a tag"
+              .formatted(tap.name(), tag, master, vlan, master));
+    }
+  }
+
+  private static String name(String name) {
+    if (name.length() > MAX_NAME) {
+      throw new InvalidInput(
+          "interface '" + name + "' would have too long a name: use a VLAN aware bridge");
+    }
+    return name;
+  }
+}

@@ -1,0 +1,136 @@
+package org.quorate.guest.process;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Program;
+
+/** Takes PCI devices from the host's drivers, so that a guest can have them. */
+public final class VfioDevices {
+  /** The driver that hands a device to a program. */
+  private static final String LENDER = "vfio-pci";
+
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  private final Path bus;
+
+  /**
+   * @param bus normally {@code /sys/bus/pci}
+   */
+  public VfioDevices(Path bus) {
+    this.bus = bus;
+  }
+
+  public Path bus() {
+    return bus;
+  }
+
+  /** The addresses of the host's PCI devices, {@code 0000:01:00.0}. */
+  public Set<String> functions() throws IOException {
+    Set<String> functions = new TreeSet<>();
+    Path devices = bus.resolve("devices");
+    if (Files.isDirectory(devices)) {
+      try (DirectoryStream<Path> found = Files.newDirectoryStream(devices)) {
+        found.forEach(path -> functions.add(String.valueOf(path.getFileName())));
+      }
+    }
+    return functions;
+  }
+
+  /** Those of them that are parts of a device: NVIDIA's driver is told what they shall be. */
+  public Set<String> adjustable() throws IOException {
+    Set<String> adjustable = new TreeSet<>();
+    for (String address : functions()) {
+      if (Files.exists(
+          bus.resolve("devices").resolve(address).resolve(HostReservations.PART_TYPE))) {
+        adjustable.add(address);
+      }
+    }
+    return adjustable;
+  }
+
+  /**
+   * How many more parts of a type a device can give.
+   *
+   * @param id a part that counts as given back
+   * @return -1 when it is not divided that way
+   */
+  public int left(String address, String type, String id) throws IOException {
+    Path device = bus.resolve("devices").resolve(address);
+    Path kind = device.resolve("mdev_supported_types").resolve(type);
+    if (!Files.isDirectory(kind)) {
+      return -1;
+    }
+    int more =
+        Integer.parseInt(ReadLimit.DEFAULT.readString(kind.resolve("available_instances")).strip());
+    return Files.exists(device.resolve(id)) ? more + 1 : more;
+  }
+
+  /** {@code VENDOR:DEVICE} as {@code lspci -n} shows them; empty when there is no such device. */
+  public Optional<String> kind(String address) throws IOException {
+    Path device = bus.resolve("devices").resolve(address);
+    return Files.exists(device.resolve("vendor"))
+        ? Optional.of(id(device, "vendor") + ":" + id(device, "device"))
+        : Optional.empty();
+  }
+
+  private static String id(Path device, String file) throws IOException {
+    return ReadLimit.DEFAULT.readString(device.resolve(file)).strip().replaceFirst("^0x", "");
+  }
+
+  /**
+   * Takes a device from its driver; one that is lent already is fine. It stays so until the host
+   * restarts: most drivers do not get on with a device that a guest has used.
+   */
+  public void lend(String address) throws IOException, InterruptedException {
+    Path device = bus.resolve("devices").resolve(address);
+    String before = driver(device);
+    if (before.equals(LENDER)) {
+      return;
+    }
+    if (!Files.isDirectory(bus.resolve("drivers").resolve(LENDER))) {
+      Program.Result loaded = Program.run(List.of("modprobe", LENDER), LIMIT);
+      if (loaded.exitCode() != 0) {
+        throw new IOException(
+            "PCI device "
+                + address
+                + " cannot be lent: the kernel has no module "
+                + LENDER
+                + " ("
+                + loaded.errors().strip()
+                + ")");
+      }
+    }
+    write(device.resolve("driver_override"), LENDER);
+    if (!before.isEmpty()) {
+      write(device.resolve("driver/unbind"), address);
+    }
+    write(bus.resolve("drivers_probe"), address);
+    if (!driver(device).equals(LENDER)) {
+      throw new IOException(
+          "PCI device "
+              + address
+              + " stays with "
+              + (before.isEmpty() ? "no driver" : "the driver " + before)
+              + ": see 'dmesg'");
+    }
+  }
+
+  private static String driver(Path device) throws IOException {
+    Path link = device.resolve("driver");
+    return Files.exists(link) ? String.valueOf(link.toRealPath().getFileName()) : "";
+  }
+
+  private static void write(Path file, String text) throws IOException {
+    Files.write(file, text.getBytes(StandardCharsets.US_ASCII), StandardOpenOption.WRITE);
+  }
+}

@@ -1,0 +1,98 @@
+package org.quorate.guest.process;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.quorate.guest.config.VirtiofsShare;
+import org.quorate.guest.qemu.SharedDirectory;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * The program that hands a directory of the host to one guest (virtiofsd). It ends with the QEMU
+ * that talks to it.
+ */
+public final class VirtiofsDaemon {
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  private VirtiofsDaemon() {}
+
+  /** Starts it and waits until QEMU can find it. */
+  public static void start(VmId vmid, SharedDirectory directory)
+      throws IOException, InterruptedException {
+    String program =
+        SharedDirectory.PROGRAMS.stream()
+            .filter(path -> Files.isExecutable(Path.of(path)))
+            .findFirst()
+            .orElseThrow(() -> new IOException("virtiofsd is not installed"));
+    boolean withQemu = program.contains("/lib/qemu/");
+    Path log = Path.of(directory.socket() + ".log");
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            SystemdScope.argv(
+                vmid, List.of(), withQemu ? older(program, directory) : words(program, directory)));
+    builder.redirectInput(new File("/dev/null"));
+    builder.redirectErrorStream(true).redirectOutput(log.toFile());
+    Process process = builder.start();
+    Files.writeString(Path.of(directory.socket() + ".pid"), process.pid() + "\n");
+    long end = System.nanoTime() + LIMIT.toNanos();
+    while (!Files.exists(Path.of(directory.socket()))) {
+      if (!process.isAlive() || System.nanoTime() - end > 0) {
+        process.destroyForcibly();
+        throw new IOException(
+            directory.folder().key()
+                + ": '"
+                + directory.path()
+                + "' cannot be shared: "
+                + ReadLimit.DEFAULT.readString(log).strip().replaceAll("\\s*\\R\\s*", "; "));
+      }
+      Thread.sleep(POLL);
+    }
+  }
+
+  private static List<String> words(String program, SharedDirectory directory) {
+    VirtiofsShare folder = directory.folder();
+    List<String> words = new ArrayList<>(List.of(program, "--socket-path=" + directory.socket()));
+    words.addAll(List.of("--shared-dir", directory.path(), "--cache=" + folder.cache()));
+    words.add("--announce-submounts");
+    add(words, folder.directIo(), "--allow-direct-io");
+    add(words, folder.attributes(), "--xattr");
+    add(words, folder.acls(), "--posix-acl");
+    return words;
+  }
+
+  /** The one that came with QEMU 7 has other words and no mode that keeps names only. */
+  private static List<String> older(String program, SharedDirectory directory) {
+    VirtiofsShare folder = directory.folder();
+    List<String> words = new ArrayList<>(List.of(program, "-f"));
+    words.add("--socket-path=" + directory.socket());
+    String cache =
+        switch (folder.cache()) {
+          case "never" -> "none";
+          case "metadata" -> "auto";
+          default -> folder.cache();
+        };
+    words.addAll(List.of("-o", "source=" + directory.path(), "-o", "cache=" + cache));
+    words.addAll(List.of("-o", "announce_submounts"));
+    add(words, folder.directIo(), "-o", "allow_direct_io");
+    add(words, folder.attributes(), "-o", "xattr");
+    add(words, folder.acls(), "-o", "posix_acl");
+    return words;
+  }
+
+  private static void add(List<String> words, boolean wanted, String... more) {
+    if (wanted) {
+      words.addAll(List.of(more));
+    }
+  }
+
+  /** Ends one that no QEMU talks to any more; one that is gone already is fine. */
+  public static void end(String socket) throws IOException {
+    var unused = PidFile.end(Path.of(socket + ".pid"), "--socket-path=" + socket);
+  }
+}

@@ -1,4 +1,0 @@
-package org.quorate.guest.qemu;
-
-/** A file that is copied before the guest starts. */
-public record Copy(String from, String to) {}

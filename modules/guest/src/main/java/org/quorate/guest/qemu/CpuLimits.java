@@ -1,0 +1,34 @@
+package org.quorate.guest.qemu;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.List;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+
+/** How much of the host's processors a guest gets, in the words of systemd.resource-control(5). */
+final class CpuLimits {
+  private static final BigDecimal PERCENT = BigDecimal.valueOf(100);
+
+  /** The largest that the kernel takes; configurations from before cgroup 2 have larger ones. */
+  private static final int WEIGHT_MAX = 10_000;
+
+  private CpuLimits() {}
+
+  static List<String> of(Options options) {
+    List<String> shares = new ArrayList<>();
+    String limit = options.get("cpulimit").orElse("0");
+    if (!limit.matches("[0-9]{1,3}(\\.[0-9]{1,9})?")) {
+      throw new InvalidInput("cpulimit '" + Quoted.of(limit) + "' is no number of processors");
+    }
+    BigDecimal percent = new BigDecimal(limit).multiply(PERCENT).setScale(0, RoundingMode.CEILING);
+    if (percent.signum() > 0) {
+      shares.add("CPUQuota=" + percent.toPlainString() + "%");
+    }
+    if (options.get("cpuunits").isPresent()) {
+      shares.add("CPUWeight=" + Math.clamp(options.whole("cpuunits", 1), 1, WEIGHT_MAX));
+    }
+    return shares;
+  }
+}

@@ -1,0 +1,171 @@
+package org.quorate.guest.qemu;
+
+import java.util.List;
+import org.quorate.guest.config.Display;
+import org.quorate.guest.config.HostUsb;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.VmId;
+import org.quorate.model.config.PropertyString;
+
+/**
+ * The guest's screen and who looks at it: VNC for the console, SPICE where the guest has a card or
+ * devices for it. Both listen on sockets that only root can open.
+ */
+final class DisplayArguments {
+  private static final int VGA_SLOT = 0x2;
+
+  /** Of the tablet's USB controller: a function of the i440FX chip, else behind the bridge. */
+  private static final int CHIP_SLOT = 0x1;
+
+  private static final int TABLET_SLOT = 0x1;
+  private static final int VIEWER_SLOT = 0x2;
+  private static final String MODULE =
+      ": install the package qemu-system-modules-spice, or use another one";
+
+  private final VmId vmid;
+  private final Options options;
+  private final CommandLine line;
+  private final Host host;
+  private final RunFiles files;
+  private final List<HostRequirement> needs;
+  private final Display screen;
+  private final boolean q35;
+
+  DisplayArguments(
+      VmId vmid,
+      Options options,
+      CommandLine line,
+      Host host,
+      RunFiles files,
+      List<HostRequirement> needs) {
+    this.vmid = vmid;
+    this.options = options;
+    this.line = line;
+    this.host = host;
+    this.files = files;
+    this.needs = needs;
+    screen = Display.parse(options.get("vga").orElse("std"));
+    q35 = line.bus().startsWith("pcie");
+  }
+
+  /** Whether somebody can look at the guest by SPICE. */
+  static boolean hasSpice(Options options) {
+    return Display.parse(options.get("vga").orElse("std")).isSpice()
+        || HostUsb.in(options.values()).stream().anyMatch(HostUsb::spice);
+  }
+
+  /**
+   * @param emulated whether the guest has an emulated screen; not when a device of the host is one
+   * @param spice whether SPICE is offered
+   */
+  void add(boolean emulated, boolean spice) {
+    boolean picture = emulated && screen.isGraphical();
+    line.add("-display", picture && screen.type().endsWith("-gl") ? "egl-headless,gl=on" : "none");
+    if (picture) {
+      card();
+      line.add("-vnc", "unix:" + files.vnc(vmid));
+      options.get("keyboard").ifPresent(this::keyboard);
+      if (options.flag("tablet", !screen.isSpice())) {
+        tablet();
+      }
+    }
+    if (spice) {
+      spice();
+    } else if (picture && screen.clipboard()) {
+      viewer("qemu-vdagent,id=vdagent,name=vdagent,clipboard=on");
+    }
+  }
+
+  private void card() {
+    String memory = screen.mebibytes().isEmpty() ? "" : "=" + screen.mebibytes().getAsInt();
+    String vga = memory.isEmpty() ? "" : ",vgamem_mb" + memory;
+    String device =
+        switch (screen.type()) {
+          case "std" -> "VGA,id=vga" + vga;
+          case "cirrus" -> "cirrus-vga,id=vga" + vga;
+          case "virtio" ->
+              "virtio-vga,id=vga" + (memory.isEmpty() ? "" : ",max_hostmem" + memory + "M");
+          case "virtio-gl" ->
+              "virtio-vga-gl,id=vga" + (memory.isEmpty() ? "" : ",max_hostmem" + memory + "M");
+          case "vmware" -> "vmware-svga,id=vga" + vga;
+          default -> "qxl-vga,id=vga" + vga + heads();
+        };
+    require(device.replaceFirst(",.*", ""));
+    line.pci(device, VGA_SLOT);
+  }
+
+  private String heads() {
+    return screen.heads() == 1 ? "" : ",max_outputs=" + screen.heads();
+  }
+
+  private void require(String device) {
+    if (device.equals("qxl-vga") && !host.parts().contains(device)) {
+      needs.add(new HostRequirement("", "vga 'qxl': this node's QEMU has no such card" + MODULE));
+    }
+    if (device.equals("virtio-vga-gl")) {
+      if (!host.parts().contains(device)) {
+        needs.add(
+            new HostRequirement(
+                "",
+                "vga 'virtio-gl': this node's QEMU has no such card: install the package"
+                    + " qemu-system-modules-opengl, or use virtio"));
+      }
+      needs.add(
+          new HostRequirement(
+              "/dev/dri/renderD128",
+              "vga 'virtio-gl': this node has no graphics card that draws for guests: use virtio"));
+    }
+  }
+
+  private void keyboard(String layout) {
+    line.add("-k", layout);
+    needs.add(
+        new HostRequirement(
+            "/usr/share/qemu/keymaps/" + layout,
+            "keyboard '" + layout + "': this node's QEMU does not know it: delete the option"));
+  }
+
+  /** Without it the viewer's pointer and the guest's are in different places. */
+  private void tablet() {
+    if (q35 && line.isStandard()) {
+      line.device("usb-tablet,id=tablet,bus=ehci.0,port=1");
+      return;
+    }
+    if (q35) {
+      line.bridged("piix3-usb-uhci,id=uhci", TABLET_SLOT);
+    } else {
+      line.pci("piix3-usb-uhci,id=uhci", CHIP_SLOT, 2);
+    }
+    line.device("usb-tablet,id=tablet,bus=uhci.0,port=1");
+  }
+
+  private void spice() {
+    if (!host.parts().contains("qxl-vga")) {
+      needs.add(new HostRequirement("", "SPICE: this node's QEMU does not have it" + MODULE));
+    }
+    PropertyString wishes =
+        PropertyString.parse(options.get("spice_enhancements").orElse(""), "videostreaming");
+    String video = wishes.get("videostreaming").orElse("off");
+    if (!video.matches("off|all|filter")) {
+      throw new InvalidInput("spice_enhancements: videostreaming is off, all or filter");
+    }
+    line.add(
+        "-spice",
+        "unix=on,addr="
+            + CommandLine.escaped(files.spice(vmid))
+            + ",disable-ticketing=on"
+            + (video.equals("off") ? "" : ",streaming-video=" + video));
+    viewer("spicevmc,id=vdagent,name=vdagent");
+    if (wishes.flag("foldersharing", false)) {
+      line.add("-chardev", "spiceport,id=folders,name=org.spice-space.webdav.0");
+      line.device("virtserialport,bus=viewer.0,chardev=folders,name=org.spice-space.webdav.0");
+    }
+  }
+
+  /** How the agent in the guest talks with the program that shows its screen. */
+  private void viewer(String backend) {
+    line.add("-chardev", backend);
+    line.bridged("virtio-serial-pci,id=viewer", VIEWER_SLOT);
+    line.device("virtserialport,bus=viewer.0,chardev=vdagent,name=com.redhat.spice.0");
+  }
+}

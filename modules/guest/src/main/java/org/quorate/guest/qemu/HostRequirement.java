@@ -1,0 +1,10 @@
+package org.quorate.guest.qemu;
+
+/**
+ * Something of the host without which the guest cannot start.
+ *
+ * @param path a file, directory or device; where one of several suffices, with '|' between them;
+ *     empty for what this host surely lacks
+ * @param otherwise one sentence for when it is not there, with the remedy
+ */
+public record HostRequirement(String path, String otherwise) {}

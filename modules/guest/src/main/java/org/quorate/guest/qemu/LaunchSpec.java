@@ -1,0 +1,82 @@
+package org.quorate.guest.qemu;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.guest.config.Throttle;
+
+/**
+ * Everything needed to start a guest.
+ *
+ * @param argv QEMU's command line, program first
+ * @param taps the interfaces to make before
+ * @param needs what the host must have
+ * @param warnings options that have no effect, one sentence each
+ * @param unplugged cards whose cable is to be pulled before the guest runs
+ * @param goes whether QEMU starts the guest paused only for that
+ * @param speeds limits of drives that have some, by the drive's key
+ * @param balloonBytes what the guest is to be left with of its memory; 0 for all
+ * @param beside what else has to be made ready
+ */
+public record LaunchSpec(
+    List<String> argv,
+    List<Tap> taps,
+    List<HostRequirement> needs,
+    List<String> warnings,
+    List<String> unplugged,
+    boolean goes,
+    Map<String, Throttle> speeds,
+    long balloonBytes,
+    HostSetup beside) {
+  /**
+   * What the host does for the guest beside running QEMU.
+   *
+   * @param firmware variables that the firmware begins with
+   * @param passthroughPci addresses of the host's PCI devices that the guest gets
+   * @param pciParts of devices that it gets a part of
+   * @param shares of the host's processors, as systemd.resource-control(5) has them
+   * @param affinity the host's processors that it may use, {@code 0-3,8}; empty for all
+   * @param directories of the host that it shares
+   * @param pages memory of the host in pages of another size
+   * @param memory a file in memory that it shares with others
+   */
+  public record HostSetup(
+      Optional<FileCopy> firmware,
+      Optional<Tpm> tpm,
+      List<String> passthroughPci,
+      List<MediatedDevice> pciParts,
+      List<String> shares,
+      Optional<String> affinity,
+      List<SharedDirectory> directories,
+      Optional<HugePages> pages,
+      Optional<String> memory) {
+    /** For guests that need none of it. */
+    public static final HostSetup NOTHING =
+        new HostSetup(
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            Optional.empty());
+
+    public HostSetup {
+      directories = List.copyOf(directories);
+      shares = List.copyOf(shares);
+      passthroughPci = List.copyOf(passthroughPci);
+      pciParts = List.copyOf(pciParts);
+    }
+  }
+
+  public LaunchSpec {
+    argv = List.copyOf(argv);
+    taps = List.copyOf(taps);
+    needs = List.copyOf(needs);
+    warnings = List.copyOf(warnings);
+    unplugged = List.copyOf(unplugged);
+    speeds = Map.copyOf(speeds);
+  }
+}

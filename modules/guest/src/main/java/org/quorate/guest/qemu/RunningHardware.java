@@ -1,0 +1,138 @@
+package org.quorate.guest.qemu;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.guest.config.Layout;
+import org.quorate.guest.config.MachineType;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.config.Flag;
+
+/**
+ * What the QEMUs on both sides of a migration must have in common although their hosts differ.
+ *
+ * @param machine with its version: {@code pc-i440fx-7.2}
+ * @param kvm else QEMU translates (TCG)
+ * @param memoryKibibytes RAM that the guest was started with
+ * @param mtus the packet sizes that cards were told, by the card's key; a card that was told none
+ *     must not be told one
+ * @param ejected the keys of the CD drives that are empty although they are configured with an
+ *     image
+ */
+public record RunningHardware(
+    String machine,
+    boolean kvm,
+    long memoryKibibytes,
+    Map<String, Integer> mtus,
+    DeviceTopology arrangement,
+    Set<String> ejected) {
+  private static final Pattern CARD =
+      Pattern.compile("(?=.*,id=(net[0-9]{1,2})(?:,|$)).*,host_mtu=([0-9]{1,5})(?:,.*)?");
+
+  private static final Pattern MEMORY =
+      Pattern.compile("size=([0-9]{1,12})k(?:,slots=[0-9]+,maxmem=[0-9]+k)?");
+
+  /** Of a guest without a card that was told a packet size, put together as its options say. */
+  public RunningHardware(String machine, boolean kvm, long memoryKibibytes) {
+    this(machine, kvm, memoryKibibytes, Map.of(), DeviceTopology.FIRST);
+  }
+
+  /** Of a guest that has all of its CD images. */
+  public RunningHardware(
+      String machine,
+      boolean kvm,
+      long memoryKibibytes,
+      Map<String, Integer> mtus,
+      DeviceTopology arrangement) {
+    this(machine, kvm, memoryKibibytes, mtus, arrangement, Set.of());
+  }
+
+  public RunningHardware {
+    ejected = Set.copyOf(ejected);
+    mtus = Map.copyOf(mtus);
+    if (!new MachineType(machine).explicit("").equals(machine)) {
+      throw new InvalidInput("machine type '" + machine + "' has no version");
+    }
+    if (memoryKibibytes < 1 || memoryKibibytes > 1L << 32) {
+      throw new InvalidInput(memoryKibibytes + " KiB of memory is outside 1 KiB to 4 TiB");
+    }
+  }
+
+  /**
+   * Reads it off a running QEMU's command line.
+   *
+   * @throws InvalidInput when the guest was not started by this product
+   */
+  public static RunningHardware of(List<String> argv) {
+    Matcher memory = MEMORY.matcher(after(argv, "-m"));
+    if (!memory.matches()) {
+      throw new InvalidInput("the running QEMU's '-m " + after(argv, "-m") + "' is not Quorate's");
+    }
+    return new RunningHardware(
+        after(argv, "-machine").replaceFirst(",.*", ""),
+        after(argv, "-accel").equals("kvm"),
+        Long.parseLong(memory.group(1)),
+        mtus(argv),
+        DeviceTopology.of(argv));
+  }
+
+  /** The same with what came and went since the guest was started. */
+  public RunningHardware with(DeviceTopology now) {
+    return new RunningHardware(machine, kvm, memoryKibibytes, mtus, now, ejected);
+  }
+
+  /** The same with these CD drives empty. */
+  public RunningHardware withEjected(Set<String> keys) {
+    return new RunningHardware(machine, kvm, memoryKibibytes, mtus, arrangement, keys);
+  }
+
+  /** The same with the packet sizes of the cards that it has now. */
+  public RunningHardware withMtus(Map<String, Integer> now) {
+    return new RunningHardware(machine, kvm, memoryKibibytes, now, arrangement, ejected);
+  }
+
+  /**
+   * Options that give this machine, for working out what to plug into it. A guest can run with
+   * another layout, machine type or accelerator than its next start would choose.
+   */
+  public SortedMap<String, String> over(SortedMap<String, String> values) {
+    SortedMap<String, String> running = new TreeMap<>(values);
+    running.put(Layout.KEY, arrangement.layout().word());
+    running.put(
+        "machine",
+        MachineType.parts(values.getOrDefault("machine", "")).with("type", machine).toString());
+    running.put("kvm", Flag.text(kvm));
+    if (!arrangement.vhost()) {
+      running.put(DeviceTopology.NO_VHOST_KEY, Flag.text(true));
+    }
+    return running;
+  }
+
+  private static Map<String, Integer> mtus(List<String> argv) {
+    Map<String, Integer> mtus = new TreeMap<>();
+    for (String word : argv) {
+      Matcher card = CARD.matcher(word);
+      if (card.matches()) {
+        mtus.put(card.group(1), Integer.parseInt(card.group(2)));
+      }
+    }
+    return mtus;
+  }
+
+  /** Whether the guest sees the host's own CPU, which differs from node to node. */
+  public static boolean hostCpu(List<String> argv) {
+    return after(argv, "-cpu").matches("host(,.*)?");
+  }
+
+  private static String after(List<String> argv, String option) {
+    int at = argv.indexOf(option);
+    if (at < 0 || at + 1 >= argv.size()) {
+      throw new InvalidInput("the running QEMU has no option " + option);
+    }
+    return argv.get(at + 1);
+  }
+}

@@ -1,0 +1,244 @@
+package org.quorate.guest.qemu;
+
+import static java.util.Map.entry;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.Net;
+import org.quorate.guest.config.Throttle;
+import org.quorate.guest.config.VmOption;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.config.Flag;
+import org.quorate.model.config.PropertyString;
+
+/**
+ * Words of a configuration that are kept but not carried out. Those that change the guest's
+ * hardware or isolation refuse the start; the others are named in a warning, so that nobody relies
+ * on them. Said when a guest starts and when an option is set.
+ */
+public final class UnsupportedOptions {
+  /** Options of which nothing has an effect, so that only false is silent. */
+  private static final Set<String> IDLE = Set.of("autostart");
+
+  /** Options that have an effect only together with another one. */
+  private static final Map<String, String> NEEDS =
+      Map.of("keephugepages", "hugepages", "spice_enhancements", "vga");
+
+  /** Options that a guest reads from a drive of its own. */
+  private static final Set<String> CLOUD_INIT =
+      Set.of(
+          "cicustom",
+          "cipassword",
+          "citype",
+          "ciupgrade",
+          "ciuser",
+          "ipconfig",
+          "nameserver",
+          "searchdomain",
+          "sshkeys");
+
+  /** The parts of an option that are carried out, the one that may stand without its name first. */
+  private static final Map<String, List<String>> PARTS =
+      Map.ofEntries(
+          // A guest has no backups and clones here that could be frozen or trimmed.
+          entry(
+              "agent",
+              List.of("enabled", "type", "freeze-fs", "freeze-fs-on-backup", "guest-fsfreeze")),
+          entry(
+              "smbios1",
+              List.of(
+                  "uuid",
+                  "base64",
+                  "manufacturer",
+                  "product",
+                  "version",
+                  "serial",
+                  "sku",
+                  "family")));
+
+  private static final List<String> DRIVE =
+      List.of(
+          "file",
+          "volume",
+          "media",
+          "size",
+          "format",
+          "cache",
+          "aio",
+          "discard",
+          "detect_zeroes",
+          "ro",
+          "serial",
+          "snapshot",
+          "werror",
+          "rerror",
+          // What backups, replication and moves make of the disk; the guest has no part in it.
+          "backup",
+          "replicate",
+          "shared");
+
+  private static final List<String> CARD =
+      List.of("model", "macaddr", "bridge", "mtu", "link_down", "tag", "trunks", "queues", "rate");
+
+  private UnsupportedOptions() {}
+
+  /**
+   * Refuses what cannot be left out.
+   *
+   * @return the warnings of all options
+   */
+  static List<String> check(SortedMap<String, String> values) {
+    List<String> warnings = new ArrayList<>();
+    for (String key : values.keySet()) {
+      refusal(key, values)
+          .ifPresent(
+              why -> {
+                throw new InvalidInput(why);
+              });
+      warnings.addAll(warnings(key, values));
+    }
+    return warnings;
+  }
+
+  /**
+   * Why a VM with this option does not start; empty when nothing keeps it.
+   *
+   * @param values all options of the VM, this one included
+   */
+  public static Optional<String> refusal(String key, SortedMap<String, String> values) {
+    String value = values.getOrDefault(key, "");
+    return switch (key) {
+      case "arch" ->
+          value.equals("x86_64")
+              ? Optional.empty()
+              : Optional.of(
+                  "arch '"
+                      + Quoted.of(value)
+                      + "': VMs run on processors of their host's kind: use 'x86_64'");
+      default -> Drive.of(key, value).flatMap(UnsupportedOptions::refusal);
+    };
+  }
+
+  private static Optional<String> refusal(Drive drive) {
+    PropertyString p = drive.properties();
+    String cache = p.get("cache").orElse("none");
+    boolean cached = !cache.equals("none") && !cache.equals("directsync");
+    if (cached && !drive.cdrom() && p.get("aio").filter("native"::equals).isPresent()) {
+      return Optional.of(
+          drive.key()
+              + ": aio=native does not go with cache="
+              + cache
+              + ": use cache=none, or another aio");
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * One sentence for each word of this option that has no effect.
+   *
+   * @param values all options of the VM, this one included
+   */
+  public static List<String> warnings(String key, SortedMap<String, String> values) {
+    String value = values.getOrDefault(key, "");
+    String option = VmOption.of(key).map(VmOption::name).orElse(key);
+    if (IDLE.contains(option)) {
+      return Flag.isOff(value) ? List.of() : List.of("option '" + key + "' has no effect yet");
+    }
+    Optional<String> idleWithout = without(option, key, values);
+    if (idleWithout.isPresent()) {
+      return List.of(idleWithout.get());
+    }
+    if (CLOUD_INIT.contains(option)) {
+      boolean read =
+          Drive.seen(values).stream()
+              .anyMatch(
+                  drive ->
+                      drive.isSeed() || drive.newDisk().filter(Drive.NewDisk::seed).isPresent());
+      return read
+          ? List.of()
+          : List.of(
+              "option '"
+                  + key
+                  + "' has no effect without a cloud-init drive: add one with"
+                  + " --ide2 STORAGE:cloudinit");
+    }
+    Optional<Drive> drive = Drive.of(key, value);
+    if (drive.isPresent()) {
+      if (!drive.get().bus().isVisibleToGuest()) {
+        return List.of();
+      }
+      return idleParts(key, drive.get().properties(), parts(drive.get(), values));
+    }
+    if (option.equals("net")) {
+      PropertyString card = PropertyString.parse(value, "model");
+      List<String> parts = new ArrayList<>(CARD);
+      card.asMap().keySet().stream().filter(UnsupportedOptions::isModel).forEach(parts::add);
+      return idleParts(key, card, parts);
+    }
+    List<String> parts = PARTS.get(option);
+    return parts == null
+        ? List.of()
+        : idleParts(key, PropertyString.parse(value, parts.getFirst()), parts);
+  }
+
+  /** What an option lacks to have an effect. */
+  private static Optional<String> without(
+      String option, String key, SortedMap<String, String> values) {
+    String needed = NEEDS.getOrDefault(option, "");
+    boolean numaNode = key.matches("numa[0-9]");
+    boolean idle =
+        switch (needed) {
+          case "hugepages" ->
+              !Flag.isOff(values.getOrDefault(key, "")) && !values.containsKey(needed);
+          case "vga" -> !values.getOrDefault(needed, "").contains("qxl");
+          default -> numaNode && Flag.isOff(values.getOrDefault("numa", "0"));
+        };
+    String remedy = numaNode ? "numa: 1" : needed.equals("vga") ? "vga: qxl" : needed;
+    return idle
+        ? Optional.of("option '" + key + "' has no effect without " + remedy)
+        : Optional.empty();
+  }
+
+  private static List<String> parts(Drive drive, SortedMap<String, String> values) {
+    List<String> parts = new ArrayList<>(DRIVE);
+    boolean single = values.getOrDefault("scsihw", "lsi").equals("virtio-scsi-single");
+    boolean virtio = drive.bus() == Drive.Bus.VIRTIO;
+    if (virtio || single && drive.bus() == Drive.Bus.SCSI) {
+      parts.add("iothread");
+    }
+    if (!virtio) {
+      parts.addAll(List.of("ssd", "wwn"));
+    }
+    if (drive.bus() == Drive.Bus.SCSI) {
+      parts.addAll(List.of("vendor", "product"));
+      if (drive.device().isPresent()) {
+        parts.add("scsiblock");
+      }
+      if (values.getOrDefault("scsihw", "lsi").startsWith("virtio-scsi")) {
+        parts.add("queues");
+      }
+    } else if (drive.bus() == Drive.Bus.IDE) {
+      parts.add("model");
+    }
+    return parts;
+  }
+
+  /** A card's address stands under the name of its model. */
+  private static boolean isModel(String part) {
+    return Net.MODELS.contains(part);
+  }
+
+  private static List<String> idleParts(String key, PropertyString given, List<String> parts) {
+    return given.asMap().entrySet().stream()
+        .filter(part -> !parts.contains(part.getKey()) && !Throttle.isLimit(part.getKey()))
+        .filter(part -> !Flag.isOff(part.getValue()))
+        .map(part -> key + ": '" + part.getKey() + "' has no effect yet")
+        .toList();
+  }
+}

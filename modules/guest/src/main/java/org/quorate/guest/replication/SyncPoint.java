@@ -1,0 +1,35 @@
+package org.quorate.guest.replication;
+
+import java.util.HexFormat;
+import java.util.regex.Pattern;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+
+/**
+ * A moment that a replica shows: one over all disks of a guest.
+ *
+ * @param id no two moments have the same, whatever clocks say
+ * @param seconds since 1970, on the clock of the node where the guest was
+ */
+public record SyncPoint(String id, long seconds) {
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
+
+  public SyncPoint {
+    if (!ID.matcher(id).matches()) {
+      throw new InvalidInput("'" + Quoted.of(id) + "' is not a recovery point's id");
+    }
+  }
+
+  /**
+   * This point as one disk's bitmaps and bookmarks name it. The id includes the disk's identity, so
+   * a bitmap is never taken for that of another disk that had the same volume name.
+   */
+  public SyncPoint forDisk(String identity) {
+    return of(HexFormat.fromHexDigitsToLong(id) ^ HexFormat.fromHexDigitsToLong(identity), seconds);
+  }
+
+  /** From a random number. */
+  public static SyncPoint of(long random, long seconds) {
+    return new SyncPoint(String.format("%016x", random), seconds);
+  }
+}

@@ -1,0 +1,38 @@
+package org.quorate.guest.replication.nodes;
+
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.model.InvalidInput;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.VolumeId;
+
+/**
+ * One disk of a replica; it has the same name on both nodes.
+ *
+ * @param bytes what the guest sees
+ * @param basis what its copy begins with
+ */
+public record ReplicaDisk(VolumeId volume, DiskFormat format, long bytes, SyncBase basis) {
+  private static final int PARTS = 4;
+
+  /** As {@link #toString} writes it. */
+  public static ReplicaDisk parse(String text) {
+    String[] parts = text.split(" ", -1);
+    if (parts.length != PARTS || !parts[2].matches("[0-9]{1,18}")) {
+      throw new InvalidInput("a replica's disk is written 'VOLUME FORMAT BYTES BASIS'");
+    }
+    try {
+      return new ReplicaDisk(
+          VolumeId.parse(parts[0]),
+          DiskFormat.valueOf(parts[1]),
+          Long.parseLong(parts[2]),
+          SyncBase.valueOf(parts[3]));
+    } catch (IllegalArgumentException unknown) {
+      throw new InvalidInput("a replica's disk has an unknown format or basis");
+    }
+  }
+
+  @Override
+  public String toString() {
+    return volume + " " + format.name() + " " + bytes + " " + basis.name();
+  }
+}

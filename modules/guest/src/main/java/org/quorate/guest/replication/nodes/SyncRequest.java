@@ -1,0 +1,18 @@
+package org.quorate.guest.replication.nodes;
+
+import java.util.List;
+import org.quorate.guest.replication.SyncPoint;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+
+/**
+ * What a source is about to send.
+ *
+ * @param job tells the replicas of a guest apart
+ */
+public record SyncRequest(
+    VmId guest, NodeName source, int job, SyncPoint point, List<ReplicaDisk> disks) {
+  public SyncRequest {
+    disks = List.copyOf(disks);
+  }
+}

@@ -1,0 +1,62 @@
+package org.quorate.guest.volume;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Frees a volume of a guest that stays. With {@code saferemove} that takes as long as writing the
+ * whole disk, and must neither hold the guest's lock nor outlast the limit of a call between nodes.
+ */
+public final class DetachedVolumeRemoval {
+  private static final Logger log = LoggerFactory.getLogger(DetachedVolumeRemoval.class);
+
+  /** Several disks fit into the 60 s after which a call between nodes is given up. */
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private DetachedVolumeRemoval() {}
+
+  /**
+   * @return false if the volume has lost its name and is still being zeroed
+   */
+  public static boolean free(Storages storages, VolumeId volume) throws IOException {
+    // The name of a missing volume is no sign of progress, and may be given to a new disk.
+    if (!storages.definition(volume.storage()).type().equals("lvm")
+        || storages.find(volume).isEmpty()) {
+      storages.free(volume);
+      return true;
+    }
+    return Uninterruptible.get(
+        Thread.ofPlatform().daemon(),
+        () -> run(() -> storages.free(volume), () -> storages.find(volume).isEmpty(), PATIENCE));
+  }
+
+  /** Waits for the removal's end, or for the name to be gone once the patience is used up. */
+  static boolean run(
+      Uninterruptible.Action removal, Uninterruptible.Work<Boolean> nameIsGone, Duration patience)
+      throws IOException, InterruptedException {
+    FutureTask<Boolean> task =
+        new FutureTask<>(
+            () -> {
+              try {
+                removal.run();
+                return true;
+              } catch (IOException failed) { // nobody may be waiting any more
+                log.warn("{}", failed.getMessage());
+                throw failed;
+              }
+            });
+    Thread worker = Thread.ofPlatform().daemon().name("saferemove").start(task);
+    while (!worker.join(patience)) {
+      if (nameIsGone.run()) {
+        return false;
+      }
+    }
+    return Uninterruptible.resultOf(task);
+  }
+}

@@ -1,0 +1,61 @@
+package org.quorate.guest.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.quorate.guest.migration.IncomingState.Decision;
+import org.quorate.guest.migration.IncomingState.File;
+import org.quorate.guest.migration.IncomingState.Qemu;
+
+/** A word that was accepted holds: the QEMU is not ended for a silence before it, nor after it. */
+class SourceLivenessTest {
+  private static final long SILENCE = IncomingState.SILENCE_MAX.toMillis();
+  private static final long SETTLED = IncomingState.SETTLED.toMillis();
+
+  @Test
+  void aWordEndsTheSilence() {
+    SourceLiveness contact = new SourceLiveness(true, 0);
+    assertThat(contact.hears(SILENCE + 1)).isTrue();
+    assertThat(contact.decide(Qemu.COMPLETE, File.ELSEWHERE, true, SILENCE + 2))
+        .isEqualTo(Decision.WAIT);
+  }
+
+  @Test
+  void onceASilenceIsActedOnNoWordIsAccepted() {
+    SourceLiveness contact = new SourceLiveness(true, 0);
+    assertThat(contact.decide(Qemu.COMPLETE, File.ELSEWHERE, true, SILENCE + 1))
+        .isEqualTo(Decision.KILL);
+    assertThat(contact.hears(SILENCE + 2)).isFalse();
+    assertThat(contact.decide(Qemu.COMPLETE, File.ELSEWHERE, true, SILENCE + 3))
+        .as("it was not ended yet")
+        .isEqualTo(Decision.KILL);
+  }
+
+  @Test
+  void theFileMustHaveBeenHereForAWhileWithoutABreak() {
+    SourceLiveness contact = new SourceLiveness(true, 0);
+    assertThat(contact.decide(Qemu.COMPLETE, File.GIVEN, true, 0)).isEqualTo(Decision.WAIT);
+    assertThat(contact.decide(Qemu.COMPLETE, File.ELSEWHERE, true, SETTLED))
+        .isEqualTo(Decision.WAIT);
+    assertThat(contact.decide(Qemu.COMPLETE, File.GIVEN, true, SETTLED + 1))
+        .isEqualTo(Decision.WAIT);
+    assertThat(contact.decide(Qemu.COMPLETE, File.GIVEN, true, 2 * SETTLED))
+        .isEqualTo(Decision.WAIT);
+    assertThat(contact.decide(Qemu.COMPLETE, File.GIVEN, true, 2 * SETTLED + 1))
+        .isEqualTo(Decision.RESUME);
+  }
+
+  @Test
+  void aMigrationThatItsSourceGaveUpIsNotWaitedFor() {
+    SourceLiveness contact = new SourceLiveness(true, 0);
+    IncomingState.File released = IncomingState.File.RELEASED;
+    assertThat(contact.decide(IncomingState.Qemu.COMPLETE, released, false, 1))
+        .as("without quorum what is seen may be old")
+        .isEqualTo(IncomingState.Decision.WAIT);
+    assertThat(contact.decide(IncomingState.Qemu.COMPLETE, released, true, 2))
+        .isEqualTo(IncomingState.Decision.KILL);
+    assertThat(contact.hears(3)).isFalse();
+    assertThat(contact.decide(IncomingState.Qemu.GONE, released, true, 4))
+        .isEqualTo(IncomingState.Decision.FORGET);
+  }
+}

@@ -1,0 +1,33 @@
+package org.quorate.guest.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A bridge of a kind that is not supported is not called missing. */
+class MissingBridgeReasonTest {
+  @Test
+  void theMessageNamesWhatTheBridgeIs(@TempDir Path root) throws Exception {
+    Files.writeString(
+        Files.createDirectories(root.resolve("etc/network")).resolve("interfaces"),
+        """
+        iface vmbr0 inet manual
+          bridge-ports none
+
+        auto vmbr1
+        iface vmbr1 inet manual
+          ovs_type OVSBridge
+        """);
+    Files.writeString(
+        Files.createDirectories(root.resolve("sdn")).resolve("vnets.cfg"), "vnet: dmz\n\tzone z\n");
+    Files.createDirectories(root.resolve("sys/class/net/eno1"));
+    MissingBridgeReason absence = new MissingBridgeReason(root, root);
+    assertThat(absence.of("vmbr0")).isEqualTo("bridge 'vmbr0' does not exist on this node");
+    assertThat(absence.of("vmbr1")).contains("is an Open vSwitch bridge");
+    assertThat(absence.of("dmz")).contains("it is an SDN vnet");
+    assertThat(absence.of("eno1")).startsWith("interface 'eno1' is not a Linux bridge:");
+  }
+}

@@ -1,0 +1,58 @@
+package org.quorate.guest.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.quorate.testing.Seeds;
+
+/**
+ * Whatever is lost and whenever, a replica shows one whole moment over all disks, and a round after
+ * the trouble brings it up to date.
+ */
+class RecoveryPointsTest {
+  private static final int RUNS = 2_000;
+  private static final int ROUNDS = 12;
+
+  @Test
+  void aReplicaIsAlwaysOneWholeMoment() {
+    long first = Seeds.ofRun();
+    int whole = 0;
+    int resumed = 0;
+    for (long seed = first; seed < first + RUNS; seed++) {
+      ReplicatedWorld world = new ReplicatedWorld(seed);
+      try {
+        for (int round = 0; round < ROUNDS; round++) {
+          world.round();
+        }
+        world.endTrouble();
+        world.round();
+        world.round();
+        world.requireUpToDate();
+      } catch (AssertionError | RuntimeException wrong) {
+        throw new AssertionError(
+            "seed " + seed + "; " + Seeds.replay(getClass()) + "\n" + world.story(), wrong);
+      }
+      whole += world.wholeRounds();
+      resumed += world.resumedRounds();
+    }
+    // The run is worth nothing when it never came to what it is about.
+    assertThat(whole).as(Seeds.replay(getClass())).isGreaterThan(RUNS);
+    assertThat(resumed).as(Seeds.replay(getClass())).isGreaterThan(RUNS / 10);
+  }
+
+  @Test
+  void aTargetThatWritesIntoItsReplicaAtOnceIsFound() {
+    int found = 0;
+    for (long seed = 0; seed < 200; seed++) {
+      ReplicatedWorld world = new ReplicatedWorld(seed).withoutCare();
+      try {
+        for (int round = 0; round < ROUNDS; round++) {
+          world.round();
+        }
+      } catch (AssertionError half) {
+        found++;
+      }
+    }
+    assertThat(found).isGreaterThan(100);
+  }
+}
