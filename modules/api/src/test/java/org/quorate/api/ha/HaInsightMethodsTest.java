@@ -86,7 +86,8 @@ class HaInsightMethodsTest extends HaStory {
     assertThat((List<?>) why.get("waits-for"))
         .first()
         .asString()
-        .matches("vm:101 to be ready \\(guest agent ping, since 6\\d s\\), for ever .*'web'");
+        .matches(
+            "vm:101 to be ready \\(guest agent ping, waiting for 6\\d s\\), without a timeout, .*'web'");
     assertThat((List<?>) why.get("probe"))
         .asString()
         .contains("agent: suspect", "2 failed probes, 3 trigger recovery, next probe in")
