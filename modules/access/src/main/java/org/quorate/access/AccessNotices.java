@@ -14,11 +14,11 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.tree.Tree;
 
-/** What cannot be read of the files that authentication depends on. */
+/** Reports parse errors in the files that authentication depends on. */
 public final class AccessNotices {
   private AccessNotices() {}
 
-  /** Reads all these files; one that is unreadable is a notice, too. */
+  /** Reads all these files; an unreadable file is also reported as a notice. */
   public static List<FileNotice> read(Tree tree) {
     Map<String, Function<String, List<FileNotice>>> readers = new LinkedHashMap<>();
     readers.put(

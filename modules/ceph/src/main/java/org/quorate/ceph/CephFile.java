@@ -7,7 +7,7 @@ import org.quorate.model.config.CephConfig;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
 
-/** {@code /etc/pve/ceph.conf}, changed under the cluster's lock. */
+/** {@code /etc/pve/ceph.conf}, edited under the cluster lock. */
 public final class CephFile implements SharedConfig {
   private static final String PATH = "ceph.conf";
 

@@ -16,22 +16,22 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * This node and what it has of Ceph.
+ * This node's Ceph installation.
  *
  * @param etcPve normally {@code /etc/pve}; keys are in {@code priv}
- * @param root below which {@code /var/lib/ceph} and {@code /etc/ceph} are, normally {@code /}
+ * @param root the root of {@code /var/lib/ceph} and {@code /etc/ceph}, normally {@code /}
  * @param programs runs the host's programs
  */
 public record CephNode(
     NodeName node, Path etcPve, Path root, SharedConfig shared, ProgramRunner programs) {
   private static final String CONNECT_LIMIT_S = "20";
 
-  /** The administrator's key. */
+  /** The admin keyring. */
   Path adminKey() {
     return etcPve.resolve("priv/ceph.client.admin.keyring");
   }
 
-  /** The key that all monitors have. */
+  /** The keyring that all monitors share. */
   Path monitorKey() {
     return etcPve.resolve("priv/ceph.mon.keyring");
   }
@@ -41,7 +41,7 @@ public record CephNode(
   }
 
   /**
-   * What the nodes share.
+   * The shared ceph.conf.
    *
    * @throws InvalidInput before {@code pveceph init}
    */
@@ -56,7 +56,7 @@ public record CephNode(
                         + " with your Ceph network"));
   }
 
-  /** Refuses a node without Ceph's programs. */
+  /** Throws if Ceph is not installed on this node. */
   void requireInstalled() {
     if (CephPackages.missing(root)) {
       throw new InvalidInput(
@@ -64,7 +64,7 @@ public record CephNode(
     }
   }
 
-  /** Runs a command of ceph(8) as its administrator. */
+  /** Runs a ceph(8) command as the admin user. */
   public String ceph(String... command) throws IOException {
     if (!Files.exists(adminKey())) {
       config();
@@ -79,7 +79,7 @@ public record CephNode(
     return programs.run(argv);
   }
 
-  /** The same, answered as JSON. */
+  /** Runs a ceph(8) command and parses its JSON output. */
   public JsonNode json(String... command) throws IOException {
     List<String> words = new java.util.ArrayList<>(List.of(command));
     words.addAll(List.of("--format", "json"));
@@ -92,7 +92,7 @@ public record CephNode(
     }
   }
 
-  /** This node's address in the first of the networks that it is in. */
+  /** This node's address in the first matching network. */
   static Optional<String> address(String networks) throws IOException {
     for (String text : networks.split("[,\\s]+", -1)) {
       Subnet subnet = Subnet.parse(text);

@@ -16,7 +16,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.process.Program;
 
-/** Ceph's programs on this node, from the system's own packages. */
+/** Installs Ceph on this node from the distribution's packages. */
 public final class CephPackages {
   /** Source: docs.ceph.com, "Ceph Releases". */
   private static final Map<Integer, String> RELEASES =
@@ -39,7 +39,7 @@ public final class CephPackages {
   private static final List<String> PACKAGES =
       List.of("ceph-common", "ceph-mon", "ceph-mgr", "ceph-osd", "ceph-mds", "qemu-block-extra");
 
-  /** Those that only some releases of Debian have apart. */
+  /** Packages that are separate only in some Debian releases. */
   private static final List<String> MORE = List.of("ceph-volume", "ceph-fuse");
 
   private static final Pattern VERSION = Pattern.compile("([0-9]+)\\.[0-9]+\\.[0-9]+");
@@ -47,7 +47,7 @@ public final class CephPackages {
 
   private CephPackages() {}
 
-  /** Whether a program is missing without which no daemon can be made. */
+  /** Whether a program required to create daemons is missing. */
   static boolean missing(Path root) {
     return List.of("ceph", "ceph-mon", "ceph-mgr", "ceph-osd").stream()
         .anyMatch(program -> !Files.isExecutable(root.resolve("usr/bin").resolve(program)));
@@ -56,7 +56,7 @@ public final class CephPackages {
   /**
    * Installs Ceph.
    *
-   * @param wanted a release by name, {@code reef}; empty for what the system offers
+   * @param wanted a release name, such as {@code reef}; empty for the distribution's default
    */
   public static void install(CephNode place, Optional<String> wanted, Progress progress)
       throws IOException, InterruptedException {
@@ -119,7 +119,7 @@ public final class CephPackages {
     return m.find() ? m.group() : version.strip();
   }
 
-  /** Whether a version is older than major, minor and patch; not when it cannot be read. */
+  /** Whether a version is older than major, minor and patch; false if it cannot be parsed. */
   static boolean before(String version, List<Integer> than) {
     Matcher m = VERSION.matcher(version);
     if (!m.find()) {

@@ -12,7 +12,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.config.CephConfig;
 
-/** The beginning and the end of the nodes' own Ceph. */
+/** Initializes and purges the hyper-converged Ceph cluster. */
 public final class CephSetup {
   private final CephNode place;
   private final Daemons daemons;
@@ -23,12 +23,12 @@ public final class CephSetup {
   }
 
   /**
-   * What a new cluster is to be like.
+   * The settings of a new cluster.
    *
-   * @param network for clients and monitors; empty for the node's own
-   * @param clusterNetwork between OSDs; empty for the same
-   * @param size how many copies of each object there are
-   * @param minSize with fewer nothing is written
+   * @param network the public network, for clients and monitors; empty for the node's own
+   * @param clusterNetwork between OSDs; empty for the public network
+   * @param size the number of replicas of each object
+   * @param minSize the fewest replicas that allow writes
    */
   public record Options(
       Optional<String> network,
@@ -37,7 +37,7 @@ public final class CephSetup {
       int size,
       int minSize) {}
 
-  /** Writes the shared {@code ceph.conf}; one that is there keeps what it says. */
+  /** Writes the shared {@code ceph.conf}; an existing file keeps its settings. */
   public void begin(Options wish) throws IOException {
     place.requireInstalled();
     if (wish.minSize() > wish.size()) {
@@ -77,7 +77,7 @@ public final class CephSetup {
     return config.with("client", "keyring", "/etc/pve/priv/$cluster.$name.keyring");
   }
 
-  /** Ceph's programs look for the file in a directory of their own. */
+  /** Ceph's programs expect the file in their own directory. */
   void link() throws IOException {
     Path own = place.root().resolve("etc/ceph/ceph.conf");
     Files.createDirectories(place.root().resolve("etc/ceph"));
@@ -94,9 +94,9 @@ public final class CephSetup {
   }
 
   /**
-   * Removes what this node has of Ceph, and after the last node what they shared.
+   * Removes this node's Ceph data, and the shared files after the last node.
    *
-   * @param logs whether its logs go, too
+   * @param logs whether to remove the logs too
    */
   public void purge(boolean logs, Progress progress) throws IOException {
     List<String> left = new ArrayList<>();

@@ -7,12 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What Ceph's monitors write down: changes of its health, daemons that come and go. */
+/**
+ * Ceph's cluster log, in which the monitors record health changes and daemons that start or stop.
+ */
 public final class ClusterLog {
-  /** Weeks of an ordinary cluster; nobody reads more at once. */
+  /** Weeks of log in a typical cluster; nobody reads more at once. */
   public static final int LINES_MAX = 10_000;
 
-  /** Room for as many lines of ordinary length. */
+  /** Enough for that many lines of typical length. */
   private static final int BYTES_MAX = 2 << 20;
 
   private final CephNode place;
@@ -21,7 +23,9 @@ public final class ClusterLog {
     this.place = place;
   }
 
-  /** Its last lines: from the file of this node's monitor, else the fewer that monitors tell. */
+  /**
+   * The last lines, from the local monitor's log file, or else the fewer that the monitors return.
+   */
   public List<String> lines() throws IOException {
     Path file = place.root().resolve("var/log/ceph/ceph.log");
     List<String> lines =

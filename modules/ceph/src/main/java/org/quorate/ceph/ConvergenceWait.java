@@ -5,26 +5,26 @@ import java.time.Duration;
 import java.util.Optional;
 import org.quorate.model.Progress;
 
-/** Waits a while for what comes by itself some seconds after a change of the cluster. */
+/** Waits a limited time for Ceph to converge after a change, which takes some seconds. */
 final class ConvergenceWait {
   private static final int LOOKS = 30;
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private ConvergenceWait() {}
 
-  /** Asks Ceph. */
+  /** Queries Ceph. */
   @FunctionalInterface
   interface Reading<T> {
     T read() throws IOException;
   }
 
-  /** What is still to come, for people; empty when there is nothing to wait for. */
+  /** Describes what is still pending; empty when there is nothing to wait for. */
   @FunctionalInterface
   interface Missing<T> {
     Optional<String> in(T facts) throws IOException;
   }
 
-  /** The last reading: nothing is missing in it, or the time is up. */
+  /** Returns the last reading, once nothing is pending or the wait has timed out. */
   static <T> T await(Reading<T> reading, Missing<T> missing, Progress progress) throws IOException {
     T facts = reading.read();
     try {

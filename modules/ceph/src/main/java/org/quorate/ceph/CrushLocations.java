@@ -9,8 +9,8 @@ import org.quorate.model.io.ReadLimit;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Tells Ceph at which site this node stands, as the cluster's own file says: its CRUSH map calls
- * sites 'datacenter', and so do its monitors' locations.
+ * Sets this node's site in Ceph from the cluster's configuration. The CRUSH map and the monitors'
+ * locations call a site 'datacenter'.
  */
 final class CrushLocations {
   static final String BUCKET = "datacenter";
@@ -21,7 +21,7 @@ final class CrushLocations {
     this.place = place;
   }
 
-  /** Which nodes stand together. */
+  /** The nodes of each site. */
   Sites sites() throws IOException {
     try {
       return Sites.parse(ReadLimit.DEFAULT.readString(place.etcPve().resolve(Sites.PATH)));
@@ -30,12 +30,12 @@ final class CrushLocations {
     }
   }
 
-  /** Where this node stands; empty while nobody said. */
+  /** This node's site; empty if none is configured. */
   Optional<String> site() throws IOException {
     return sites().of(place.node());
   }
 
-  /** Puts this node's host, with the OSDs on it, below its site. */
+  /** Moves this node's host bucket, with its OSDs, under its site. */
   void placeHost(Progress progress) throws IOException {
     Optional<String> site = site();
     if (site.isPresent()) {
@@ -43,7 +43,7 @@ final class CrushLocations {
     }
   }
 
-  /** Puts a host, with the OSDs on it, below a site. */
+  /** Moves a host bucket, with its OSDs, under a site. */
   void placeHost(String host, String site, Progress progress) throws IOException {
     if (!hasBucket(site)) {
       place.ceph("osd", "crush", "add-bucket", site, BUCKET);
@@ -65,7 +65,7 @@ final class CrushLocations {
     return false;
   }
 
-  /** Tells the monitors where this node's one stands. */
+  /** Sets the location of this node's monitor. */
   void placeMonitor(String id, Progress progress) throws IOException {
     Optional<String> site = site();
     if (site.isPresent()) {

@@ -11,9 +11,9 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import tools.jackson.databind.JsonNode;
 
-/** Whether Ceph can do without a daemon, as its monitors and managers judge. */
+/** Checks with Ceph's monitors and managers whether a daemon is safe to stop or remove. */
 public final class DaemonSafetyCheck {
-  /** What is to be done to a daemon. */
+  /** The intended action on a daemon. */
   public enum Action {
     STOP,
     DESTROY
@@ -25,7 +25,7 @@ public final class DaemonSafetyCheck {
     this.place = place;
   }
 
-  /** Why not, in words; empty when nothing that is written or read has to wait. */
+  /** Why the action is unsafe; empty if it would block no reads or writes. */
   public Optional<String> obstacle(DaemonType kind, List<String> ids, Action action)
       throws IOException {
     List<String> question = new ArrayList<>(List.of(kind.word()));
@@ -40,15 +40,15 @@ public final class DaemonSafetyCheck {
               };
         });
     if (kind == DaemonType.MANAGER) {
-      return Optional.empty(); // guests go on without any
+      return Optional.empty(); // guests keep running without any
     }
     question.addAll(ids);
     if (kind == DaemonType.OSD) {
       ReplicaCheck copies = ReplicaCheck.of(place);
       if (copies.pools().isEmpty()) {
-        return Optional.empty(); // nothing of anybody's is there
+        return Optional.empty(); // no user data is stored
       }
-      // Ceph's own answer is some seconds old: an OSD that was just stopped counts there as up.
+      // Ceph's answer is some seconds old: an OSD that was just stopped still counts as up.
       Set<Integer> stopped = ids.stream().map(Integer::valueOf).collect(Collectors.toSet());
       Optional<String> tooFew = copies.without(stopped);
       if (action == Action.STOP && tooFew.isPresent()) {
@@ -69,8 +69,8 @@ public final class DaemonSafetyCheck {
   }
 
   /**
-   * Refuses what would leave data with fewer copies than its pool's min_size, or monitors without a
-   * majority.
+   * Refuses an action that would leave fewer replicas than a pool's min_size, or the monitors
+   * without quorum.
    */
   public void require(DaemonType kind, String id, Action action) throws IOException {
     require(kind, List.of(id), action);
@@ -88,7 +88,7 @@ public final class DaemonSafetyCheck {
     }
   }
 
-  /** Why a node cannot go down now; empty also when the nodes have no Ceph. */
+  /** Why a node cannot be shut down now; empty also when the cluster has no Ceph. */
   public Optional<String> withoutNode(NodeName node) {
     if (!Files.exists(place.adminKey())) {
       return Optional.empty();

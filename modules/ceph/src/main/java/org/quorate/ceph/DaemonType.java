@@ -2,7 +2,7 @@ package org.quorate.ceph;
 
 import java.util.List;
 
-/** Ceph's daemons. */
+/** The types of Ceph daemons. */
 public enum DaemonType {
   MONITOR("mon", "monitor"),
   MANAGER("mgr", "manager"),
@@ -17,22 +17,22 @@ public enum DaemonType {
     this.title = title;
   }
 
-  /** Ceph's own short name, also of its unit and of its directory. */
+  /** Ceph's short name, also used for the unit and the directory. */
   public String word() {
     return word;
   }
 
-  /** For people. */
+  /** The display name. */
   String title() {
     return title;
   }
 
-  /** What one that logs in with a key of its own may do, as {@code ceph auth} takes it. */
+  /** The capabilities of a daemon with its own key, as arguments of {@code ceph auth}. */
   List<String> capabilities() {
     return switch (this) {
       case MANAGER -> List.of("mon", "allow profile mgr", "osd", "allow *", "mds", "allow *");
       case METADATA -> List.of("mon", "allow profile mds", "osd", "allow rwx", "mds", "allow *");
-      case MONITOR, OSD -> List.of(); // they have theirs by other ways
+      case MONITOR, OSD -> List.of(); // these get their keys in other ways
     };
   }
 }

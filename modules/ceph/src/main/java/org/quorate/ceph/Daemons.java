@@ -22,7 +22,7 @@ import org.quorate.model.io.ReadLimit;
 
 /** The daemons of this node: their directories, keys and units. */
 public final class Daemons {
-  /** What Ceph's daemons run as. */
+  /** The user that Ceph's daemons run as. */
   private static final String USER = "ceph";
 
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
@@ -33,7 +33,7 @@ public final class Daemons {
     this.place = place;
   }
 
-  /** Where one keeps what it has. */
+  /** A daemon's data directory. */
   Path data(DaemonType kind, String id) {
     if (!ID.matcher(id).matches()) {
       throw new InvalidInput(
@@ -46,7 +46,7 @@ public final class Daemons {
     return place.root().resolve("var/lib/ceph").resolve(kind.word());
   }
 
-  /** Those of a kind that this node has. */
+  /** The ids of this node's daemons of one type. */
   public List<String> ids(DaemonType kind) throws IOException {
     List<String> ids = new ArrayList<>();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(directory(kind), "ceph-*")) {
@@ -58,7 +58,7 @@ public final class Daemons {
     return ids;
   }
 
-  /** Makes an empty directory for a new one. */
+  /** Creates an empty data directory for a new daemon. */
   Path make(DaemonType kind, String id) throws IOException {
     Path data = data(kind, id);
     if (Files.exists(data)) {
@@ -82,7 +82,7 @@ public final class Daemons {
     own(file);
   }
 
-  /** Gives a file to Ceph's user; where there is none its daemons run as root. */
+  /** Changes a file's owner to the Ceph user; without that user, the daemons run as root. */
   void own(Path file) throws IOException {
     if (runsAs().isEmpty()) {
       return;
@@ -93,7 +93,7 @@ public final class Daemons {
     view.setGroup(users.lookupPrincipalByGroupName(USER));
   }
 
-  /** The options by which a program of Ceph's writes as its daemons do. */
+  /** The options that make a Ceph program run as the daemons' user. */
   List<String> runsAs() throws IOException {
     if (!System.getProperty("user.name", "").equals("root")) {
       return List.of();
@@ -111,13 +111,13 @@ public final class Daemons {
     return "ceph-" + kind.word() + "@" + id;
   }
 
-  /** Starts one now and whenever the node boots. */
+  /** Starts a daemon and enables it at boot. */
   void start(DaemonType kind, String id) throws IOException {
     systemctl("enable", unit(kind, id));
     systemctl("start", unit(kind, id));
   }
 
-  /** Ends one for good. */
+  /** Stops a daemon and disables it. */
   void stop(DaemonType kind, String id) throws IOException {
     systemctl("disable", unit(kind, id));
     systemctl("stop", unit(kind, id));
@@ -128,17 +128,17 @@ public final class Daemons {
     place.programs().run(List.of("systemctl", verb, unit));
   }
 
-  /** Leaves nothing of one that could not be made. */
+  /** Cleans up after a daemon whose creation failed. */
   void abandon(DaemonType kind, String id) throws IOException {
     try {
       stop(kind, id);
     } catch (IOException neverStarted) {
-      // What failed first is told.
+      // The first failure is the one reported.
     }
     remove(kind, id);
   }
 
-  /** Removes what one had. */
+  /** Removes a daemon's data. */
   void remove(DaemonType kind, String id) throws IOException {
     Path data = data(kind, id);
     if (mounted(data)) {
@@ -150,7 +150,7 @@ public final class Daemons {
     delete(data);
   }
 
-  /** ceph-volume(8) keeps what an OSD on a disk needs in a tmpfs of its own. */
+  /** ceph-volume(8) mounts a tmpfs on the data directory of a disk-based OSD. */
   private boolean mounted(Path directory) throws IOException {
     Path mounts = place.root().resolve("proc/self/mounts");
     return Files.exists(mounts)
@@ -174,7 +174,7 @@ public final class Daemons {
     }
   }
 
-  /** Deletes a directory with what is in it, and no file that a link in it leads to. */
+  /** Deletes a directory recursively, without following symbolic links. */
   static void delete(Path directory) throws IOException {
     if (!Files.exists(directory)) {
       return;
@@ -188,7 +188,7 @@ public final class Daemons {
     }
   }
 
-  /** Makes a manager or metadata server, with a key of its own. */
+  /** Creates a manager or metadata server with its own key. */
   public void create(DaemonType kind, String id, Progress progress) throws IOException {
     place.requireInstalled();
     Path data = make(kind, id);

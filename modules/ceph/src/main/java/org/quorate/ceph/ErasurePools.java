@@ -12,11 +12,12 @@ import org.quorate.model.config.PropertyString;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Pools that keep parts and check sums of data instead of copies: less room, more work. RBD keeps
- * what it writes about disks in a pool of copies beside. Source: Ceph's manual, "Erasure code".
+ * Erasure-coded pools, which store data and coding chunks instead of replicas: less space, more
+ * CPU. RBD keeps its image metadata in a companion replicated pool. Source: Ceph's manual, "Erasure
+ * code".
  */
 public final class ErasurePools {
-  /** Ceph's name for such a pool's type. */
+  /** Ceph's type code for an erasure-coded pool. */
   private static final int ERASURE = 3;
 
   private static final List<String> DATA_SETTINGS =
@@ -31,12 +32,12 @@ public final class ErasurePools {
   }
 
   /**
-   * How data is cut.
+   * The erasure code parameters.
    *
-   * @param parts k: parts of each object
-   * @param checks m: how many parts may be lost
-   * @param domain what may hold one part only: host, osd, …
-   * @param profile one that Ceph knows already, instead of the rest
+   * @param parts k: the data chunks of each object
+   * @param checks m: the number of chunks that may be lost
+   * @param domain the failure domain: host, osd, …
+   * @param profile an existing profile, instead of the other parameters
    */
   public record Code(
       int parts,
@@ -89,20 +90,20 @@ public final class ErasurePools {
     }
   }
 
-  /** The pool in which data is. */
+  /** The name of the data pool. */
   public static String data(String name) {
     return name + "-data";
   }
 
-  /** The pool of copies beside it, which RBD is told of first. */
+  /** The name of the replicated metadata pool, which is RBD's primary pool. */
   public static String metadata(String name) {
     return name + "-metadata";
   }
 
   /**
-   * Makes both pools.
+   * Creates both pools.
    *
-   * @param settings size, min_size and crush_rule are those of the pool of copies
+   * @param settings size, min_size and crush_rule apply to the replicated pool
    */
   public void create(
       String name, Code code, Map<String, String> settings, String application, Progress progress)
@@ -168,12 +169,12 @@ public final class ErasurePools {
     return data(name);
   }
 
-  /** Whether a pool, as Ceph tells of it, is of this type. */
+  /** Whether a pool, as reported by Ceph, is erasure-coded. */
   static boolean is(JsonNode pool) {
     return pool.path("type").asInt(1) == ERASURE;
   }
 
-  /** Removes the rule and the profile of a removed pool, unless another pool has them too. */
+  /** Removes the rule and the profile of a removed pool, unless another pool uses them. */
   void forget(JsonNode pool, Progress progress) throws IOException {
     String profile = pool.path("erasure_code_profile").asString("");
     if (!is(pool) || profile.isEmpty() || profile.equals("default")) {

@@ -18,9 +18,9 @@ public final class FileSystems {
   }
 
   /**
-   * Makes a file system with its pools.
+   * Creates a file system with its pools.
    *
-   * @param groups placement groups of the data's pool; a quarter for metadata
+   * @param groups placement groups of the data pool; the metadata pool gets a quarter
    */
   public void create(String name, int groups, Progress progress) throws IOException {
     if (!name.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,99}")) {
@@ -55,7 +55,7 @@ public final class FileSystems {
     progress.line("created file system '" + name + "'");
   }
 
-  /** Has metadata servers that stand by follow the active ones of all file systems. */
+  /** Enables standby-replay metadata servers for all file systems. */
   public void followClosely(Progress progress) throws IOException {
     JsonNode all = place.json("fs", "ls");
     for (JsonNode one : all) {
@@ -73,7 +73,7 @@ public final class FileSystems {
   /**
    * Removes a file system with its files.
    *
-   * @param withPools whether its pools go, too
+   * @param withPools whether to remove its pools too
    */
   public void destroy(String name, boolean withPools, Progress progress) throws IOException {
     for (JsonNode one : place.json("fs", "ls")) {

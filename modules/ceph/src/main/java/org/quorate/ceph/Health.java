@@ -7,15 +7,15 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What is wrong with Ceph, and what to do about it.
+ * A failed Ceph health check and its remedy.
  *
  * @param code Ceph's name of the check, {@code OSD_DOWN}
- * @param severe whether data cannot be read or written, or soon will not be
- * @param summary Ceph's own words
+ * @param severe whether data is, or soon will be, unavailable for reading or writing
+ * @param summary Ceph's message
  * @param remedy a sentence
  */
 public record Health(String code, boolean severe, String summary, String remedy) {
-  /** By the check. Source: docs.ceph.com, "Health checks". */
+  /** By check name. Source: docs.ceph.com, "Health checks". */
   private static final Map<String, String> REMEDIES =
       Map.ofEntries(
           Map.entry(

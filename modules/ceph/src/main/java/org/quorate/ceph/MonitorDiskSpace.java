@@ -8,7 +8,7 @@ import org.quorate.model.InvalidInput;
 
 /** The file system that a monitor is to write to. */
 record MonitorDiskSpace(Path directory, long freeBytes, long allBytes) {
-  /** Ceph's {@code mon_data_avail_crit}: with less a monitor ends itself. */
+  /** Ceph's {@code mon_data_avail_crit}: a monitor shuts down with less free space. */
   private static final long CRITICAL_PERCENT = 5;
 
   static MonitorDiskSpace of(Path directory) throws IOException {
@@ -16,7 +16,7 @@ record MonitorDiskSpace(Path directory, long freeBytes, long allBytes) {
     return new MonitorDiskSpace(directory, store.getUsableSpace(), store.getTotalSpace());
   }
 
-  /** Refuses one on which a monitor would not stay up. */
+  /** Refuses a file system on which a monitor would shut down. */
   void require() {
     long percent = allBytes == 0 ? 100 : 100 * freeBytes / allBytes;
     if (percent <= CRITICAL_PERCENT) {

@@ -6,8 +6,8 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
 /**
- * When a monitor of a Ceph on two sites stands back, so that Ceph goes on where the cluster does.
- * Ceph chooses a site by itself when they do not see each other, and may choose the other one.
+ * Decides when to stop a monitor of a two-site Ceph cluster, so that Ceph follows the quorate site.
+ * When the sites are partitioned, Ceph elects a site on its own, and may elect the other one.
  *
  * <pre>
  * node      monitor                                          then
@@ -28,20 +28,20 @@ final class MonitorStandby {
   }
 
   /**
-   * A monitor of a Ceph on two sites, as it tells itself.
+   * The status that a monitor of a two-site Ceph cluster reports.
    *
-   * @param decides whether it is in the quorum of monitors
-   * @param bothSites whether that has some of both sites
+   * @param decides whether it is in the monitor quorum
+   * @param bothSites whether that quorum includes monitors of both sites
    */
   record Observation(boolean decides, boolean bothSites) {}
 
-  /** Looks in a row that found the same; {@link #step} counts and resets them. */
+  /** Consecutive checks with the same result; {@link #step} counts and resets them. */
   private int alone;
 
   private int stopped;
 
   /**
-   * @param status of {@code mon_status}; empty when Ceph does not know of sites
+   * @param status the output of {@code mon_status}; the result is empty when Ceph has no sites
    */
   static Optional<Observation> read(JsonNode status) {
     JsonNode map = status.path("monmap");
@@ -53,7 +53,7 @@ final class MonitorStandby {
     int own = status.path("rank").asInt(-1);
     String tiebreaker = map.path("tiebreaker_mon").asString("");
     if (status.path("name").asString("").equals(tiebreaker)) {
-      return Optional.empty(); // it stands at neither site, and both need it
+      return Optional.empty(); // it is at neither site, and both need it
     }
     Set<String> sites = new HashSet<>();
     for (JsonNode one : map.path("mons")) {
@@ -67,11 +67,11 @@ final class MonitorStandby {
   }
 
   /**
-   * Takes one look.
+   * Processes one check.
    *
-   * @param quorate whether the cluster of nodes has quorum here
-   * @param stands whether the monitor was stopped by this
-   * @param seen empty for a monitor that does not answer, or not of two sites
+   * @param quorate whether this node has Corosync quorum
+   * @param stands whether this class had the monitor stopped
+   * @param seen empty if the monitor does not respond or the cluster does not have two sites
    */
   Act step(boolean quorate, boolean stands, Optional<Observation> seen) {
     if (stands) {

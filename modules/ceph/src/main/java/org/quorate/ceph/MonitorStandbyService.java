@@ -18,13 +18,13 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Has this node's monitors stand back and return as {@link MonitorStandby} says. */
+/** Stops and restarts this node's monitors as {@link MonitorStandby} decides. */
 public final class MonitorStandbyService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MonitorStandbyService.class);
   private static final Duration LOOK_EVERY = Duration.ofSeconds(3);
   private static final int MAX_ANSWER_BYTES = 4 << 20;
 
-  /** Whether the cluster of nodes has quorum here; fails while that is not known. */
+  /** Whether this node has Corosync quorum; throws while that is unknown. */
   @FunctionalInterface
   public interface Quorum {
     boolean here() throws IOException;
@@ -38,7 +38,7 @@ public final class MonitorStandbyService implements AutoCloseable {
   private final Thread thread;
 
   /**
-   * @param run a directory that is empty after a boot; it keeps which monitors were stopped
+   * @param run a directory that is empty after a boot; it records which monitors were stopped
    */
   public MonitorStandbyService(CephNode place, Path run, Quorum quorum) {
     this.place = place;
@@ -97,11 +97,13 @@ public final class MonitorStandbyService implements AutoCloseable {
     try {
       return MonitorStandby.read(JsonMapper.shared().readTree(ask(socket)));
     } catch (IOException | JacksonException away) {
-      return Optional.empty(); // it starts, or was stopped by somebody
+      return Optional.empty(); // it is starting, or was stopped externally
     }
   }
 
-  /** Ceph's admin socket takes a command that ends with 0, and tells the answer's length first. */
+  /**
+   * Ceph's admin socket takes a NUL-terminated command and prefixes the response with its length.
+   */
   private static String ask(Path socket) throws IOException {
     try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
       channel.connect(UnixDomainSocketAddress.of(socket));

@@ -16,11 +16,11 @@ import org.quorate.model.config.CephConfig;
 import org.quorate.model.io.ReadLimit;
 import tools.jackson.databind.JsonNode;
 
-/** Monitors: a majority of them decides what the cluster is. */
+/** Creates and removes monitors, whose majority maintains the cluster map. */
 public final class Monitors {
   private static final String HOSTS = "mon_host";
 
-  /** An election takes seconds; on a busy host some more. */
+  /** An election takes seconds, and longer on a busy host. */
   private static final Duration JOINING = Duration.ofMinutes(2);
 
   private static final long PAUSE_MS = 500;
@@ -38,9 +38,9 @@ public final class Monitors {
   }
 
   /**
-   * Makes one on this node; with the first one the cluster begins.
+   * Creates a monitor on this node; the first one bootstraps the cluster.
    *
-   * @param address where others find it; empty for the node's own in Ceph's network
+   * @param address its address; empty for the node's address in Ceph's public network
    */
   public void create(String id, Optional<String> address, Progress progress)
       throws IOException, InterruptedException {
@@ -65,7 +65,7 @@ public final class Monitors {
     } finally {
       if (!started) {
         daemons.abandon(DaemonType.MONITOR, id);
-        if (listed) { // else the name is another node's monitor's
+        if (listed) { // otherwise the name belongs to another node's monitor
           place.shared().edit(before -> without(before, id));
         }
       }
@@ -75,7 +75,7 @@ public final class Monitors {
     progress.line("monitor '" + id + "' is in the quorum");
     new CrushLocations(place).placeMonitor(id, progress);
     if (first.get()) {
-      // Clients that cannot keep their identity are of 2021 and before.
+      // Only clients from 2021 and earlier cannot reclaim their global id securely.
       place.ceph("config", "set", "mon", "auth_allow_insecure_global_id_reclaim", "false");
       if (daemons.ids(DaemonType.MANAGER).isEmpty()) {
         daemons.create(DaemonType.MANAGER, id, progress);
@@ -203,7 +203,7 @@ public final class Monitors {
     }
   }
 
-  /** On two sites Ceph takes no monitor before it knows where that stands. */
+  /** With two sites, Ceph accepts a monitor only once it knows its location. */
   private String announce(String id, String address) throws IOException {
     if (!new Stretch(place).enabled()) {
       return id;
@@ -229,7 +229,7 @@ public final class Monitors {
     String ask() throws IOException;
   }
 
-  /** Monitors that elect or begin do not answer for a while. */
+  /** Monitors do not respond during an election or while they start. */
   private static void patiently(Question question) throws IOException, InterruptedException {
     long end = System.nanoTime() + JOINING.toNanos();
     while (true) {
@@ -245,7 +245,7 @@ public final class Monitors {
     }
   }
 
-  /** Waits until a monitor takes part in decisions. */
+  /** Waits until a monitor has joined the quorum. */
   void awaitQuorum(String id) throws IOException, InterruptedException {
     patiently(
         () -> {
@@ -274,7 +274,7 @@ public final class Monitors {
     }
   }
 
-  /** Removes this node's monitor, which must not be needed for a majority. */
+  /** Removes this node's monitor, which must not be needed for quorum. */
   public void destroy(String id, Progress progress) throws IOException {
     if (!Files.exists(daemons.data(DaemonType.MONITOR, id))) {
       throw new InvalidInput("node '" + place.node() + "' has no monitor '" + id + "'");

@@ -54,7 +54,7 @@ public final class OsdFlags {
     place.ceph("osd", wanted ? "set" : "unset", flag);
   }
 
-  /** Those that are as wanted already are left alone, so that the log tells what changed. */
+  /** Skips flags that already have the requested value, so that the log shows only changes. */
   public void changeAll(Map<String, Boolean> wanted, Progress log) throws IOException {
     Set<String> before = set();
     for (Map.Entry<String, Boolean> one : wanted.entrySet()) {

@@ -11,8 +11,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The logical volumes on which ceph-volume(8) puts OSDs. It writes into their tags whose they are:
- * {@code ceph.osd_id=3,ceph.type=block}.
+ * The logical volumes on which ceph-volume(8) creates OSDs. Their tags identify the OSD: {@code
+ * ceph.osd_id=3,ceph.type=block}.
  */
 public final class OsdVolumes {
   private static final String FIELDS = "lv_name,lv_path,lv_size,lv_uuid,vg_name,lv_time,lv_tags";
@@ -24,7 +24,7 @@ public final class OsdVolumes {
   }
 
   /**
-   * What LVM tells of one.
+   * LVM's report of one such volume.
    *
    * @param part block, db or wal
    */

@@ -19,14 +19,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * OSDs, one for each disk that Ceph has. Disks are cut by ceph-volume(8), which needs LVM; a file
- * is taken as it is.
+ * Manages OSDs, one for each Ceph disk. Disks are prepared by ceph-volume(8), which needs LVM; a
+ * file is used directly.
  */
 public final class Osds {
-  /** What Ceph needs for itself on a disk, and some room for data. */
+  /** Ceph's own overhead on a disk, plus some space for data. */
   private static final long SMALLEST_BYTES = 1L << 30;
 
-  /** Where BlueStore, LVM, partition tables and file systems begin. */
+  /**
+   * The start of a disk, which holds the signatures of BlueStore, LVM, partition tables and file
+   * systems.
+   */
   private static final int BEGINNING = 1 << 20;
 
   private final CephNode place;
@@ -38,12 +41,12 @@ public final class Osds {
   }
 
   /**
-   * A disk for Ceph.
+   * The options of a new OSD.
    *
    * @param database a faster disk or partition for RocksDB
-   * @param log one for its write-ahead log
-   * @param databaseGib how much of the database's disk; 0 for what ceph-volume finds right
-   * @param deviceClass hdd, ssd, …; empty for what Ceph sees
+   * @param log a disk or partition for the write-ahead log
+   * @param databaseGib the size of the database; 0 for ceph-volume's default
+   * @param deviceClass hdd, ssd, …; empty to let Ceph detect it
    * @param count how many OSDs share the device
    */
   public record Options(
@@ -56,7 +59,7 @@ public final class Osds {
       boolean encrypted,
       int count) {}
 
-  /** Makes an OSD of a disk that holds nothing. */
+  /** Creates an OSD on an empty disk. */
   public void create(Options wish, Progress progress) throws IOException {
     if (wish.count() > 1 && (wish.database().isPresent() || wish.log().isPresent())) {
       throw new InvalidInput(
@@ -160,7 +163,7 @@ public final class Osds {
       List<String> argv = new ArrayList<>(List.of("ceph-osd", "--mkfs", "--id", id));
       argv.addAll(List.of("--conf", place.configFile().toString(), "--osd-data", data.toString()));
       argv.addAll(List.of("--osd-uuid", uuid.toString(), "--no-mon-config"));
-      argv.add("--bluestore-fsck-on-mkfs=false"); // seconds, to look through what is empty
+      argv.add("--bluestore-fsck-on-mkfs=false"); // checking the empty store would take seconds
       for (Map.Entry<String, Optional<String>> more :
           Map.of("db", wish.database(), "wal", wish.log()).entrySet()) {
         if (more.getValue().isPresent()) {
@@ -200,7 +203,7 @@ public final class Osds {
     }
   }
 
-  /** Refuses an OSD that this node does not have. */
+  /** Refuses an OSD that is not on this node. */
   private void requireOwn(int id) throws IOException {
     if (!daemons.ids(DaemonType.OSD).contains(Integer.toString(id))) {
       throw new InvalidInput(
@@ -209,9 +212,9 @@ public final class Osds {
   }
 
   /**
-   * Removes an OSD of this node that holds nothing any more.
+   * Removes an OSD of this node that no longer holds data.
    *
-   * @param cleanup whether its disk is emptied
+   * @param cleanup whether to wipe its disk
    */
   public void destroy(int id, boolean cleanup, Progress progress) throws IOException {
     requireOwn(id);
@@ -253,16 +256,16 @@ public final class Osds {
     throw new InvalidInput("osd." + id + " does not exist: see 'ceph osd tree'");
   }
 
-  /** Lets Ceph place data on it again. */
+  /** Marks an OSD in, so that Ceph places data on it again. */
   public void in(int id) throws IOException {
     state(id);
     place.ceph("osd", "in", "osd." + id);
   }
 
   /**
-   * Lets Ceph copy what it holds to others.
+   * Marks an OSD out, so that Ceph rebalances its data to others.
    *
-   * @throws InvalidInput when the others cannot hold enough copies
+   * @throws InvalidInput when the others cannot hold enough replicas
    */
   public void out(int id) throws IOException {
     state(id);
@@ -273,7 +276,7 @@ public final class Osds {
     place.ceph("osd", "out", "osd." + id);
   }
 
-  /** Has an OSD compare its copies with the others'. */
+  /** Starts a scrub, which compares the OSD's replicas with the others. */
   public void scrub(int id, boolean deep) throws IOException {
     state(id);
     place.ceph("osd", deep ? "deep-scrub" : "scrub", "osd." + id);

@@ -10,8 +10,8 @@ import org.quorate.model.Quoted;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Whether a pool holds anything. Its objects decide, because {@code rbd ls} shows one namespace
- * only, and neither the trash, nor the data of other pools' images, nor files.
+ * Checks whether a pool holds any data. It lists objects, because {@code rbd ls} shows one
+ * namespace only, and omits the trash, the data of other pools' images, and files.
  */
 record PoolContent(CephNode place, String pool) {
   /** What RBD keeps in a pool or namespace that has no images. */

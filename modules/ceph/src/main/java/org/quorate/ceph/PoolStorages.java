@@ -98,10 +98,11 @@ public final class PoolStorages {
   }
 
   /**
-   * The storages that use a pool or file system of the nodes' own Ceph.
+   * The storages that use a pool or file system of the hyper-converged Ceph cluster.
    *
-   * @param keys what name it in storage.cfg; the first one has the type's word when it is missing
-   * @param remove whether they may be taken away with it; else they are in its way
+   * @param keys the options that name it in storage.cfg; the first has the type's default when it
+   *     is missing
+   * @param remove whether they may be removed with it; otherwise they block the removal
    */
   private List<String> users(String type, List<String> keys, String name, boolean remove)
       throws IOException {

@@ -12,11 +12,11 @@ import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import tools.jackson.databind.JsonNode;
 
-/** Pools: what guests' disks are cut from, each with its number of copies. */
+/** Manages the pools that store guest disks, each with its number of replicas. */
 public final class Pools {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.+-]{0,126}");
 
-  /** What can be set, by the API's names; Ceph's are the same but for these. */
+  /** The pool settings that can be changed, by their API names, which mostly equal Ceph's. */
   private static final List<String> SETTINGS =
       List.of(
           "size",
@@ -28,7 +28,7 @@ public final class Pools {
           "target_size",
           "target_size_ratio");
 
-  /** The kind of disks that a pool is made on, as {@code pveceph osd create} calls it. */
+  /** The option for a pool's device class, named as in {@code pveceph osd create}. */
   public static final String KIND = "crush-device-class";
 
   private final CephNode place;
@@ -46,9 +46,9 @@ public final class Pools {
   }
 
   /**
-   * Makes a pool.
+   * Creates a pool.
    *
-   * @param settings as {@link #change} takes them
+   * @param settings as for {@link #change}
    * @param application rbd, cephfs or rgw
    */
   public void create(
@@ -123,18 +123,18 @@ public final class Pools {
     }
   }
 
-  /** By which each copy is on a host of its own, and on disks of that kind. */
+  /** The CRUSH rule that places each replica on a different host, on disks of that device class. */
   private String ruleFor(Optional<String> kind) throws IOException {
     if (kind.isEmpty()) {
       return "replicated_rule";
     }
     String rule = "on-" + kind.get();
-    // Changes nothing when it is there.
+    // Does nothing if the rule exists.
     place.ceph("osd", "crush", "rule", "create-replicated", rule, "default", "host", kind.get());
     return rule;
   }
 
-  /** What is wanted, or what {@code pveceph init} was told for all pools. */
+  /** The requested value, or the default from {@code pveceph init}. */
   private int usual(Map<String, String> settings, String key, int fallback) throws IOException {
     String given = settings.get(key);
     return given != null
@@ -147,7 +147,7 @@ public final class Pools {
             .orElse(fallback);
   }
 
-  /** Changes a pool; what would stop its writes at once is refused. */
+  /** Changes a pool; refuses settings that would immediately block its writes. */
   public void change(String name, Map<String, String> settings, Optional<String> application)
       throws IOException {
     JsonNode now = find(name);
@@ -187,9 +187,9 @@ public final class Pools {
   }
 
   /**
-   * In an order in which each step is allowed: never fewer copies than are needed.
+   * Applies the settings in an order that never leaves size below min_size.
    *
-   * @param fewer whether there are to be fewer copies than now
+   * @param fewer whether the number of replicas decreases
    */
   void set(String name, Map<String, String> settings, boolean fewer) throws IOException {
     List<String> keys = new ArrayList<>(SETTINGS);
@@ -206,7 +206,7 @@ public final class Pools {
     }
   }
 
-  /** What Ceph tells of a pool. */
+  /** Ceph's details of a pool. */
   public JsonNode find(String name) throws IOException {
     for (JsonNode pool : place.json("osd", "pool", "ls", "detail")) {
       if (pool.path("pool_name").asString("").equals(name)) {
@@ -217,19 +217,19 @@ public final class Pools {
   }
 
   /**
-   * Removes a pool with all that is in it.
+   * Removes a pool with all its data.
    *
-   * @param force also one with RBD images
+   * @param force even if it contains RBD images
    */
   public void destroy(String name, boolean force, Progress progress) throws IOException {
     destroy(name, force, true, progress);
   }
 
   /**
-   * Removes a pool with all that is in it.
+   * Removes a pool with all its data.
    *
-   * @param force also one with data
-   * @param profileToo whether the profile of an erasure-coded pool goes with it
+   * @param force even if it contains data
+   * @param profileToo whether to remove the profile of an erasure-coded pool too
    */
   public void destroy(String name, boolean force, boolean profileToo, Progress progress)
       throws IOException {

@@ -11,17 +11,20 @@ import org.quorate.model.Progress;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Whether there are hosts enough for the copies that pools need; each copy is on a host of its own.
+ * Checks whether there are enough hosts for the pools' replicas, one replica per host.
  *
- * @param osds those that run and that data is placed on
- * @param pools of guests and files
+ * @param osds those that are up and in
+ * @param pools those for guest disks and files
  */
 record ReplicaCheck(List<Osd> osds, List<Pool> pools) {
-  /** What Ceph's managers note of disks; no guest waits for it. The name depends on the release. */
+  /**
+   * The managers' pool for device health, on which no guest depends. Its name depends on the
+   * release.
+   */
   private static final Set<String> OF_MANAGERS = Set.of(".mgr", "device_health_metrics");
 
   /**
-   * @param kind of its disk, Ceph's device class: {@code hdd}, {@code ssd}, …
+   * @param kind Ceph's device class: {@code hdd}, {@code ssd}, …
    */
   record Osd(int id, String host, String kind) {}
 
@@ -32,15 +35,16 @@ record ReplicaCheck(List<Osd> osds, List<Pool> pools) {
     pools = List.copyOf(pools);
   }
 
-  /** As they are now. */
+  /** Reads the current state. */
   static ReplicaCheck of(CephNode place) throws IOException {
     return read(place.json("osd", "tree"), place.json("osd", "pool", "ls", "detail"));
   }
 
   /**
-   * As they are when OSDs that were just made have started, if there are too few without them.
+   * Reads the state, and first waits for newly created OSDs to start if there are too few without
+   * them.
    *
-   * @param hosts that are wanted
+   * @param hosts the number of hosts required
    */
   static ReplicaCheck settled(CephNode place, int hosts, Progress progress) throws IOException {
     return ConvergenceWait.await(
@@ -53,7 +57,7 @@ record ReplicaCheck(List<Osd> osds, List<Pool> pools) {
   }
 
   /**
-   * How many have never run yet.
+   * The number of OSDs that have never started.
    *
    * @param dump of {@code ceph osd dump}
    */
@@ -101,7 +105,7 @@ record ReplicaCheck(List<Osd> osds, List<Pool> pools) {
     return new ReplicaCheck(osds, pools);
   }
 
-  /** Those on disks of one kind. */
+  /** Restricts the check to OSDs of one device class. */
   ReplicaCheck on(String kind) {
     return new ReplicaCheck(osds.stream().filter(osd -> osd.kind().equals(kind)).toList(), pools);
   }
@@ -111,7 +115,7 @@ record ReplicaCheck(List<Osd> osds, List<Pool> pools) {
     return osds.stream().map(Osd::host).distinct().count();
   }
 
-  /** Why some cannot be missed: a pool could not be written to any more. */
+  /** Why these OSDs are required: without them a pool would block writes. */
   Optional<String> without(Set<Integer> ids) {
     ReplicaCheck rest =
         new ReplicaCheck(osds.stream().filter(osd -> !ids.contains(osd.id())).toList(), pools);

@@ -14,7 +14,7 @@ public final class Services {
   private static final Pattern NAME =
       Pattern.compile("(?:ceph|(mon|mgr|mds|osd))(?:[.@]([A-Za-z0-9_-]+))?(?:\\.target)?");
 
-  /** What can be done. */
+  /** The supported actions. */
   public enum Verb {
     START("start"),
     STOP("stop"),
@@ -45,8 +45,8 @@ public final class Services {
   /**
    * Acts on a service.
    *
-   * @param service {@code ceph.target} for all, {@code osd} for all of a kind, {@code osd.3}
-   * @param force also when data could not be written without them
+   * @param service {@code ceph.target} for all, {@code osd} for all of a type, {@code osd.3}
+   * @param force even if writes would block without them
    */
   public void act(Verb verb, String service, boolean force, Progress progress) throws IOException {
     List<Unit> units = units(service);

@@ -10,6 +10,6 @@ public interface SharedConfig {
   /** Empty before {@code pveceph init}. */
   Optional<CephConfig> read() throws IOException;
 
-  /** Changes it while no other node does; a file without text is removed. */
+  /** Edits the file under the cluster lock; an empty file is removed. */
   void edit(UnaryOperator<CephConfig> change);
 }

@@ -12,14 +12,14 @@ import org.quorate.model.io.ReadLimit;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The CRUSH rule by which four copies lie on two sites, two on each: with either site lost there
- * are enough to go on. Ceph has no command for such a rule, so its map is edited as text
+ * The CRUSH rule that places four replicas on two sites, two on each, so that enough survive the
+ * loss of either site. Ceph has no command for such a rule, so the map is edited as text
  * (crushtool(8)).
  */
 final class SiteRule {
   static final String NAME = "by-site";
 
-  /** Copies that it is made for. */
+  /** The number of replicas that the rule is designed for. */
   static final int COPIES = 4;
 
   private static final int HOSTS_EACH = 2;
@@ -31,7 +31,7 @@ final class SiteRule {
     this.place = place;
   }
 
-  /** Whether there are two sites with hosts enough for it. */
+  /** Whether there are two sites with enough hosts for the rule. */
   boolean fits() throws IOException {
     Map<Integer, JsonNode> nodes = new HashMap<>();
     JsonNode tree = place.json("osd", "tree").path("nodes");
@@ -50,7 +50,7 @@ final class SiteRule {
     return sites >= 2;
   }
 
-  /** Makes it, unless it is there. */
+  /** Creates the rule unless it exists. */
   void make() throws IOException {
     for (JsonNode rule : place.json("osd", "crush", "rule", "ls")) {
       if (rule.asString("").equals(NAME)) {
@@ -75,7 +75,7 @@ final class SiteRule {
     place.programs().run(List.of(argv));
   }
 
-  /** The map with the rule at its end. */
+  /** The map with the rule appended. */
   static String with(String map) {
     int id = 0;
     for (Matcher m = ID.matcher(map.substring(Math.max(0, map.indexOf("# rules")))); m.find(); ) {

@@ -12,14 +12,14 @@ import org.quorate.model.Progress;
 import org.quorate.model.config.Sites;
 
 /**
- * Ceph's stretch mode: each of two sites has two copies of everything, and either goes on without
+ * Ceph's stretch mode: each of two sites has two replicas of all data, and either continues without
  * the other. Source: docs.ceph.com, "Stretch Clusters".
  */
 public final class Stretch {
   /**
-   * Earlier monitors that choose by connectivity never end an election with a site that returns
-   * (github.com/ceph/ceph, pull request 58687). Theirs choose by rank, which needs that those
-   * without quorum stand back: {@link MonitorStandby}.
+   * With the connectivity strategy, older monitors never finish an election when a site returns
+   * (github.com/ceph/ceph, pull request 58687). They elect by rank instead, which requires stopping
+   * the monitors of nodes without quorum: {@link MonitorStandby}.
    */
   private static final List<Integer> ELECTS = List.of(18, 2, 5);
 
@@ -29,7 +29,7 @@ public final class Stretch {
     this.place = place;
   }
 
-  /** What is missing for it, and what enabling it would do. */
+  /** The unmet prerequisites, and the steps that enabling it would take. */
   public StretchPlan plan() throws IOException {
     return StretchPlan.of(StretchState.of(place), new CrushLocations(place).sites());
   }
@@ -39,7 +39,7 @@ public final class Stretch {
     return place.json("mon", "dump").path("stretch_mode").asBoolean(false);
   }
 
-  /** Waits a while for placement groups if they are all that stands in the way. */
+  /** Waits a limited time for placement groups if they are the only obstacle. */
   private StretchState settled(Sites sites, Progress progress) throws IOException {
     return ConvergenceWait.await(
         () -> StretchState.of(place),
@@ -51,9 +51,9 @@ public final class Stretch {
   }
 
   /**
-   * Enables it.
+   * Enables stretch mode.
    *
-   * @throws InvalidInput before anything is changed, with all that stands in the way
+   * @throws InvalidInput before anything is changed, listing all obstacles
    */
   public void enable(Progress progress) throws IOException {
     CrushLocations places = new CrushLocations(place);

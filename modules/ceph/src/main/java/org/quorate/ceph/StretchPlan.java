@@ -12,18 +12,18 @@ import org.quorate.model.NodeName;
 import org.quorate.model.config.Sites;
 
 /**
- * What stands in the way of stretch mode, and what enabling it would do.
+ * The obstacles to stretch mode, and the steps that enabling it would take.
  *
- * @param obstacles sentences with the remedy; while there is one nothing is changed
- * @param steps what is done, in this order
- * @param tiebreaker the monitor away from both sites; empty while there is not exactly one
+ * @param obstacles messages with remedies; nothing is changed while there is one
+ * @param steps in order of execution
+ * @param tiebreaker the monitor outside both sites; empty unless there is exactly one
  */
 public record StretchPlan(
     boolean enabled, List<String> obstacles, List<String> steps, Optional<String> tiebreaker) {
-  /** Hosts of a site that each have one of its copies. */
+  /** The hosts needed per site, one for each of its replicas. */
   private static final int HOSTS_EACH = 2;
 
-  /** Ceph takes no more writes when OSDs are this full; some room below. */
+  /** Leaves a margin below the full ratio at which Ceph blocks writes. */
   private static final double FULL = 0.85;
 
   public StretchPlan {
@@ -58,7 +58,7 @@ public record StretchPlan(
     return new StretchPlan(false, obstacles, steps, tiebreaker);
   }
 
-  /** Where a host stands; empty also for one that is no node of the cluster. */
+  /** A host's site; empty also for a host that is not a cluster node. */
   static Optional<String> site(Sites sites, String host) {
     return sites.all().entrySet().stream()
         .filter(site -> site.getValue().stream().map(NodeName::value).anyMatch(host::equals))

@@ -13,13 +13,13 @@ import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What Ceph tells of its monitors, OSDs and pools, as far as it matters for two sites.
+ * The state of Ceph's monitors, OSDs and pools that is relevant to stretch mode.
  *
  * @param enabled whether stretch mode is on
- * @param tiebreaker the monitor that then decides between the sites; empty without one
- * @param unclean placement groups that lack copies, or that cannot be read or written
- * @param bytes of all OSDs together
- * @param stored bytes of the guests, each counted once
+ * @param tiebreaker the tiebreaker monitor; empty without one
+ * @param unclean placement groups that are degraded or inactive
+ * @param bytes the total capacity of all OSDs
+ * @param stored bytes of guest data, before replication
  */
 record StretchState(
     boolean enabled,
@@ -33,15 +33,15 @@ record StretchState(
   /**
    * A monitor.
    *
-   * @param host that it runs on; empty for one that is away
-   * @param location the site that Ceph knows it at
+   * @param host that it runs on; empty if it is offline
+   * @param location its site in Ceph
    */
   record Monitor(String name, String host, Optional<String> location) {}
 
   /**
-   * An OSD that runs and holds data.
+   * An OSD that is up and in.
    *
-   * @param site below which the CRUSH map has its host
+   * @param site the site of its host in the CRUSH map
    */
   record Osd(int id, String host, Optional<String> site) {}
 
@@ -55,7 +55,7 @@ record StretchState(
     pools = List.copyOf(pools);
   }
 
-  /** As it is now. */
+  /** Reads the current state. */
   static StretchState of(CephNode place) throws IOException {
     JsonNode map = place.json("mon", "dump");
     JsonNode status = place.json("status");

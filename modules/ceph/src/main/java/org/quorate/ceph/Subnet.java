@@ -26,7 +26,7 @@ record Subnet(InetAddress address, int bits) {
           return new Subnet(address, bits);
         }
       } catch (UnknownHostException malformed) {
-        // Said below.
+        // Reported below.
       }
     }
     throw new InvalidInput(

@@ -21,10 +21,10 @@ import org.quorate.model.process.Program;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The monitor that decides between two sites. It runs on a host that is no node of the cluster, the
- * witness, which gets it by one command for a shell: over ssh, or pasted by an administrator.
+ * The tiebreaker monitor of two sites. It runs on the witness, a host outside the cluster, and is
+ * installed by one shell command: over ssh, or pasted by an administrator.
  *
- * @param address where the monitor listens; both sites reach it there
+ * @param address where the monitor listens; must be reachable from both sites
  */
 public record Tiebreaker(String address) {
   /** The monitor's name, and that of the third site. */
@@ -40,10 +40,10 @@ public record Tiebreaker(String address) {
   }
 
   /**
-   * What makes the monitor there, also in place of one that is lost. It holds the key that all
-   * monitors have.
+   * The command that creates the monitor, or replaces a lost one. It contains the monitors' shared
+   * key.
    *
-   * @throws InvalidInput when there is one already
+   * @throws InvalidInput when the tiebreaker already exists
    */
   public String command(CephNode place) throws IOException {
     requireMissing(place.json("mon", "dump"));
@@ -61,9 +61,8 @@ public record Tiebreaker(String address) {
   }
 
   /**
-   * A lost one can only be followed by one at its address, which then is the same monitor to Ceph:
-   * for as long as two had to stand beside each other, the loss of the new one would end all
-   * monitors of Ceph 16.
+   * A lost tiebreaker can only be replaced at the same address, where Ceph treats it as the same
+   * monitor. While two had to coexist, losing the new one would crash all monitors of Ceph 16.
    */
   void requireMissing(JsonNode monitors) {
     Set<Integer> quorum = new HashSet<>();
@@ -100,7 +99,7 @@ public record Tiebreaker(String address) {
       value.ifPresent(text -> own.append(name).append(" = ").append(text).append('\n'));
     }
     own.append("[mon.").append(NAME).append("]\npublic_addr = ").append(address).append('\n');
-    // One line, so that it is pasted whole; mktemp(1) makes a directory that only root reads.
+    // One line, so that it is pasted whole; mktemp(1) creates a directory that only root can read.
     return "(set -e; d=$(mktemp -d); trap 'rm -r $d' EXIT; mkdir -p /etc/ceph; "
         + "[ ! -e /etc/ceph/ceph.conf ] || { echo '/etc/ceph/ceph.conf: this host has a Ceph"
         + " already' >&2; exit 1; }; "
@@ -123,7 +122,7 @@ public record Tiebreaker(String address) {
     return "echo " + Base64.getEncoder().encodeToString(content) + " | base64 -d >" + path + "; ";
   }
 
-  /** Makes it over ssh. */
+  /** Creates the monitor over ssh. */
   public void make(CephNode place, Progress progress) throws IOException, InterruptedException {
     List<String> ssh =
         new ArrayList<>(List.of("ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10"));

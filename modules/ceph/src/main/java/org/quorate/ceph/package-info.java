@@ -1,3 +1,6 @@
-/** A Ceph cluster whose daemons run on the cluster's own nodes: making it, changing it, health. */
+/**
+ * A hyper-converged Ceph cluster, whose daemons run on the cluster's nodes: setup, changes and
+ * health.
+ */
 @org.jspecify.annotations.NullMarked
 package org.quorate.ceph;

@@ -8,10 +8,10 @@ import java.util.regex.Pattern;
 import org.quorate.model.VmId;
 
 /**
- * A backup as its file's name tells: {@code vzdump-qemu-100-2026_12_19-18_00_00.tar.zst}.
+ * A backup as identified by its file name: {@code vzdump-qemu-100-2026_12_19-18_00_00.tar.zst}.
  *
  * @param type {@code qemu} or {@code lxc}
- * @param time on the clock of the node that made it
+ * @param time the local time of the node that created it
  */
 public record BackupName(String type, VmId vmid, LocalDateTime time) {
   private static final Pattern FORM =
@@ -19,7 +19,7 @@ public record BackupName(String type, VmId vmid, LocalDateTime time) {
           "(?:.*/)?vzdump-(qemu|lxc)-([1-9][0-9]{2,8})-([0-9]{4})_([0-9]{2})_([0-9]{2})"
               + "-([0-9]{2})_([0-9]{2})_([0-9]{2})\\..*");
 
-  /** Reads a file's or volume's name; empty for a backup that somebody named himself. */
+  /** Parses a file or volume name; empty for a backup with a custom name. */
   public static Optional<BackupName> parse(String name) {
     Matcher m = FORM.matcher(name);
     if (!m.matches()) {
@@ -42,7 +42,7 @@ public record BackupName(String type, VmId vmid, LocalDateTime time) {
     }
   }
 
-  /** The name without what follows its first dot. */
+  /** The name up to its first dot. */
   @Override
   public String toString() {
     return String.format(

@@ -3,10 +3,10 @@ package org.quorate.storage;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** What may lie on a storage, and where a storage of files keeps it (pvesm(1)). */
+/** The content types of a storage, and their directories on a file-based storage (pvesm(1)). */
 public enum Content {
   IMAGES("images", "images", "(?!)"),
-  /** Of containers. */
+  /** Container volumes. */
   ROOTDIR("rootdir", "private", "(?!)"),
   ISO("iso", "template/iso", "(?i).+\\.(iso|img)"),
   TEMPLATES("vztmpl", "template/cache", ".+\\.tar(\\.(gz|xz|zst|bz2))?|.+\\.tgz"),
@@ -29,12 +29,15 @@ public enum Content {
     return word;
   }
 
-  /** Below the storage's path, unless storage.cfg's {@code content-dirs} says otherwise. */
+  /** Relative to the storage's path, unless {@code content-dirs} in storage.cfg overrides it. */
   public String directory() {
     return directory;
   }
 
-  /** Whether a file of this name can be such a volume; false for disks, which have their own. */
+  /**
+   * Whether the file name is valid for this content type; false for disks, which have their own
+   * naming rules.
+   */
   public boolean takes(String file) {
     return files.matcher(file).matches();
   }

@@ -12,12 +12,12 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
 
 /**
- * Where the volumes of a storage of files lie, relative to its path: {@code 100/vm-100-disk-0.raw}
- * at {@code images/100/vm-100-disk-0.raw}, {@code iso/x.iso} at {@code template/iso/x.iso}, {@code
- * snippets/x.sh} under its own name. A linked clone is named behind the disk that it was made from,
- * {@code 100/base-100-disk-0.qcow2/101/vm-101-disk-0.qcow2}, and lies with its own guest's disks.
- * Every result stays below the storage's directory: the parts of a {@link VolumeId} cannot be "..",
- * and no other volume name is accepted.
+ * Maps the volumes of a file-based storage to paths relative to its directory: {@code
+ * 100/vm-100-disk-0.raw} to {@code images/100/vm-100-disk-0.raw}, {@code iso/x.iso} to {@code
+ * template/iso/x.iso}, {@code snippets/x.sh} to itself. A linked clone's name is prefixed with its
+ * base, {@code 100/base-100-disk-0.qcow2/101/vm-101-disk-0.qcow2}, but it is stored with its own
+ * guest's disks. Every result stays below the storage's directory: the parts of a {@link VolumeId}
+ * cannot be "..", and no other volume name is accepted.
  */
 public final class DirectoryLayout {
   private static final String GUEST = "[1-9][0-9]{2,8}";
@@ -41,9 +41,9 @@ public final class DirectoryLayout {
   }
 
   /**
-   * The layout with storage.cfg's {@code content-dirs}, {@code iso=cds,backup=kept/here}.
+   * The layout with storage.cfg's {@code content-dirs}, such as {@code iso=cds,backup=kept/here}.
    *
-   * @throws InvalidInput when one leads out of the storage
+   * @throws InvalidInput when a directory is outside the storage
    */
   public static DirectoryLayout with(String contentDirectories) {
     Map<Content, String> directories = new EnumMap<>(Content.class);
@@ -68,7 +68,7 @@ public final class DirectoryLayout {
     return directories.isEmpty() ? USUAL : new DirectoryLayout(directories);
   }
 
-  /** Where files of a kind are, below the storage's path. */
+  /** The directory of a content type, relative to the storage's path. */
   public String directory(Content content) {
     return directories.getOrDefault(content, content.directory());
   }
@@ -96,7 +96,7 @@ public final class DirectoryLayout {
     return directory(content) + volume.name().substring(volume.name().indexOf('/'));
   }
 
-  /** What the volume is when it is no disk; empty for disks and for what cannot be a volume. */
+  /** The volume's content type; empty for disks and for invalid volume names. */
   public static Optional<Content> content(VolumeId volume) {
     Matcher file = FILE.matcher(volume.name());
     return file.matches()

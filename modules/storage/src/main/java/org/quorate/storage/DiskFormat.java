@@ -3,7 +3,7 @@ package org.quorate.storage;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
-/** How a disk's content is laid out in its volume. */
+/** The image format of a disk. */
 public enum DiskFormat {
   RAW("raw"),
   QCOW2("qcow2");

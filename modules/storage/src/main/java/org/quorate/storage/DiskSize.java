@@ -58,7 +58,7 @@ public record DiskSize(long bytes) implements Comparable<DiskSize> {
     return Long.compare(bytes, other.bytes);
   }
 
-  /** In the largest unit up to G that divides it, as Proxmox VE writes it. */
+  /** Uses the largest unit up to G that divides the size, as Proxmox VE does. */
   @Override
   public String toString() {
     for (int power = 3; power > 0; power--) {

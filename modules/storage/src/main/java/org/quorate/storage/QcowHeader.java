@@ -5,16 +5,15 @@ import java.util.Optional;
 import org.quorate.model.InvalidInput;
 
 /**
- * The first bytes of a qcow2 file (QEMU's docs/interop/qcow2.txt).
+ * The header of a qcow2 file (QEMU's docs/interop/qcow2.txt).
  *
  * @param virtualBytes the size the guest sees
- * @param backingAt where in the file the name of another one is, which it shows where it holds
- *     nothing itself; 0 when there is none
- * @param backingLength how many bytes that name has
- * @param external whether its content is in another file
+ * @param backingAt the offset of the backing file's name; 0 when there is none
+ * @param backingLength the length of that name in bytes
+ * @param external whether it has an external data file
  */
 public record QcowHeader(long virtualBytes, long backingAt, int backingLength, boolean external) {
-  /** How much of the file {@link #parse} looks at. */
+  /** The number of bytes that {@link #parse} reads. */
   public static final int LENGTH = 80;
 
   private static final int MAGIC = 0x514649fb;
@@ -25,13 +24,13 @@ public record QcowHeader(long virtualBytes, long backingAt, int backingLength, b
   private static final int FEATURES_OFFSET = 72;
   private static final int EXTERNAL = 4;
 
-  /** Whether it shows another file where it holds nothing itself. */
+  /** Whether the image has a backing file. */
   public boolean backed() {
     return backingAt != 0;
   }
 
   /**
-   * Refuses an image from outside that would show its user another file of this host.
+   * Refuses an external image that would expose another file of this host to its user.
    *
    * @param what the image, for the message
    */
@@ -45,7 +44,7 @@ public record QcowHeader(long virtualBytes, long backingAt, int backingLength, b
     }
   }
 
-  /** Whether these bytes begin as a qcow2 file does, of whatever size. */
+  /** Whether the bytes begin with the qcow2 magic number, regardless of the image's size. */
   public static boolean isMarked(byte[] start) {
     return start.length >= LENGTH && ByteBuffer.wrap(start).getInt() == MAGIC;
   }

@@ -18,15 +18,14 @@ import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 
 /**
- * Which backups of one guest are kept: {@code keep-last=3,keep-daily=7}. The rules take their turn
- * from the shortest period to the longest; each keeps the latest backup of as many periods as it
- * counts, and passes over periods in which an earlier rule kept one (vzdump(1), "Backup
- * Retention").
+ * The retention policy for one guest's backups: {@code keep-last=3,keep-daily=7}. Rules are applied
+ * from the shortest period to the longest. Each keeps the latest backup of the given number of
+ * periods, and skips periods in which an earlier rule kept one (vzdump(1), "Backup Retention").
  *
  * @param counts by rule; empty keeps everything
  */
 public record Retention(Map<Rule, Integer> counts) {
-  /** One rule, in the order of their turns. */
+  /** The rules, in the order in which they are applied. */
   public enum Rule {
     LAST("keep-last", LocalDateTime::toString),
     HOURLY("keep-hourly", time -> time.toLocalDate() + " " + time.getHour()),
@@ -48,7 +47,7 @@ public record Retention(Map<Rule, Integer> counts) {
       this.period = period;
     }
 
-    /** As administrators write it. */
+    /** The rule's option name. */
     public String word() {
       return word;
     }
@@ -61,9 +60,9 @@ public record Retention(Map<Rule, Integer> counts) {
   }
 
   /**
-   * Reads a {@code prune-backups} of storage.cfg or of a command.
+   * Parses {@code prune-backups} from storage.cfg or a command.
    *
-   * @throws InvalidInput for another key or no number
+   * @throws InvalidInput for an unknown key or a non-numeric value
    */
   public static Retention parse(String text) {
     Map<Rule, Integer> counts = new LinkedHashMap<>();
@@ -94,7 +93,7 @@ public record Retention(Map<Rule, Integer> counts) {
     return new Retention(counts);
   }
 
-  /** The ones that stay. */
+  /** The backups to keep. */
   public <T> Set<T> kept(List<T> backups, Function<T, LocalDateTime> time) {
     if (counts.isEmpty()) {
       return new HashSet<>(backups);
@@ -117,10 +116,10 @@ public record Retention(Map<Rule, Integer> counts) {
   }
 
   /**
-   * Each backup with its mark: {@code keep}, {@code remove}, {@code protected}, or {@code renamed}
-   * when its name does not tell whose it is, and it stays.
+   * Marks each backup {@code keep}, {@code remove}, {@code protected} or {@code renamed}. A renamed
+   * backup is kept, because its name does not identify its guest.
    *
-   * @param now a backup with a later name, from a wrong clock, stays and displaces no other
+   * @param now a backup dated later, due to a wrong clock, is kept and displaces no other
    */
   public Map<StoredFile, String> marks(List<StoredFile> backups, LocalDateTime now) {
     Map<String, List<StoredFile>> guests = new TreeMap<>();

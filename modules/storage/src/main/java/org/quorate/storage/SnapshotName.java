@@ -5,8 +5,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What snapshots are called that are volumes of their own: {@code snap_vm-100-disk-0_first}, as
- * Proxmox VE calls them.
+ * The names of snapshots that are separate volumes, as in Proxmox VE: {@code
+ * snap_vm-100-disk-0_first}.
  */
 public final class SnapshotName {
   private static final String PREFIX = "snap_";
@@ -18,8 +18,8 @@ public final class SnapshotName {
   }
 
   /**
-   * A volume's snapshots among all names of its storage. Both parts may hold the mark between them:
-   * the longest name of a volume counts.
+   * Finds a volume's snapshots among all names on its storage. Both parts of a name may contain the
+   * separator, so the longest matching volume name wins.
    */
   public static List<String> all(String volume, Collection<String> names) {
     return names.stream()

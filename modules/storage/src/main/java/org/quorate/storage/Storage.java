@@ -6,17 +6,18 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.model.VmId;
 
-/** A storage as this node sees it, whatever its volumes are made of. */
+/** A storage of any type, as seen from this node. */
 public interface Storage {
   /**
-   * Where the volume lies; it need not exist.
+   * The volume's path; the volume need not exist.
    *
-   * @throws org.quorate.model.InvalidInput when this node has no path to it, only {@link #address}
+   * @throws org.quorate.model.InvalidInput when the volume has no local path, only an {@link
+   *     #address}
    */
   Path path(VolumeId volume);
 
   /**
-   * How QEMU and its programs find the volume: its path, or where it is on the network, as {@code
+   * The volume's address for QEMU and its tools: a path, or a network URL such as {@code
    * iscsi://10.0.0.9/iqn.2026-01.example:store/1}.
    */
   default String address(VolumeId volume) {
@@ -26,7 +27,7 @@ public interface Storage {
   /**
    * Makes an existing volume usable at its path.
    *
-   * @throws org.quorate.model.InvalidInput when it would show something outside of the storage
+   * @throws org.quorate.model.InvalidInput when it would expose data outside the storage
    */
   void activate(VolumeId volume) throws IOException;
 
@@ -41,88 +42,88 @@ public interface Storage {
     return false;
   }
 
-  /** The volume as it is; empty when there is none. */
+  /** Looks up the volume; empty if it does not exist. */
   Optional<Volume> find(VolumeId volume) throws IOException;
 
   /** Every disk, ordered by its id. */
   List<Volume> list() throws IOException;
 
-  /** Makes an empty disk under the guest's next free name. */
+  /** Allocates an empty disk under the guest's next free name. */
   Volume allocate(VmId vmid, DiskFormat format, DiskSize size)
       throws IOException, InterruptedException;
 
   /**
-   * Makes an empty disk under a name of its own.
+   * Allocates an empty disk with the given name.
    *
-   * @param name as {@link VolumeName} gives it
-   * @throws java.nio.file.FileAlreadyExistsException when there is one, of any format
+   * @param name as returned by {@link VolumeName}
+   * @throws java.nio.file.FileAlreadyExistsException when the name exists in any format
    */
   Volume create(VmId vmid, String name, DiskFormat format, DiskSize size)
       throws IOException, InterruptedException;
 
-  /** The guest's volume for cloud-init; one that is there is taken. */
+  /** The guest's cloud-init volume; an existing one is reused. */
   Volume seed(VmId vmid, DiskFormat format, DiskSize size) throws IOException, InterruptedException;
 
   /**
-   * Makes a volume larger; one that is large enough stays as it is.
+   * Grows a volume; one that is large enough is unchanged.
    *
-   * @param inUse whether a QEMU has it open: that one then makes a file larger itself, a device is
-   *     made larger here
-   * @return as it is afterwards; of a file in use, as it is to be
+   * @param inUse whether QEMU has it open; QEMU then resizes a file itself, while a device is
+   *     resized here
+   * @return the resized volume; for a file in use, with its intended size
    */
   Volume grow(VolumeId volume, DiskSize size, boolean inUse)
       throws IOException, InterruptedException;
 
-  /** Removes the volume; one that is gone already is fine. */
+  /** Removes the volume; succeeds if it no longer exists. */
   void free(VolumeId volume) throws IOException;
 
-  /** Whether a disk can begin as another one without a copy. */
+  /** Whether the storage supports linked clones. */
   boolean links();
 
   /**
-   * Makes a disk that nobody writes to the base of linked clones; one that is a base stays.
+   * Converts a disk that has no writer into a base for linked clones; a base is unchanged.
    *
-   * @return as it is called then
+   * @return the volume under its new name
    */
   default Volume toBase(VolumeId disk) throws IOException {
     return renamed(disk, disk.asBase());
   }
 
-  /** Makes a base that no clone needs an ordinary disk again. */
+  /** Converts a base without clones back into an ordinary disk. */
   default Volume toDisk(VolumeId base) throws IOException {
     return renamed(base, base.asDisk());
   }
 
   /**
-   * Gives a disk its name as a base, or the other way round. One that has its new name already was
-   * left by a daemon that ended before it could note that.
+   * Renames a disk to its base name, or back. A disk may already have the new name if a daemon
+   * exited before it could record the rename.
    */
   Volume renamed(VolumeId from, VolumeId to) throws IOException;
 
   /**
-   * Makes a disk that nobody uses another guest's, under its next free name.
+   * Reassigns an unused disk to another guest, under that guest's next free name.
    *
-   * @return as it is called then
+   * @return the volume under its new name
    */
   Volume give(VolumeId disk, VmId to) throws IOException, InterruptedException;
 
   /**
-   * Makes a disk under the guest's next free name that begins as a base, and takes room only for
-   * what is written to it.
+   * Creates a linked clone of a base under the guest's next free name. It uses space only for what
+   * is written to it.
    */
   Volume link(VolumeId base, VmId vmid) throws IOException, InterruptedException;
 
-  /** The disks that cannot be read without a base. */
+  /** The linked clones that depend on a base. */
   default List<Volume> clones(VolumeId base) throws IOException {
     return list().stream()
         .filter(volume -> volume.id().origin().filter(base.own()::equals).isPresent())
         .toList();
   }
 
-  /** The states that the volume can go back to; empty when it can have none. */
+  /** The volume's snapshots; empty if it does not support snapshots. */
   Optional<VolumeSnapshots> snapshots(VolumeId disk) throws IOException;
 
-  /** What the storage knows of the changes to a volume; empty when it keeps no account. */
+  /** The storage's change tracking for a volume; empty if it has none. */
   default Optional<VolumeChanges> changes(VolumeId disk) {
     return Optional.empty();
   }
@@ -140,12 +141,12 @@ public interface Storage {
    */
   default void recover() throws IOException {}
 
-  /** How full it is. */
+  /** The storage's capacity and usage. */
   Space space() throws IOException;
 
   /** In bytes. */
   record Space(long total, long used, long available) {
-    /** Of a storage that is not there. */
+    /** The value for an unavailable storage. */
     public static final Space NONE = new Space(0, 0, 0);
   }
 }

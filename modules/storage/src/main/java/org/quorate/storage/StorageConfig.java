@@ -14,10 +14,10 @@ import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 
 /**
- * What storage.cfg says.
+ * The parsed storage.cfg.
  *
- * @param storages in the order of the file; {@code local} is added when the file does not define it
- * @param notices what was skipped, or read with a guess
+ * @param storages in file order; {@code local} is added when the file does not define it
+ * @param notices what was skipped, or parsed with an assumption
  * @param skipped the storages that were skipped, by name
  */
 public record StorageConfig(
@@ -31,17 +31,17 @@ public record StorageConfig(
     skipped = Map.copyOf(skipped);
   }
 
-  /** A cluster without the file. */
+  /** The configuration of a cluster without the file. */
   public static StorageConfig absent() {
     return parse("");
   }
 
-  /** Reads any text; what cannot be read is in {@link #notices()}. */
+  /** Parses any text; parse errors are reported in {@link #notices()}. */
   public static StorageConfig parse(String text) {
     return parse(FileText.of(text.getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** Reads any file; what cannot be read is in {@link #notices()}. */
+  /** Parses any file; parse errors are reported in {@link #notices()}. */
   public static StorageConfig parse(FileText read) {
     SectionConfig file = SectionConfig.parse(read.text());
     List<StorageDefinition> storages = new ArrayList<>();
@@ -65,7 +65,7 @@ public record StorageConfig(
     return new StorageConfig(storages, notices, skipped);
   }
 
-  /** Why there is no storage of that name, as a sentence. */
+  /** A message that explains why no storage has that name. */
   public String absence(StorageId id) {
     FileNotice notice = skipped.get(id.value());
     return notice == null

@@ -19,11 +19,11 @@ import org.quorate.model.config.SharedStorage;
  * One storage as storage.cfg defines it.
  *
  * @param type {@code dir}, {@code lvmthin}, …
- * @param path absolute directory of a storage that has one of its own, else empty
- * @param content what may lie there: {@code images}, {@code iso}, …
- * @param nodes where it may be used; empty means everywhere
+ * @param path the storage's absolute directory; empty if it has none
+ * @param content the allowed content types: {@code images}, {@code iso}, …
+ * @param nodes the nodes that may use it; empty means all
  * @param shared whether every node sees the same volumes
- * @param options everything that the file says of it
+ * @param options all options of its section
  */
 public record StorageDefinition(
     StorageId id,
@@ -39,17 +39,17 @@ public record StorageDefinition(
   /** Types whose volumes are files below a directory of the host. */
   private static final Set<String> DIRECTORIES = Set.of(DIR, "btrfs");
 
-  /** Those that the node mounts by itself. */
+  /** Types that the node mounts itself. */
   private static final Set<String> NETWORK = Set.of("nfs", "cifs", "cephfs");
 
   private static final Set<String> BLOCK = Set.of("lvm", "lvmthin", "zfspool", "rbd");
 
   private static final Set<String> LUNS = Set.of("iscsi", "iscsidirect");
 
-  /** Where they are mounted unless they say where. */
+  /** The default parent directory of their mount points. */
   public static final Path MOUNTS = Path.of("/mnt/pve");
 
-  /** A storage that says nothing of what it holds. */
+  /** The content types of a storage without a {@code content} option. */
   private static final List<String> DEFAULT_CONTENT =
       List.of("images", "rootdir", "vztmpl", "iso", "snippets", "backup");
 
@@ -68,7 +68,7 @@ public record StorageDefinition(
     var directories = DirectoryLayout.with(options.getOrDefault("content-dirs", ""));
   }
 
-  /** What a cluster without storage.cfg has: {@code dir: local} at /var/lib/vz. */
+  /** The default storage of a cluster without storage.cfg: {@code dir: local} at /var/lib/vz. */
   static StorageDefinition local() {
     return new StorageDefinition(
         new StorageId("local"),
@@ -106,7 +106,7 @@ public record StorageDefinition(
     return DIRECTORIES.contains(type) || NETWORK.contains(type);
   }
 
-  /** Whether it is a file system on a server, which the node mounts. */
+  /** Whether it is a network file system that the node mounts. */
   public boolean isNetworkFileSystem() {
     return NETWORK.contains(type);
   }
@@ -126,23 +126,23 @@ public record StorageDefinition(
     return option(key).flatMap(Flag::parse).orElse(fallback);
   }
 
-  /** Whether its disks are those of an iSCSI server. */
+  /** Whether its disks are the LUNs of an iSCSI target. */
   public boolean offersLuns() {
     return LUNS.contains(type);
   }
 
-  /** Where its files are. */
+  /** The storage's root directory. */
   public Path directory() {
     return path.isEmpty() ? MOUNTS.resolve(id.value()) : Path.of(path);
   }
 
-  /** What the file says under that key. */
+  /** The value of an option. */
   public Optional<String> option(String key) {
     return Optional.ofNullable(options.get(key)).filter(value -> !value.isEmpty());
   }
 
   /**
-   * The same of a key that the type cannot do without.
+   * The value of a required option.
    *
    * @throws InvalidInput when it is missing
    */

@@ -9,11 +9,11 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
 /**
- * What storage.cfg may say of each type (pvesm(1)).
+ * The options that storage.cfg allows for each storage type (pvesm(1)).
  *
- * @param needed what it cannot do without
- * @param possible what it may say besides, and besides {@link #COMMON}
- * @param content what it can hold, the first being what a new one holds unless told otherwise
+ * @param needed the required options
+ * @param possible the optional ones, in addition to {@link #COMMON}
+ * @param content the supported content types; the first is the default for a new storage
  */
 public record StorageType(
     String name, List<String> needed, Set<String> possible, List<String> content) {
@@ -33,7 +33,7 @@ public record StorageType(
       List.of("images", "rootdir", "vztmpl", "iso", "snippets", "backup", "import", "none");
   private static final List<String> DISKS = List.of("images", "rootdir", "none");
 
-  /** Where it is and what it is cut from: another place would be another storage. */
+  /** Options that locate the backing store; changing them would define a different storage. */
   private static final Set<String> FIXED =
       Set.of("base", "export", "path", "portal", "share", "target", "thinpool", "vgname");
 
@@ -99,9 +99,9 @@ public record StorageType(
   }
 
   /**
-   * The type of that name.
+   * Looks up a type by name.
    *
-   * @throws InvalidInput when there is none that this product can use
+   * @throws InvalidInput when the type is not supported
    */
   public static StorageType of(String name) {
     return Optional.ofNullable(TYPES.get(name))
@@ -114,12 +114,12 @@ public record StorageType(
                         + String.join(", ", TYPES.keySet().stream().sorted().toList())));
   }
 
-  /** The type of a storage that is defined; of one that only other nodes can use, the basics. */
+  /** The type of a defined storage; a minimal one if only other nodes support that type. */
   public static StorageType defined(String name) {
     return TYPES.getOrDefault(name, new StorageType(name, List.of(), Set.of(), FILES));
   }
 
-  /** Why a value cannot be given to a storage of this type; empty when it can. */
+  /** Why a value is invalid for a storage of this type; empty if it is valid. */
   public Optional<String> refusal(String key, String value) {
     if (!COMMON.contains(key) && !possible.contains(key) && !needed.contains(key)) {
       return Optional.of("a storage of type '" + name + "' has no such property");
@@ -140,7 +140,7 @@ public record StorageType(
     return Optional.empty();
   }
 
-  /** Whether it stays as it was when the storage was defined. */
+  /** Whether the option is immutable once the storage is defined. */
   public static boolean isFixed(String key) {
     return FIXED.contains(key);
   }

@@ -1,16 +1,16 @@
 package org.quorate.storage;
 
 /**
- * A file on a storage that is no guest's disk: the image of a CD, a template, a backup, a text.
+ * A file on a storage other than a guest disk: an ISO image, template, backup or snippet.
  *
  * @param bytes its length
- * @param changedSeconds when it was written, in seconds since 1970
- * @param notes what was written down about a backup; may be empty
- * @param kept whether a backup is protected from being removed
+ * @param changedSeconds its modification time, in seconds since 1970
+ * @param notes a backup's notes; may be empty
+ * @param kept whether a backup is protected from removal
  */
 public record StoredFile(
     VolumeId id, Content content, long bytes, long changedSeconds, String notes, boolean kept) {
-  /** Proxmox VE's name of its format, by the file's name. */
+  /** Proxmox VE's name of its format, derived from the file name. */
   public String format() {
     String name = id.name();
     return switch (content) {

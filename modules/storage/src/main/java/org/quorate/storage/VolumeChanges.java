@@ -4,21 +4,21 @@ import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
 
-/** What a storage itself knows of the changes to one volume, whoever made them. */
+/** Storage-level change tracking for one volume, covering all writers. */
 public interface VolumeChanges {
-  /** Changes are told in parts of this size. */
+  /** The granularity of change tracking. */
   int PART_BYTES = 1 << 20;
 
-  /** The moments since which they are known. */
+  /** The existing marks: points in time since which changes are tracked. */
   List<String> marks() throws IOException;
 
-  /** Marks this moment, which takes no room. */
+  /** Marks the current point in time; a mark uses no space. */
   void mark(String name) throws IOException;
 
   void forget(String name) throws IOException;
 
   /**
-   * The parts that were written or discarded since a mark, as far as that has reached the storage.
+   * The chunks written or discarded since a mark, as far as the writes have reached the storage.
    *
    * @param size of the volume
    */

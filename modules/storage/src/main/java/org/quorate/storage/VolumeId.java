@@ -20,7 +20,7 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
   private static final Pattern NAME = Pattern.compile(PART + "(?:/" + PART + "){0,3}");
   private static final String GUEST = "[1-9][0-9]{2,8}";
 
-  /** A disk on a storage of files belongs to the guest in whose directory it is. */
+  /** A disk on a file-based storage belongs to the guest whose directory contains it. */
   private static final Pattern OWNED_FILE =
       Pattern.compile(
           "(?:" + GUEST + "/base-[^/]+/)?(" + GUEST + ")/(?:vm|base)-" + GUEST + "-[^/]+");
@@ -30,7 +30,7 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
 
   private static final Pattern IN_ARCHIVE = Pattern.compile("(import/[^/]+\\.ova)/[^/]+");
 
-  /** A linked clone: the base that it was made from, and its own name. */
+  /** A linked clone: its base, then its own name. */
   private static final Pattern LINKED = Pattern.compile("((?:[0-9]+/)?base-[^/]+)/(.+)");
 
   private static final Pattern DISK = Pattern.compile("((?:.*/)?)vm-([^/]+)");
@@ -57,7 +57,9 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
     return new VolumeId(new StorageId(text.substring(0, colon)), text.substring(colon + 1));
   }
 
-  /** Its kind, by its name: {@link Content#IMAGES} unless it begins like {@code iso/}. */
+  /**
+   * The content type, by name: {@link Content#IMAGES} unless it has a prefix such as {@code iso/}.
+   */
   public Content content() {
     int slash = name.indexOf('/');
     return slash < 0 ? Content.IMAGES : Content.of(name.substring(0, slash)).orElse(Content.IMAGES);
@@ -82,7 +84,7 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
     }
   }
 
-  /** The guest whose disk this is, by its name; empty for LUNs and for all that is no disk. */
+  /** The guest that owns this disk, by name; empty for LUNs and for volumes that are not disks. */
   public Optional<VmId> owner() {
     return Stream.of(OWNED_FILE, OWNED_DEVICE)
         .map(pattern -> pattern.matcher(name))
@@ -103,28 +105,28 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
     return m.matches() ? Optional.of(new VolumeId(storage, m.group(1))) : Optional.empty();
   }
 
-  /** The same volume without its origin in front, which every name of it has in common. */
+  /** The same volume without its base prefix, which is the part common to all its names. */
   public VolumeId own() {
     Matcher m = LINKED.matcher(name);
     return m.matches() ? new VolumeId(storage, m.group(2)) : this;
   }
 
-  /** Whether both names are one volume's, with its origin in front or without. */
+  /** Whether both ids name the same volume, with or without the base prefix. */
   public boolean isSameAs(VolumeId other) {
     return own().equals(other.own());
   }
 
-  /** Whether clones may begin as this volume, which changes no more. */
+  /** Whether this is a base: an immutable volume for linked clones. */
   public boolean isBase() {
     return content() == Content.IMAGES && BASE.matcher(name).matches();
   }
 
-  /** What a disk is called as a base. */
+  /** The disk's name as a base. */
   public VolumeId asBase() {
     return new VolumeId(storage, DISK.matcher(name).replaceFirst("$1base-$2"));
   }
 
-  /** What a base is called as an ordinary disk. */
+  /** The base's name as an ordinary disk. */
   public VolumeId asDisk() {
     return new VolumeId(storage, BASE.matcher(name).replaceFirst("$1vm-$2"));
   }

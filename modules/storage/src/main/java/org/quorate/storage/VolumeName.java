@@ -5,16 +5,16 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 
-/** How a guest's volumes are called before a storage adds what it needs: {@code vm-100-disk-0}. */
+/** The names of a guest's volumes, without storage-specific parts: {@code vm-100-disk-0}. */
 public final class VolumeName {
   private static final Pattern REST = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_+-]{0,99}");
 
   private VolumeName() {}
 
   /**
-   * What an administrator asked for, without the format's ending.
+   * Validates a requested name and strips its format extension.
    *
-   * @throws InvalidInput when it is not a name for a volume of that guest
+   * @throws InvalidInput when it is not a valid volume name for that guest
    */
   public static String of(VmId vmid, String typed) {
     String name = typed.replaceFirst("\\.(raw|qcow2)$", "");

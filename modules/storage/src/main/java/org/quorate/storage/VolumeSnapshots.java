@@ -5,17 +5,17 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** The states of one volume to which it can go back, as its storage keeps them. */
+/** The snapshots of one volume, as its storage implements them. */
 public interface VolumeSnapshots {
   /**
-   * Whether they are inside the volume: while a guest uses it, its QEMU takes and deletes them. All
-   * others are taken here, also of a volume in use to which nothing is written at that moment.
+   * Whether snapshots are internal to the image, so that a running guest's QEMU creates and deletes
+   * them. All others are created here, also for a volume in use while its writes are paused.
    */
   default boolean inside() {
     return false;
   }
 
-  /** Whether newer ones are still there after the volume went back, so that it can return. */
+  /** Whether newer snapshots survive a rollback, so that the volume can return to them. */
   default boolean keepsNewer() {
     return true;
   }
@@ -44,20 +44,20 @@ public interface VolumeSnapshots {
 
   boolean has(String name) throws IOException, InterruptedException;
 
-  /** Those that have to be deleted before the volume can go back to one that it has. */
+  /** The snapshots that must be deleted before a rollback to the given existing one. */
   default List<String> inTheWay(String name) throws IOException, InterruptedException {
     return List.of();
   }
 
   /**
-   * Keeps the volume as it is.
+   * Creates a snapshot.
    *
-   * @throws IOException also when it has one of that name
+   * @throws IOException also when a snapshot of that name exists
    */
   void take(String name) throws IOException, InterruptedException;
 
   void delete(String name) throws IOException, InterruptedException;
 
-  /** Puts a volume that nobody uses back; one that this fails for is as it was. */
+  /** Rolls back a volume that is not in use; on failure the volume is unchanged. */
   void rollback(String name) throws IOException, InterruptedException;
 }

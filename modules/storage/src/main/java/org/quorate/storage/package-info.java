@@ -1,3 +1,3 @@
-/** What storage.cfg says and how volumes are named; pure. The files are touched in sub-packages. */
+/** The model of storage.cfg and of volume names, without I/O. Sub-packages access the files. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.storage;

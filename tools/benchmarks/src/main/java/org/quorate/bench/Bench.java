@@ -38,7 +38,7 @@ public final class Bench extends BenchCommand {
 
   private Bench() {}
 
-  /** Runs one benchmark and ends with its exit code. */
+  /** Runs one benchmark and exits with its exit code. */
   @SuppressWarnings("SystemOut") // a program that talks to the terminal
   public static void main(String[] arguments) {
     System.exit(

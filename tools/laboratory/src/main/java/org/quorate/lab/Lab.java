@@ -6,7 +6,7 @@ import org.quorate.lab.command.Commands;
 public final class Lab {
   private Lab() {}
 
-  /** Runs one command and ends with its exit code. */
+  /** Runs one command and exits with its exit code. */
   public static void main(String[] arguments) {
     System.exit(Commands.run(arguments));
   }

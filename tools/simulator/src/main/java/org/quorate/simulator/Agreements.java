@@ -23,14 +23,14 @@ final class Agreements {
 
   private Agreements() {}
 
-  /** The path given, or what lies under this name in {@code ../shared} beside the repository. */
+  /** The given path, or else the named entry in {@code ../shared} next to the repository. */
   static Path path(@Nullable Path given, String shared) {
     return given != null
         ? given
         : Path.of(System.getProperty(HOME, ".")).resolve("../shared").resolve(shared).normalize();
   }
 
-  /** Compares and prints; the exit code. */
+  /** Compares, prints the result and returns the exit code. */
   static int print(CommandSpec spec, String what, Path path, Comparison comparison) {
     PrintWriter err = spec.commandLine().getErr();
     try {

@@ -15,7 +15,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The command {@code simulate recordings}: the machine beside recordings of real clusters. */
+/**
+ * The command {@code simulate recordings}, which compares the machine with recordings of real
+ * clusters.
+ */
 @Command(
     name = "recordings",
     description = "Compares the cluster file system with recordings of real pmxcfs clusters.",

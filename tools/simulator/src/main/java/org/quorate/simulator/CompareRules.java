@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The command {@code simulate rules}: HA rules beside recorded rule sets. */
+/** The command {@code simulate rules}, which compares HA rules with recorded rule sets. */
 @Command(
     name = "rules",
     description = "Compares the evaluation of HA rules with rule sets recorded from Proxmox VE.",

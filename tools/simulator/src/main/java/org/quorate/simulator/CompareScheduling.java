@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The command {@code simulate scheduling}: node scores beside recorded ones. */
+/** The command {@code simulate scheduling}, which compares node scores with recorded ones. */
 @Command(
     name = "scheduling",
     description =

@@ -156,7 +156,7 @@ final class Explore implements Callable<Integer> {
     out.flush();
   }
 
-  /** A directory that looks like /etc/pve, unpacked where the path is an archive. */
+  /** A directory with the layout of /etc/pve; an archive is unpacked first. */
   record EtcPveCopy(Path root, @Nullable Path unpacked) implements AutoCloseable {
     private static final int DEPTH_MAX = 4;
 
@@ -178,7 +178,7 @@ final class Explore implements Callable<Integer> {
       }
     }
 
-    /** GNU tar finds out how it is compressed, and lets no name leave the directory. */
+    /** GNU tar detects the compression, and extracts no file outside the directory. */
     private static void unpack(Path archive, Path to) throws IOException {
       Process tar =
           new ProcessBuilder(

@@ -12,8 +12,8 @@ import org.quorate.model.Quoted;
 import org.quorate.model.ServiceId;
 
 /**
- * The memory of nodes as somebody typed it: {@code 256}, or {@code node1=256,node2=128}, in GiB.
- * Their cores are not told, so each counts as many as it needs.
+ * The nodes' memory as given on the command line, in GiB: {@code 256}, or {@code
+ * node1=256,node2=128}. Cores are not given, so each node is assumed to have enough.
  */
 record NodeMemory(@Nullable Long all, Map<NodeName, Long> some) implements SituationFiles.Live {
   private static final long GIB = 1L << 30;

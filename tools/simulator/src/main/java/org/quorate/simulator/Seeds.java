@@ -10,7 +10,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which runs a simulator makes: one seed, which is told, or many, which are added up. */
+/**
+ * Selects a simulator's runs: one seed, whose events are printed, or many, which are summarized.
+ */
 final class Seeds {
   private static final int FOUND_A_VIOLATION = 1;
 
@@ -46,12 +48,12 @@ final class Seeds {
   private long slowestMs;
 
   /**
-   * What every run reports, of whatever kind.
+   * The result common to all kinds of runs.
    *
-   * @param violation name of what was broken, and how; empty = all well
-   * @param checks how often each invariant had something to look at
-   * @param faults how often each kind struck
-   * @param settledMs from healing until everything was at rest
+   * @param violation the violated invariant and the details; empty if none
+   * @param checks how often each invariant was exercised
+   * @param faults how often each fault type was injected
+   * @param settledMs from healing until the cluster had converged
    * @param replay the command that repeats this run
    */
   record Result(
@@ -62,7 +64,7 @@ final class Seeds {
       long settledMs,
       String replay) {}
 
-  /** A kind of runs, and what they alone count. */
+  /** A kind of run, with its own statistics. */
   interface Kind<R> {
     int seedsPerLine();
 
@@ -70,25 +72,27 @@ final class Seeds {
 
     R run(long seed);
 
-    /** The same, telling as it goes: everything, or what matters. */
+    /**
+     * Runs a seed and prints its events as they happen: all of them, or only the important ones.
+     */
     R told(long seed, boolean everything, Consumer<String> line);
 
-    /** The story of a run that broke a promise; empty = there is none. */
+    /** The event log of a run that violated an invariant; empty if there is none. */
     List<String> story(long seed);
 
     void add(R report);
 
-    /** The sum so far, in a few words. */
+    /** A short summary of the runs so far. */
     String progress();
 
-    /** The whole sum. */
+    /** The full summary. */
     String sum();
 
-    /** A time as this kind shows it. */
+    /** Formats a time for this kind of run. */
     String seconds(long ms);
   }
 
-  /** Runs them and prints; the exit code. */
+  /** Runs the seeds, prints the results and returns the exit code. */
   <R> int run(Kind<R> kind, PrintWriter out) {
     if (seed != null) {
       R report = kind.told(seed, trace, out::println);
@@ -132,7 +136,7 @@ final class Seeds {
     return result;
   }
 
-  /** The first one with its story. */
+  /** The first one is printed with its event log. */
   private void tell(Kind<?> kind, Result result, PrintWriter out) {
     out.printf("seed %d: %s%n", result.seed(), result.violation().orElse("passed"));
     if (broken == 1) {

@@ -34,7 +34,7 @@ final class SimulateClusterFs implements Callable<Integer> {
 
   @Mixin Seeds seeds = new Seeds();
 
-  /** What the runs add up to, beyond what all do. */
+  /** The statistics specific to these runs. */
   private static final class Runs implements Seeds.Kind<Run.Report> {
     private long steps;
     private long messages;
@@ -63,7 +63,7 @@ final class SimulateClusterFs implements Callable<Integer> {
       return Run.of(seed);
     }
 
-    /** There is no shorter story than everything. */
+    /** These runs have only a full trace. */
     @Override
     public Run.Report told(long seed, boolean everything, Consumer<String> line) {
       Run.Terms usual = Run.Terms.usual();

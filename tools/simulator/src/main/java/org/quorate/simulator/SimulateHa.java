@@ -34,7 +34,7 @@ final class SimulateHa implements Callable<Integer> {
 
   @Mixin Seeds seeds = new Seeds();
 
-  /** What the runs add up to, beyond what all do. */
+  /** The statistics specific to these runs. */
   private static final class Runs implements Seeds.Kind<Run.Report> {
     private long events;
     private long recoveries;

@@ -6,8 +6,8 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Raises Awaitility's default limit of 10 s in every test; JUnit finds this class as a service. A
- * limit only ends a test that hangs, so it must lie far above what a busy machine needs.
+ * Raises Awaitility's default timeout of 10 s in every test; JUnit finds this class as a service. A
+ * timeout only ends a hung test, so it must be far above what a busy machine needs.
  */
 public final class Patience implements BeforeAllCallback {
   /** How long a test waits for a state, unless it needs longer. */

@@ -12,7 +12,7 @@ import org.quorate.model.UserId;
 
 /** Makes sure that no credential of a removed user works for a new user of the same name. */
 public final class RemovedUsers {
-  /** A day: far longer than a ticket lives, even with the nodes' clocks apart. */
+  /** A day: far longer than a ticket's lifetime, even with clock skew between nodes. */
   private static final long KEPT_SECONDS = 24 * 3600;
 
   /** The realm whose passwords are in {@link SecretFile#PASSWORDS}. */

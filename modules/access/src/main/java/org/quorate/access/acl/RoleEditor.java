@@ -60,7 +60,7 @@ public final class RoleEditor {
         });
   }
 
-  /** One that can be changed. */
+  /** A custom role, which can be changed. */
   private static UserEntry.Role role(UserFile file, String name) {
     refuseBuiltIn(name);
     return file.role(name).orElseThrow(() -> unknown(name));

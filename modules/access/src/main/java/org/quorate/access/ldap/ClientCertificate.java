@@ -17,7 +17,7 @@ import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.quorate.model.io.ReadLimit;
 
-/** A certificate and its key, PEM files of the host, for servers that ask who calls. */
+/** A TLS client certificate and its key, as PEM files on the host. */
 public record ClientCertificate(Path certificate, Path key) {
   private static final char[] IN_MEMORY = new char[0];
 
@@ -43,7 +43,7 @@ public record ClientCertificate(Path certificate, Path key) {
     }
   }
 
-  /** OpenSSL writes keys in two forms; the parser refuses damaged ones in many ways. */
+  /** OpenSSL writes keys in two formats; the parser throws various exceptions for damaged ones. */
   private static PrivateKey read(Path file) throws IOException {
     try (PEMParser parser = new PEMParser(Files.newBufferedReader(file))) {
       for (Object one = parser.readObject(); one != null; one = parser.readObject()) {

@@ -22,12 +22,12 @@ import javax.naming.ldap.StartTlsResponse;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** One connection to a directory; nobody is logged in before {@link #login}. */
+/** A connection to an LDAP directory; anonymous until {@link #login}. */
 final class DirectoryConnection implements AutoCloseable {
-  /** A login page waits no longer. */
+  /** The longest that a login page waits. */
   private static final String LIMIT_MS = "5000";
 
-  /** Active Directory's own limit for one answer is 1000. */
+  /** Active Directory returns at most 1000 entries per response. */
   private static final int PAGE = 500;
 
   private final SSLContext trust;
@@ -77,11 +77,9 @@ final class DirectoryConnection implements AutoCloseable {
         });
   }
 
-  /**
-   * The entries whose attribute has this value, two at most: names, and "more" in the place of the
-   * rest.
-   */
-  @SuppressWarnings("BanJNDI") // no attributes are asked for, so the JDK builds no objects of them
+  /** The names of up to two entries whose attribute has this value; "more" stands for the rest. */
+  @SuppressWarnings(
+      "BanJNDI") // no attributes are requested, so the JDK builds no objects from them
   List<String> find(String base, String attribute, String value) throws NamingException {
     SearchControls controls = below();
     controls.setCountLimit(2);
@@ -105,9 +103,9 @@ final class DirectoryConnection implements AutoCloseable {
   }
 
   /**
-   * Shows every entry below {@code base} that the filter (RFC 4515) lets through.
+   * Visits every entry below {@code base} that matches the filter (RFC 4515).
    *
-   * @throws NamingException also when the server tells only some of them
+   * @throws NamingException also when the server returns a partial result
    */
   @SuppressWarnings("BanJNDI") // setReturningObjFlag is false: attributes stay text
   void each(String base, String filter, List<String> attributes, Consumer<SearchResult> entry)
@@ -125,7 +123,7 @@ final class DirectoryConnection implements AutoCloseable {
           entry.accept(results.next());
         }
       } catch (PartialResultException elsewhere) {
-        // Active Directory ends an answer with the names of other domains' servers.
+        // Active Directory ends a response with referrals to other domains' servers.
       } finally {
         results.close();
       }
@@ -149,7 +147,7 @@ final class DirectoryConnection implements AutoCloseable {
     return null;
   }
 
-  /** Where the server's entries begin, as Active Directory tells it. */
+  /** The base DN that Active Directory reports. */
   @SuppressWarnings("BanJNDI") // one attribute, as text
   Optional<String> root() throws NamingException {
     var attribute =

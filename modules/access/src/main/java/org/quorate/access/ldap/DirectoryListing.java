@@ -5,15 +5,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Whom a directory knows.
+ * The users and groups of a directory.
  *
- * @param users by their names, with what it says of them: {@code email}, {@code firstname}, …
+ * @param users by name, with their properties: {@code email}, {@code firstname}, …
  * @param groups the names of their members
- * @param skipped what could not be taken, a sentence each
+ * @param skipped one message for each entry that could not be imported
  */
 public record DirectoryListing(
     Map<String, Map<String, String>> users, Map<String, Set<String>> groups, List<String> skipped) {
-  /** What a directory can say of a user, besides his name. */
+  /** The user properties that a directory can supply, besides the name. */
   static final List<String> PROPERTIES =
       List.of("enable", "expire", "firstname", "lastname", "email", "comment", "keys");
 }

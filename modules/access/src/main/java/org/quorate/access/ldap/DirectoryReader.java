@@ -33,12 +33,12 @@ public final class DirectoryReader {
   private static final List<String> GROUP_CLASSES =
       List.of("groupOfNames", "group", "univentionGroup", "ipausergroup");
 
-  /** Of an LDAP group its members' entries, of a POSIX group their names. */
+  /** The member attributes: DNs in an LDAP group, user names in a POSIX group. */
   private static final List<String> MEMBERS = List.of("member", "uniqueMember");
 
   private static final String MEMBER_NAMES = "memberUid";
 
-  /** Asked for without being named in {@code sync_attributes}. */
+  /** Requested even if {@code sync_attributes} does not list them. */
   private static final List<String> USUAL = List.of("firstname", "lastname", "email", "comment");
 
   private final Section realm;
@@ -53,18 +53,18 @@ public final class DirectoryReader {
   }
 
   /**
-   * Everybody whom the first server knows that answers.
+   * Lists all users and groups from the first server that responds.
    *
-   * @throws IOException when none does, or one does not tell everything
+   * @throws IOException when none responds, or the result is partial
    */
   public DirectoryListing read() throws IOException {
     return ask(this::read);
   }
 
   /**
-   * Makes sure that it can be read.
+   * Checks that the directory is readable.
    *
-   * @throws IOException why not
+   * @throws IOException with the reason when it is not
    */
   public void check() throws IOException {
     var unused = ask(connection -> true);
@@ -125,7 +125,7 @@ public final class DirectoryReader {
     return name;
   }
 
-  /** Which attribute has which property: {@code email=mail,comment=description}. */
+  /** Maps properties to attributes: {@code email=mail,comment=description}. */
   private Map<String, String> properties() throws NamingException {
     Map<String, String> all = new TreeMap<>();
     USUAL.forEach(name -> all.put(name, name));

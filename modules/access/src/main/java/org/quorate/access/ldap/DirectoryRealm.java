@@ -11,8 +11,8 @@ import org.quorate.access.realm.RealmFile;
 import org.quorate.model.config.Section;
 
 /**
- * Checks passwords by logging in to an LDAP server (RFC 4513) with them: as {@code NAME@DOMAIN} to
- * Active Directory, else as the one entry that a search finds.
+ * Checks passwords by binding to an LDAP server (RFC 4513): as {@code NAME@DOMAIN} for Active
+ * Directory, otherwise as the single entry that a search finds.
  */
 public final class DirectoryRealm implements ConnectionCheck {
   private static final String WRONG = "Authentication failure";
@@ -29,12 +29,12 @@ public final class DirectoryRealm implements ConnectionCheck {
   }
 
   /**
-   * Tries the realm's servers in their order until one answers.
+   * Tries the realm's servers in order until one responds.
    *
-   * @return why it is not the user's password, for the log; null when it is
+   * @return why the password was rejected, for the log; null when it is correct
    */
   public @Nullable String check(Section realm, String user, String password) {
-    // An LDAP server takes a login without a password as one of nobody, and says yes.
+    // An LDAP server treats a bind without a password as anonymous, and accepts it.
     if (password.isEmpty() || password.indexOf(0) >= 0) {
       return WRONG;
     }

@@ -13,12 +13,12 @@ import org.quorate.model.tls.HostTrust;
 import org.quorate.model.tls.UnverifiedTls;
 
 /**
- * How a realm's directory is reached, read from its section of domains.cfg.
+ * The connection settings of a realm's directory, from its section of domains.cfg.
  *
- * @param addresses {@code ldap://host:port}, tried in their order
- * @param verify whether the server has to show a certificate
- * @param authorities by whom it has to be signed then
- * @param proof what the server is shown when it asks who calls
+ * @param addresses {@code ldap://host:port}, tried in order
+ * @param verify whether to verify the server's certificate
+ * @param authorities the trusted certificate authorities
+ * @param proof the client certificate, for servers that request one
  */
 record DirectoryServer(
     List<String> addresses,

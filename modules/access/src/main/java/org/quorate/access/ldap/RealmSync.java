@@ -16,11 +16,11 @@ import org.quorate.model.UserId;
 import org.quorate.model.config.Flag;
 
 /**
- * {@code user.cfg} after a directory's users and groups were copied into it. A group {@code ops} of
- * the realm {@code corp} is {@code ops-corp} here.
+ * {@code user.cfg} after a sync of a directory's users and groups. The group {@code ops} of the
+ * realm {@code corp} becomes {@code ops-corp}.
  *
- * @param lines what changed, for the task's log
- * @param gone users who were taken away
+ * @param lines the changes, for the task log
+ * @param gone the removed users
  */
 public record RealmSync(UserFile file, List<String> lines, List<UserId> gone) {
   private static final String ENTRY = "entry";
@@ -75,9 +75,9 @@ public record RealmSync(UserFile file, List<String> lines, List<UserId> gone) {
   }
 
   /**
-   * With what the directory says of a user.
+   * Applies the directory's properties to a user.
    *
-   * @param only what it does not say is emptied; else that stays as it is here
+   * @param only whether to clear properties that the directory lacks; otherwise they are kept
    */
   private static UserEntry.User changed(
       UserEntry.User user, Map<String, String> said, boolean only) {

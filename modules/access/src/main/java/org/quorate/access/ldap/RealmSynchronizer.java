@@ -48,9 +48,9 @@ public final class RealmSynchronizer {
   }
 
   /**
-   * Copies now, with the realm's settings of now.
+   * Syncs now, with the realm's current settings.
    *
-   * @param dry only tells what would change
+   * @param dry only reports what would change
    */
   void sync(String name, SyncOptions wish, boolean dry, Progress log) throws IOException {
     Section realm = directory(name);

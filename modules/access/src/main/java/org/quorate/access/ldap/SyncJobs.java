@@ -108,7 +108,7 @@ public final class SyncJobs {
   /**
    * Starts each job as a task when it is due.
    *
-   * @param mine whether it is this node that runs them now; one suffices
+   * @param mine whether this node currently runs the jobs; one node suffices
    */
   public void schedule(Scheduler scheduler, Tasks tasks, BooleanSupplier mine) {
     JobSchedule.watch(scheduler, "realm-sync-jobs", now(), seen -> startDue(seen, tasks, mine));

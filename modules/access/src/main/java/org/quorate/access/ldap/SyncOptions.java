@@ -11,11 +11,11 @@ import org.quorate.model.config.PropertyString;
 import org.quorate.model.config.Section;
 
 /**
- * What of a directory is copied.
+ * The options of a realm sync.
  *
- * @param enableNew whether users who are new here may log in at once
- * @param removed what is taken away here when the directory no longer has it: {@code entry} users
- *     and groups, {@code acl} what was given to them, {@code properties} such as a user's email
+ * @param enableNew whether newly synced users are enabled
+ * @param removed what to remove when it has vanished from the directory: {@code entry} users and
+ *     groups, {@code acl} their permissions, {@code properties} such as a user's email
  */
 public record SyncOptions(boolean users, boolean groups, boolean enableNew, Set<String> removed) {
   public static final String SCOPE = "scope";
@@ -26,9 +26,9 @@ public record SyncOptions(boolean users, boolean groups, boolean enableNew, Set<
       Pattern.compile("none|(acl|entry|properties)(;(acl|entry|properties))*");
 
   /**
-   * What is asked for, and for the rest the realm's {@code sync-defaults-options}.
+   * The requested options, completed from the realm's {@code sync-defaults-options}.
    *
-   * @throws Refused as a wrong parameter when neither says what is copied
+   * @throws Refused as an invalid parameter when neither sets the scope
    */
   public static SyncOptions of(Section realm, Map<String, String> given) {
     Map<String, String> all = new LinkedHashMap<>();
@@ -52,7 +52,7 @@ public record SyncOptions(boolean users, boolean groups, boolean enableNew, Set<
         Set.of(removed.split(";")));
   }
 
-  /** Before there was {@code remove-vanished}: {@code full} and {@code purge}. */
+  /** Converts {@code full} and {@code purge}, the predecessors of {@code remove-vanished}. */
   private static String older(Map<String, String> all) {
     String full = isSet(all, "full", false) ? "entry;properties" : "";
     String purge = isSet(all, "purge", false) ? "acl" : "";

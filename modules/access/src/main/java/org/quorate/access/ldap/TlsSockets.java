@@ -6,11 +6,11 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypted connections to directories. JNDI takes a socket factory by its class's name and calls
- * {@link #getDefault} on the thread that connects, so nobody needs an object of this class.
+ * TLS connections to directories. JNDI takes a socket factory by class name and calls {@link
+ * #getDefault} on the connecting thread, so this class is never instantiated.
  */
 public abstract class TlsSockets extends SocketFactory {
-  /** Whom the server has to be trusted by; set while a connection is made. */
+  /** The TLS context that verifies the server; set while connecting. */
   private static final ThreadLocal<SSLContext> TRUST = new ThreadLocal<>();
 
   private TlsSockets() {}
@@ -20,7 +20,7 @@ public abstract class TlsSockets extends SocketFactory {
     return Objects.requireNonNull(TRUST.get()).getSocketFactory();
   }
 
-  /** Makes a connection. */
+  /** Opens a connection. */
   interface Connecting<T extends @Nullable Object> {
     T connect() throws javax.naming.NamingException;
   }

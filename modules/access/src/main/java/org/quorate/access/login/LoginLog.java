@@ -2,10 +2,10 @@ package org.quorate.access.login;
 
 import org.quorate.model.Quoted;
 
-/** Where logins are written down. */
+/** The log of login attempts. */
 public interface LoginLog {
   /**
-   * A failed login, in the words that log watchers (crowdsec, fail2ban) count: {@code
+   * Logs a failed login in the format that log watchers (crowdsec, fail2ban) match: {@code
    * authentication failure; rhost=… user=… msg=…}.
    */
   void failure(String line);
@@ -21,6 +21,6 @@ public interface LoginLog {
             + Quoted.of(reason).replace("rhost=", "rhost?"));
   }
 
-  /** A successful one, for the cluster log. */
+  /** Logs a successful login to the cluster log. */
   void success(String line);
 }

@@ -9,11 +9,11 @@ import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 
 /**
- * Has a caller confirm a change with his password, because a session may be stolen or left open. A
- * wrong password is logged and delayed like a failed login.
+ * Requires a caller to confirm a change with their password, because a session may be stolen or
+ * left open. A wrong password is logged and delayed like a failed login.
  */
 public final class PasswordConfirmation {
-  /** With the delay of a refusal, one guess a second for each user and node. */
+  /** Together with the refusal delay, this allows one guess per second for each user and node. */
   private static final int AT_ONCE = 3;
 
   /** Most clients give up sooner. */
@@ -47,14 +47,14 @@ public final class PasswordConfirmation {
     if (caller.equals(UserId.ROOT)) {
       return;
     }
-    // A missing password is no guess, and must not get the client's address banned.
+    // A missing password is not a guess, and must not get the client's address banned.
 
     if (password.isEmpty() || !isRight(caller, client, password)) {
       throw Refused.parameter(parameter, "your current password is incorrect");
     }
   }
 
-  /** The place is held during the delay, so it does not help a client to hang up early. */
+  /** The permit is held during the delay, so a client gains nothing by disconnecting early. */
   private boolean isRight(UserId user, String client, String password) throws InterruptedException {
 
     Semaphore place = places.computeIfAbsent(user, first -> new Semaphore(AT_ONCE, true));

@@ -66,18 +66,18 @@ public final class PasswordLogin {
 
   /** An attempt that was not refused. */
   public sealed interface Result {
-    /** The user has shown everything that is required. */
+    /** The user has passed all required factors. */
     record Authenticated(UserId user) implements Result {}
 
-    /** The password was right; the ticket is only good for sending the second factor. */
+    /** The password was correct; the ticket is valid only for sending the second factor. */
     record SecondFactorRequired(UserId user, Secret ticket) implements Result {}
   }
 
-  /** How far a login has come. */
+  /** The progress of a login. */
   private sealed interface Answer {
     record In() implements Answer {}
 
-    /** The password was right; a second factor is missing. */
+    /** The password was correct; a second factor is missing. */
     record Half(UserId user, Secret ticket) implements Answer {}
 
     record Failed(String reason) implements Answer {}
@@ -128,7 +128,7 @@ public final class PasswordLogin {
     }
     boolean byTicket = password.startsWith("PVE:");
     if (byTicket && sessions.find(password).filter(user::equals).isEmpty()) {
-      return new Answer.In(); // root@pam makes a ticket for another user.
+      return new Answer.In(); // root@pam creates a ticket for another user.
     }
     boolean required = realmFile.requiresSecondFactor(user.realm());
     return switch (FactorRequirement.of(users, user, required)) {
@@ -162,7 +162,7 @@ public final class PasswordLogin {
         : new Answer.Failed("wrong second factor");
   }
 
-  /** Null when there is such a user, who may come in. */
+  /** Null when the user exists and may log in. */
   private @Nullable String known(String full) {
     try {
       UserId user = UserId.parse(full);
@@ -172,7 +172,7 @@ public final class PasswordLogin {
     }
   }
 
-  /** Null when the password, or the ticket in its place, is right. */
+  /** Null when the password, or the ticket given instead, is valid. */
   private @Nullable String refusal(String full, String password, String client) {
     String unknown = known(full);
     if (unknown != null) {
@@ -180,7 +180,7 @@ public final class PasswordLogin {
     }
     UserId user = UserId.parse(full);
     if (password.startsWith("PVE:")) {
-      // root@pam's ticket may make tickets for other users.
+      // A ticket of root@pam may create tickets for other users.
       return sessions
               .find(password)
               .filter(who -> who.equals(user) || who.equals(UserId.ROOT))

@@ -9,26 +9,26 @@ import org.quorate.access.realm.PveRealm;
 import org.quorate.model.UserId;
 import org.quorate.model.config.Section;
 
-/** Those who know passwords. */
+/** The authentication realms that check passwords. */
 public final class Realms {
   private final Map<String, PasswordCheck> builtIn;
   private final DirectoryRealm directories;
 
   /**
-   * @param pam asks the host
-   * @param directories those of domains.cfg
+   * @param pam checks the host's users
+   * @param directories the LDAP and Active Directory realms of domains.cfg
    */
   public Realms(PasswordCheck pam, PveRealm pve, DirectoryRealm directories) {
     this.directories = directories;
     builtIn = Map.of(UserId.ROOT.realm(), pam, PveRealm.NAME, pve);
   }
 
-  /** Whether a directory takes a name in capitals for the same user's. */
+  /** Whether the realm's user names are case-insensitive. */
   public boolean ignoresCase(String realm) {
     return directories.find(realm).filter(one -> !one.flag("case-sensitive", true)).isPresent();
   }
 
-  /** Why it is not the user's password, for the log; null when it is. */
+  /** Why the password was rejected, for the log; null when it is correct. */
   public @Nullable String wrong(UserId user, String password, String client) {
     PasswordCheck realm = builtIn.get(user.realm());
     if (realm == null) {

@@ -10,13 +10,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a login takes along to the provider and back. All nodes have the key it is signed with, so
- * any of them can finish a login, and none has to remember it.
+ * The state that a login passes to the provider and back. It is signed with a key that all nodes
+ * share, so any node can finish a login and none has to store it.
  *
  * @param text the parameter {@code state}: {@code REALM:TIME:RANDOM:SIGNATURE}
  */
 public record LoginState(String realm, String text) {
-  /** As long as somebody may take to log in at the provider. */
+  /** The time allowed for logging in at the provider. */
   private static final long LIFE_SECONDS = 600;
 
   private static final long GRACE_SECONDS = 300;
@@ -26,7 +26,7 @@ public record LoginState(String realm, String text) {
       Pattern.compile("(([A-Za-z0-9._-]{2,32}):([0-9A-F]{8}):[A-Za-z0-9_-]{22}):([A-Za-z0-9_-]+)");
 
   /**
-   * A new one.
+   * Creates the state of a new login.
    *
    * @param now in seconds since 1970
    * @param mac signs a text with the cluster's key
@@ -38,7 +38,7 @@ public record LoginState(String realm, String text) {
     return new LoginState(realm, data + ":" + signed("state", data, mac));
   }
 
-  /** Reads one that came back; empty when it is forged or too old. */
+  /** Parses a returned state; empty when it is forged or expired. */
   public static Optional<LoginState> read(String text, long now, UnaryOperator<byte[]> mac) {
     Matcher m = STATE.matcher(text);
     if (!m.matches()
@@ -56,7 +56,7 @@ public record LoginState(String realm, String text) {
     return signed("nonce", text, mac);
   }
 
-  /** With this the code can be exchanged, and without it not (RFC 7636). */
+  /** The PKCE code verifier, which is required to redeem the authorization code (RFC 7636). */
   public String verifier(UnaryOperator<byte[]> mac) {
     return signed("verifier", text, mac);
   }

@@ -109,7 +109,7 @@ public final class OpenIdLogin {
             () -> Refused.parameter("realm", "OpenID realm '" + name + "' does not exist"));
   }
 
-  /** Who waits at the door learns no reason; the log does. */
+  /** Only the log gets the reason, not the unauthenticated client. */
   private Refused refused(String client, String user, String why) {
     log.refused(client, user, why);
 

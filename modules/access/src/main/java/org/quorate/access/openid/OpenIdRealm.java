@@ -11,12 +11,12 @@ import org.quorate.model.Secret;
 import org.quorate.model.config.Section;
 
 /**
- * A realm of the type {@code openid}, read from its section of domains.cfg.
+ * A realm of type {@code openid}, read from its section of domains.cfg.
  *
  * @param issuer the provider, as its tokens name it
- * @param clientKey the client's secret; a public client has none
- * @param usernameClaim which of the provider's words is the user's name here
- * @param audiences whom tokens may be for, besides this client
+ * @param clientKey the client secret; a public client has none
+ * @param usernameClaim the claim that supplies the user name
+ * @param audiences accepted token audiences besides this client
  */
 public record OpenIdRealm(
     String name,
@@ -42,9 +42,9 @@ public record OpenIdRealm(
   }
 
   /**
-   * An address of the provider.
+   * Validates a URL of the provider.
    *
-   * @throws Refused when it is none, or less protected than the issuer's own
+   * @throws Refused when it is invalid, or less secure than the issuer's URL
    */
   URI address(String text) {
     try {
@@ -72,7 +72,7 @@ public record OpenIdRealm(
         .orElseThrow(() -> new Refused("realm '" + realm.id() + "' has no " + key));
   }
 
-  /** Proxmox VE's words for the standard claims (OpenID Connect Core, 5.1). */
+  /** Maps Proxmox VE's names to the standard claims (OpenID Connect Core, 5.1). */
   private static String claim(String name) {
     return switch (name) {
       case "subject" -> "sub";

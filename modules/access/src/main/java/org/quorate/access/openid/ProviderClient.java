@@ -33,16 +33,16 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Talks to providers: discovery, the code flow with PKCE, and the proof of their tokens. */
+/** The client for providers: discovery, the code flow with PKCE, and token verification. */
 public final class ProviderClient {
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final int ANSWER_MAX = 1 << 20;
   private static final int CLOCK_SKEW_SECONDS = 60;
 
-  /** Whoever opens the login page makes this node ask, so it does not ask each time. */
+  /** Anyone who opens the login page triggers discovery, so its result is cached. */
   private static final long KEPT_NANOS = Duration.ofMinutes(5).toNanos();
 
-  /** Signatures that only the provider can make. */
+  /** Signature algorithms with which only the provider can sign. */
   private static final String[] ALGORITHMS = {
     AlgorithmIdentifiers.RSA_USING_SHA256,
     AlgorithmIdentifiers.RSA_USING_SHA384,
@@ -60,10 +60,10 @@ public final class ProviderClient {
 
   private final HostClient http = new HostClient(LIMIT);
 
-  /** What issuers say of themselves, by issuer. */
+  /** The cached discovery documents, by issuer. */
   private final Map<String, Cached> kept = new ConcurrentHashMap<>();
 
-  /** Where a browser goes to log in. */
+  /** The authorization URL to which the browser is redirected. */
   public String loginAddress(
       OpenIdRealm realm, String back, String state, String nonce, String verifier) {
     Map<String, String> query = new LinkedHashMap<>();
@@ -86,9 +86,9 @@ public final class ProviderClient {
   }
 
   /**
-   * What the provider says of the user who came back with this code.
+   * The claims of the user who returned with this code.
    *
-   * @throws Refused when it does not take the code, or its token is not what it should be
+   * @throws Refused when the provider rejects the code, or its token is invalid
    */
   public JsonNode claims(
       OpenIdRealm realm, String code, String back, String nonce, String verifier) {
@@ -150,7 +150,10 @@ public final class ProviderClient {
     }
   }
 
-  /** Many providers put a user's groups only here; one without it says nothing more. */
+  /**
+   * Many providers return a user's groups only here; a provider without this endpoint adds no
+   * claims.
+   */
   private Optional<JsonNode> more(OpenIdRealm realm, String accessToken) {
     if (document(realm).path("userinfo_endpoint").asString("").isEmpty() || accessToken.isEmpty()) {
       return Optional.empty();
@@ -172,7 +175,7 @@ public final class ProviderClient {
     return realm.address(document(realm).path(name).asString(""));
   }
 
-  /** What the issuer says of itself (OpenID Connect Discovery, 4). */
+  /** The issuer's discovery document (OpenID Connect Discovery, 4). */
   JsonNode document(OpenIdRealm realm) {
     long now = System.nanoTime();
     Cached known = kept.get(realm.issuer());

@@ -25,12 +25,12 @@ final class Pam {
   private static final int CONVERSATION_ERROR = 19;
 
   /**
-   * Of both calls: modules print nothing, and an account without a password lets nobody in, as for
-   * every service that is reached over the network (pam_authenticate(3)).
+   * For both calls: modules print nothing, and accounts without a password are rejected, as for any
+   * network service (pam_authenticate(3)).
    */
   private static final int FLAGS = 0x8000 | 0x1;
 
-  /** The item that tells modules where the user is (pam_set_item(3)). */
+  /** The item that passes the client's address to modules (pam_set_item(3)). */
   private static final int REMOTE_HOST = 4;
 
   private static final int PROMPT_ECHO_OFF = 1;
@@ -87,7 +87,7 @@ final class Pam {
   }
 
   /**
-   * Authenticates, then asks whether the account may be used (expired, locked, from there).
+   * Authenticates, then runs the account checks (expiry, lock, origin).
    *
    * @param client the user's address
    */
@@ -135,8 +135,8 @@ final class Pam {
   }
 
   /**
-   * Answers the modules' questions as services without a terminal do: with the password where the
-   * answer must not be seen, with the user's name where it may.
+   * Answers the modules' prompts like a service without a terminal: with the password when echo is
+   * off, and with the user name when it is on.
    */
   final class Conversation {
     private final String user;

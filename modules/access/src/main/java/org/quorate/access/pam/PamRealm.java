@@ -33,7 +33,7 @@ public final class PamRealm implements PasswordCheck {
   private @Nullable Pam pam;
 
   /**
-   * Uses the named service, or what the host has for unnamed ones.
+   * Uses the named PAM service, or the host's fallback service.
    *
    * @param configuration /etc/pam.d
    */

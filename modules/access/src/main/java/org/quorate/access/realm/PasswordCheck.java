@@ -1,16 +1,16 @@
 package org.quorate.access.realm;
 
-/** Asks the realm that keeps a user's password. */
+/** Checks a password with the realm that stores it. */
 @FunctionalInterface
 public interface PasswordCheck {
-  /** How a check ended. */
+  /** The result of a check. */
   sealed interface Answer {
     record Right() implements Answer {}
 
     /**
-     * The realm refused.
+     * The realm rejected the password.
      *
-     * @param reason its words, for the log only
+     * @param reason its message, for the log only
      */
     record Wrong(String reason) implements Answer {}
   }

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.store.SecretFile;
 
-/** Users whose password the cluster keeps itself, hashed as {@code crypt(3)} does with SHA-2. */
+/**
+ * The realm whose passwords the cluster stores itself, as SHA-2 hashes in the format of {@code
+ * crypt(3)}.
+ */
 public final class PveRealm implements PasswordCheck {
   public static final String NAME = "pve";
 
@@ -48,9 +51,9 @@ public final class PveRealm implements PasswordCheck {
   }
 
   /**
-   * Keeps a user's new password.
+   * Stores a user's new password.
    *
-   * @param password null takes it away: nobody can log in with one
+   * @param password null removes it, which disables password login
    */
   public void set(String user, @Nullable String password) {
     users.keep(

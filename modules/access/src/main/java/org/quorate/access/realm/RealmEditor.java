@@ -106,7 +106,7 @@ public final class RealmEditor {
         .orElseThrow(() -> new Refused("realm '" + Quoted.of(realm) + "' does not exist"));
   }
 
-  /** Outside of the cluster's lock: a server may take its time. */
+  /** Runs outside the cluster lock, because a server may be slow. */
   private void requireAnswer(Settings settings, Section before) {
     if (settings.checkConnection() && RealmFile.isDirectory(before.type())) {
       try {

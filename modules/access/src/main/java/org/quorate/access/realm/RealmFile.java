@@ -14,7 +14,7 @@ import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.tree.TextDigest;
 
-/** {@code domains.cfg}, and the passwords with which directories are searched. */
+/** {@code domains.cfg}, and the bind passwords of directories. */
 public final class RealmFile {
   /** Below {@code /etc/pve}. */
   public static final String PATH = "domains.cfg";
@@ -36,7 +36,7 @@ public final class RealmFile {
     return SectionConfig.parse(files.text(PATH));
   }
 
-  /** What clients send back to change only the version that they have read. */
+  /** The digest that clients send back to detect concurrent changes. */
   public String digest() {
     return TextDigest.of(files.text(PATH));
   }
@@ -94,27 +94,27 @@ public final class RealmFile {
     return notices;
   }
 
-  /** A realm whose users a directory knows. */
+  /** Looks up an LDAP or Active Directory realm. */
   public Optional<Section> directory(String name) {
     return realm(name).filter(one -> isDirectory(one.type()));
   }
 
-  /** Whether a directory knows the passwords of such realms. */
+  /** Whether realms of this type check passwords against a directory. */
   public static boolean isDirectory(String type) {
     return type.equals("ldap") || type.equals("ad");
   }
 
-  /** Whether somebody else knows who the users of such realms are. */
+  /** Whether realms of this type use an external identity source. */
   public static boolean isElsewhere(String type) {
     return isDirectory(type) || type.equals("openid");
   }
 
-  /** Whether it can name an attribute of a directory's entries (RFC 4512). */
+  /** Whether it is a valid LDAP attribute name (RFC 4512). */
   public static boolean isAttribute(String text) {
     return text.matches("[A-Za-z][A-Za-z0-9-]{0,63}");
   }
 
-  /** What {@code bind_dn} logs in with; empty when there is none. */
+  /** The password of {@code bind_dn}; empty when there is none. */
   public String password(String realm) {
     return files.text(secret(realm)).lines().findFirst().orElse("");
   }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.quorate.model.Refused;
 import org.quorate.model.config.Section;
 
-/** What a realm of each type can be told. */
+/** The options of each realm type. */
 public final class RealmOptions {
 
   private static final Set<String> ALL = Set.of("comment", "default");
@@ -53,7 +53,7 @@ public final class RealmOptions {
           "groups-autocreate",
           "groups-overwrite");
 
-  /** Without these a realm cannot work. */
+  /** The required options. */
   private static final Map<String, List<String>> NEEDED =
       Map.of(
           "ad", List.of("server1", "domain"),
@@ -78,7 +78,7 @@ public final class RealmOptions {
         .collect(Collectors.joining(","));
   }
 
-  /** Refuses a realm that could not work, and settings that belong to others. */
+  /** Refuses a realm that could not work, and options of other realm types. */
   public static Section checked(Section realm) {
     for (String key : NEEDED.getOrDefault(realm.type(), List.of())) {
       if (realm.get(key).isEmpty()) {

@@ -12,7 +12,7 @@ import org.quorate.model.UserId;
 import org.quorate.model.tls.TicketKeys;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Issues and checks tickets with the keys and the time of now. */
+/** Issues and checks tickets with the current keys and time. */
 public final class Sessions {
   private final Supplier<TicketKeys> keys;
   private final AccessStore users;
@@ -28,9 +28,9 @@ public final class Sessions {
   }
 
   /**
-   * Whose ticket it is.
+   * The ticket's user.
    *
-   * @throws Refused when it is no good, or when there are no keys
+   * @throws Refused when the ticket is invalid, or there are no keys
    */
   public UserId user(String ticket) {
     UserId user =
@@ -53,10 +53,10 @@ public final class Sessions {
   }
 
   /**
-   * Whose API token it is.
+   * The identity of an API token.
    *
    * @param text {@code USER@REALM!NAME=SECRET}
-   * @throws Refused when it is no good
+   * @throws Refused when the token is invalid
    */
   public UserId token(String text) {
     return tokens
@@ -93,7 +93,7 @@ public final class Sessions {
     return Tickets.half(user, JsonMapper.shared().writeValueAsString(challenge), now(), keys.get());
   }
 
-  /** What this half ticket of the user asks; empty when it is none of his. */
+  /** The challenge in a half ticket; empty when it is not a valid half ticket of this user. */
   public Optional<Map<?, ?>> challenge(UserId user, String ticket) {
     return Tickets.isHalfOf(user, ticket, now(), keys.get())
         ? Optional.of(JsonMapper.shared().readValue(Tickets.challenge(ticket), Map.class))
@@ -104,7 +104,7 @@ public final class Sessions {
     return Tickets.csrf(user, now(), keys.get());
   }
 
-  /** A text signed with a key that only the cluster's nodes have. */
+  /** Signs a text with a key that only the cluster's nodes have. */
   public byte[] signed(byte[] text) {
     return Tickets.mac(text, keys.get());
   }

@@ -18,18 +18,18 @@ import org.quorate.model.tls.TicketKeys;
 
 /**
  * Tickets and CSRF tokens. Ticket: {@code PVE:USER:TIME::SIGNATURE}, USER as {@link
- * UserId#toHeaderText} writes it, TIME in 8 hexadecimal digits, base64 of RSA-SHA1 over what stands
+ * UserId#toHeaderText} writes it, TIME in 8 hexadecimal digits, base64 of RSA-SHA1 over the text
  * before {@code ::}. CSRF token: {@code TIME:HMAC}, base64 of HMAC-SHA256 over {@code TIME:USER}.
  * Times are seconds since 1970.
  */
 public final class Tickets {
-  /** A ticket's life. */
+  /** The lifetime of a ticket. */
   public static final long LIFE_SECONDS = 2 * 3600;
 
-  /** How far ahead the clock of the node that issued it may be. */
+  /** How far ahead the issuing node's clock may be. */
   public static final long GRACE_SECONDS = 300;
 
-  /** The longest half ticket: ten keys whose identities are as long as a maker's may be. */
+  /** The longest half ticket: ten security keys with credential IDs of maximum length. */
   public static final int HALF_MAX = 16_384;
 
   private static final Pattern TICKET =
@@ -38,7 +38,7 @@ public final class Tickets {
   private static final Pattern CSRF = Pattern.compile("([0-9A-F]{8}):([A-Za-z0-9+/]{1,100}={0,2})");
   private static final String SIGNATURE = "SHA1withRSA";
 
-  /** Stands where a whole ticket names its user. */
+  /** Replaces the user name of a full ticket. */
   private static final String HALF = "!tfa!";
 
   private Tickets() {}
@@ -60,10 +60,10 @@ public final class Tickets {
   }
 
   /**
-   * A half ticket, for a user whose password was right and who still has to show a second factor.
-   * It names no user but is signed for him, and opens nothing.
+   * Issues a half ticket, for a user whose password was correct and who still has to present a
+   * second factor. It names no user but is signed for that user, and grants no access.
    *
-   * @param challenge what he may show, as JSON
+   * @param challenge the accepted factors, as JSON
    */
   static String half(UserId user, String challenge, long now, TicketKeys keys) {
     String data =
@@ -88,7 +88,7 @@ public final class Tickets {
     }
   }
 
-  /** The challenge of a half ticket, which was checked. */
+  /** The challenge of an already verified half ticket. */
   static String challenge(String half) {
     Matcher m = TICKET.matcher(half);
     return m.matches()
@@ -96,7 +96,7 @@ public final class Tickets {
         : "{}";
   }
 
-  /** Whose ticket it is; empty when it is malformed, forged, too old or too new. */
+  /** The ticket's user; empty when it is malformed, forged, expired or dated in the future. */
   public static Optional<UserId> check(String ticket, long now, TicketKeys keys) {
     Matcher m = TICKET.matcher(ticket);
     if (!m.matches() || !isCurrent(m.group(3), now)) {
@@ -132,7 +132,7 @@ public final class Tickets {
     }
   }
 
-  /** When a ticket was issued that {@link #check} accepted. */
+  /** The issue time of a ticket that {@link #check} accepted. */
   static long issued(String ticket) {
     int end = ticket.lastIndexOf("::");
     return Long.parseLong(ticket.substring(ticket.lastIndexOf(':', end - 1) + 1, end), 16);
@@ -166,7 +166,7 @@ public final class Tickets {
     return mac((time + ":" + user).getBytes(StandardCharsets.UTF_8), keys);
   }
 
-  /** A text with the key that CSRF tokens are made with; it must not look like theirs. */
+  /** Signs a text with the key of CSRF tokens; the text must not have their format. */
   static byte[] mac(byte[] text, TicketKeys keys) {
     try {
       Mac mac = Mac.getInstance(TicketKeys.HMAC);

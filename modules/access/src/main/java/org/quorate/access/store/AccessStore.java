@@ -19,8 +19,8 @@ import org.quorate.model.tree.FileReserve;
 import org.quorate.model.tree.Tree;
 
 /**
- * {@code user.cfg} as it is now: what was taken away is gone at once on every node. Read when
- * something in /etc/pve changed, and parsed when the text did.
+ * The current {@code user.cfg}, so that a revocation takes effect immediately on every node. It is
+ * read when something in /etc/pve has changed, and parsed when its text has.
  */
 public final class AccessStore implements Privileges {
   private record Cached(String text, UserFile file, PrivilegeResolver decision) {
@@ -30,7 +30,7 @@ public final class AccessStore implements Privileges {
     }
   }
 
-  /** Equal for the same user as long as nobody's rights change. */
+  /** Equal for the same user as long as no privileges change. */
   private record Rights(Tree tree, PrivilegeResolver decision, UserId user) implements Held {
     @Override
     public boolean has(String path, String privilege) {
@@ -77,7 +77,10 @@ public final class AccessStore implements Privileges {
     return read().file();
   }
 
-  /** The file that decided the caller's rights. It is not read again, so lists may ask per row. */
+  /**
+   * The file from which the caller's privileges were computed. It is not read again, so lists may
+   * call this per row.
+   */
   public UserFile fileOf(Held held) {
     return held instanceof Rights rights ? rights.decision().file() : file();
   }
@@ -87,9 +90,9 @@ public final class AccessStore implements Privileges {
   }
 
   /**
-   * A user's name as it is written here.
+   * A user's name as spelled in user.cfg.
    *
-   * @param ignoresCase whether capitals make no difference in a realm
+   * @param ignoresCase whether a realm is case-insensitive
    */
   public String spelled(String user, Predicate<String> ignoresCase) {
     String realm = user.substring(user.lastIndexOf('@') + 1);
@@ -122,9 +125,9 @@ public final class AccessStore implements Privileges {
   }
 
   /**
-   * Changes the file under the cluster's lock.
+   * Edits the file under the cluster lock.
    *
-   * @throws Refused what the edit refused, or why the file could not be written
+   * @throws Refused when the edit refuses, or the file cannot be written
    */
   public void edit(UnaryOperator<UserFile> edit) {
     locked(
@@ -137,7 +140,7 @@ public final class AccessStore implements Privileges {
         });
   }
 
-  /** Whether there is such a secret at all, and what it is. */
+  /** Looks up a secret; empty if there is none. */
   public Optional<String> secret(SecretFile file, String name) {
     try {
       return file.find(texts.read(file.path()).orElse(""), name);
@@ -151,7 +154,7 @@ public final class AccessStore implements Privileges {
     FileReserve.requireRoom(file.path(), text(file));
   }
 
-  /** Takes a token's secret away, however it is kept. */
+  /** Removes a token's secret, whether it is stored hashed or in clear text. */
   public void forgetToken(UserId token) {
     keep(SecretFile.TOKENS, token.toString(), null);
     keep(SecretFile.TOKEN_HASHES, token.toString(), null);
@@ -160,7 +163,7 @@ public final class AccessStore implements Privileges {
   /**
    * Writes a secret.
    *
-   * @param secret null takes it away
+   * @param secret null removes it
    */
   public void keep(SecretFile file, String name, @Nullable String secret) {
     locked(
@@ -179,7 +182,7 @@ public final class AccessStore implements Privileges {
     editText(file.path(), text -> file.without(text, which));
   }
 
-  /** All of a file with secrets; the same text as long as nothing in /etc/pve changes. */
+  /** The content of a secret file; the same text as long as nothing in /etc/pve changes. */
   public String text(SecretFile file) {
     return text(file.path());
   }
@@ -189,7 +192,7 @@ public final class AccessStore implements Privileges {
     return optionalText(path).orElse("");
   }
 
-  /** As {@link #text(String)}, but tells a missing file from an empty one. */
+  /** As {@link #text(String)}, but distinguishes a missing file from an empty one. */
   public Optional<String> optionalText(String path) {
     try {
       return texts.read(path);
@@ -214,7 +217,7 @@ public final class AccessStore implements Privileges {
         });
   }
 
-  /** One lock for all: an edit of a user touches his secrets, too. */
+  /** One lock covers all files, because editing a user also changes the user's secrets. */
   private void locked(FileLock.Edit edit) {
     try {
       lock.edit(UserFile.PATH, edit);

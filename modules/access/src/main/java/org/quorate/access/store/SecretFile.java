@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.Secret;
 import org.quorate.model.config.FileNotice;
 
-/** The files in {@code priv} that only root reads: a name and its secret a line. */
+/** The files in {@code priv} that only root can read, with one name and its secret per line. */
 public enum SecretFile {
   /** {@code NAME:CRYPT:} for users of the realm pve. */
   PASSWORDS("priv/shadow.cfg", ":", ":"),
   /** {@code USER@REALM!TOKEN SECRET}, as Proxmox VE's nodes need it. */
   TOKENS("priv/token.cfg", " ", ""),
-  /** {@code USER@REALM!TOKEN SHA256}: nobody who reads it can use it. */
+  /** {@code USER@REALM!TOKEN SHA256}: the hash cannot be used to authenticate. */
   TOKEN_HASHES("priv/quorate-token.cfg", " ", ""),
   /** {@code USER@REALM TIME}: the user's tickets issued until then belong to a removed user. */
   REVOKED_TICKETS("priv/quorate-revoked-tickets.cfg", " ", "");
@@ -72,7 +72,9 @@ public enum SecretFile {
     return out.toString();
   }
 
-  /** The lines that are not a name and a value, and so admit nobody. They are not quoted. */
+  /**
+   * Reports lines that are not a name and a value, and so authenticate nobody. They are not quoted.
+   */
   public List<FileNotice> notices(String text) {
     List<FileNotice> notices = new ArrayList<>();
     List<String> lines = text.lines().toList();

@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.tree.Tree;
 
 /**
- * Texts of files in /etc/pve, kept from one change of the tree to the next. The cluster file system
- * tells of each within a millisecond; while it does not, every text is read anew.
+ * Caches the text of files in /etc/pve until the tree next changes. The cluster file system reports
+ * each change within a millisecond; while it does not, nothing is cached.
  */
 final class TextCache {
   private final Tree tree;
 
   /**
-   * What was read since the last change; another map after each, so that who read before it leaves
-   * nothing behind. Null while nobody tells of changes.
+   * The texts read since the last change. Each change replaces the map, so that an earlier reader
+   * cannot add a stale entry. Null while changes are not reported.
    */
   private volatile @Nullable Map<String, Optional<String>> texts;
 

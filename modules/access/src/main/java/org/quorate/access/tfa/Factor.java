@@ -17,7 +17,7 @@ public sealed interface Factor {
 
   boolean enabled();
 
-  /** An authenticator app. */
+  /** A TOTP authenticator app. */
   record App(String id, String description, long created, boolean enabled, Totp totp)
       implements Factor {
     @Override
@@ -27,9 +27,9 @@ public sealed interface Factor {
   }
 
   /**
-   * Codes on paper, each good for one login.
+   * Recovery keys, each valid for one login.
    *
-   * @param hashes SHA-256 of those that are left, in hexadecimal
+   * @param hashes SHA-256 of the unused keys, in hexadecimal
    */
   record Recovery(long created, Set<String> hashes) implements Factor {
     static final String ID = "recovery";
@@ -61,10 +61,10 @@ public sealed interface Factor {
   }
 
   /**
-   * A security key.
+   * A WebAuthn security key.
    *
-   * @param domain under which browsers see it
-   * @param credential its identity and public key, in base 64 for addresses
+   * @param domain its relying party ID
+   * @param credential its ID and public key, in base64url
    */
   record Key(
       String id,
@@ -80,7 +80,7 @@ public sealed interface Factor {
     }
   }
 
-  /** One that was set up in Proxmox VE and can be checked only there. */
+  /** A factor that was enrolled in Proxmox VE and can be verified only there. */
   record Elsewhere(String id, String type) implements Factor {
     @Override
     public String description() {
@@ -98,7 +98,7 @@ public sealed interface Factor {
     }
   }
 
-  /** The same under another description, counting or not; empty for one that cannot change. */
+  /** A copy with a new description and enabled flag; empty for a factor that cannot be changed. */
   default Optional<Factor> changed(String description, boolean enabled) {
     return switch (this) {
       case App app ->
@@ -112,7 +112,7 @@ public sealed interface Factor {
     };
   }
 
-  /** Those that count at a login. */
+  /** The factors that are accepted at login. */
   static List<Factor> usable(List<Factor> factors) {
     return factors.stream()
         .filter(Factor::enabled)

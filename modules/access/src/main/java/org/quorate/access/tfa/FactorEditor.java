@@ -11,7 +11,7 @@ import org.quorate.model.UserId;
 /** Adds, changes and deletes the second factors of users. */
 public final class FactorEditor {
 
-  /** More of them are no safer, and each costs a look at a login. */
+  /** More factors add no security, and each costs a check at login. */
   private static final int FACTORS_MAX = 10;
 
   private final SecondFactors factors;

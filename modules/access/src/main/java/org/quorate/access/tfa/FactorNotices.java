@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileNotice;
 
-/** Tells when a file of second factors is damaged, and what follows from it. */
+/** Reports damaged two-factor authentication files and the consequences. */
 public final class FactorNotices {
   /** The files, below {@code /etc/pve}. */
   public static final List<String> PATHS = List.of(ProxmoxFactors.PATH, SecondFactors.PATH);

@@ -13,9 +13,9 @@ import org.quorate.model.UserId;
 
 /**
  * An override is a list of our own without an enabled factor. It hides the user's entry in tfa.cfg
- * and his {@code keys} in user.cfg, but only as they were when it was written: what he enrols later
- * counts. Their digests are in a file of their own, so that earlier releases still read the lists.
- * An instance is one reading of the files.
+ * and the user's {@code keys} in user.cfg, but only as they were when it was written: factors
+ * enrolled later take effect. Their digests are in a separate file, so that earlier releases can
+ * still read the lists. An instance is a snapshot of the files.
  */
 final class FactorOverrides {
   /** {@code USER ENTRY KEYS}, each of the two a SHA-256 or {@link #ABSENT}. */

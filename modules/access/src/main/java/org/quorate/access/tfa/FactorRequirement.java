@@ -9,14 +9,15 @@ import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 
 /**
- * What a login needs besides the password. It fails closed: a user who must have a second factor,
- * or of whom it is unknown whether he has one, is refused unless he has one that can be checked.
+ * What a login needs besides the password. It fails closed: if a second factor is required, or it
+ * is unknown whether the user has one, the login is refused unless the user has a factor that can
+ * be verified.
  */
 public sealed interface FactorRequirement {
   /** The password suffices. */
   record None() implements FactorRequirement {}
 
-  /** One of these factors must be shown. */
+  /** One of these factors must be presented. */
   record OneOf(List<Factor> factors) implements FactorRequirement {}
 
   /**

@@ -17,7 +17,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The file of second factors: a JSON object of users, each a list. */
+/** The file of second factors: a JSON object with a list for each user. */
 final class FactorText {
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
@@ -27,9 +27,9 @@ final class FactorText {
   private FactorText() {}
 
   /**
-   * By user; none when there is no file.
+   * By user; empty when there is no file.
    *
-   * @throws Refused when it is damaged: nobody gets in without the factor that he has
+   * @throws Refused when it is damaged, so that no user can log in without an enrolled factor
    */
   static Map<String, List<Factor>> read(Optional<String> file) {
     Map<String, List<Factor>> users = new TreeMap<>();
@@ -38,7 +38,7 @@ final class FactorText {
     }
     String text = file.get();
     if (text.isBlank()) {
-      throw damaged("it is empty"); // It is never written so.
+      throw damaged("it is empty"); // The file is never written like this.
     }
     try {
       if (!(JSON.readValue(text, Object.class) instanceof Map<?, ?> object)) {

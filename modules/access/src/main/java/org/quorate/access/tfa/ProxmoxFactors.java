@@ -17,19 +17,19 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The second factors that users set up in Proxmox VE, from {@code priv/tfa.cfg}, which is never
- * written here. What counts is said by the values and not by where they stand: a user's name, below
- * it the addresses that authenticator apps were shown, and the API's names of all other kinds.
+ * The second factors that users enrolled in Proxmox VE, from {@code priv/tfa.cfg}, which is never
+ * written here. Factors are recognized by their values, not their position: a user name, below it
+ * the otpauth URIs of authenticator apps, and the API's names of all other types.
  */
 final class ProxmoxFactors {
   static final String PATH = "priv/tfa.cfg";
 
-  /** Kinds that only Proxmox VE can check. */
+  /** Types that only Proxmox VE can verify. */
   private static final Set<String> KINDS = Set.of("recovery", "u2f", "webauthn", "yubico");
 
   private static final String APP = "otpauth://";
 
-  /** Writes an entry the same way, in whatever order its keys were. */
+  /** Serializes an entry canonically, regardless of the order of its keys. */
   private static final JsonMapper SORTED =
       JsonMapper.builder().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
 
@@ -100,7 +100,7 @@ final class ProxmoxFactors {
   }
 
   /**
-   * @param about the object around it, which may describe it
+   * @param about the enclosing object, which may hold its description
    */
   private static void findFactors(@Nullable Object json, Map<?, ?> about, List<Factor> factors) {
     switch (json) {
@@ -145,7 +145,7 @@ final class ProxmoxFactors {
     }
   }
 
-  /** In the object itself, or in one that it has for that. */
+  /** Looks the key up in the object itself, then in its directly nested objects. */
   private static @Nullable Object said(Map<?, ?> about, String key) {
     Object here = about.get(key);
     return here != null

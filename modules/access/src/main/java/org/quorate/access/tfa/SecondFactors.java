@@ -30,24 +30,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The second factors of all users, in a file that only root reads. Wrong codes are counted by each
- * node, in memory: a guesser must not make the cluster write.
+ * The second factors of all users, in a file that only root can read. Each node counts wrong codes
+ * in memory, so that guessing cannot cause cluster writes.
  */
 public final class SecondFactors {
   static final String PATH = "priv/quorate-tfa.json";
 
-  /** As many wrong codes lock a user's factors … */
+  /** This many wrong codes lock a user's factors. */
   static final int WRONG_MAX = 8;
 
-  /** … for an hour, or until someone unlocks them. */
+  /** The lockout lasts an hour, unless it is lifted earlier. */
   static final long LOCK_SECONDS = 3600;
 
-  /** How long a browser may take to make a key. */
+  /** How long a browser may take to register a key. */
   private static final long MAKING_SECONDS = 300;
 
   private static final int CHALLENGE_BYTES = 32;
 
-  /** More users who make a key at one moment are someone who plays with it. */
+  /** More concurrent key registrations than this indicate abuse. */
   private static final int MAKING_MAX = 1000;
 
   /** Ten security keys with long descriptions; a sixty-fourth of the file. */
@@ -58,18 +58,21 @@ public final class SecondFactors {
 
   private static final Logger LOG = LoggerFactory.getLogger(SecondFactors.class);
 
-  /** What this node saw of one user's codes. */
+  /** One user's attempts on this node. */
   private static final class Attempts {
-    /** Since the last right one. */
+    /** Wrong codes since the last correct one. */
     private int wrong;
 
-    /** When the last wrong one came, in seconds since 1970. */
+    /** The time of the last wrong code, in seconds since 1970. */
     private long at;
 
-    /** Of each app the step of the code that was taken last, of each key how often it was used. */
+    /**
+     * For each TOTP factor the last accepted time step; for each security key its signature
+     * counter.
+     */
     private final Map<String, Long> steps = new HashMap<>();
 
-    /** The challenges that a key answered, and when: an answer counts once. */
+    /** The WebAuthn challenges already answered, and when; each is accepted only once. */
     private final Map<String, Long> answered = new HashMap<>();
   }
 
@@ -78,10 +81,10 @@ public final class SecondFactors {
   private final SecureRandom random = new SecureRandom();
   private final Map<String, Attempts> attempts = new HashMap<>();
 
-  /** The challenges for keys that are made now, by user. */
+  /** The challenges of key registrations in progress, by user. */
   private final Map<UserId, PendingKey> making = new HashMap<>();
 
-  /** A challenge for a new key, given at that time. */
+  /** A registration challenge and its issue time. */
   private record PendingKey(String challenge, long at) {}
 
   public SecondFactors(AccessStore files, InstantSource clock) {
@@ -89,7 +92,7 @@ public final class SecondFactors {
     this.clock = clock;
   }
 
-  /** By user, without those who have none. */
+  /** By user, omitting users without factors. */
   public Map<String, List<Factor>> all() {
     Map<String, List<Factor>> all = decided(files);
     all.values().removeIf(List::isEmpty);
@@ -100,7 +103,7 @@ public final class SecondFactors {
     return all().getOrDefault(user.toString(), List.of());
   }
 
-  /** What Proxmox VE wrote of a user counts until his factors are changed here. */
+  /** A user's factors from Proxmox VE apply until the user's factors are changed here. */
   private static Map<String, List<Factor>> decided(AccessStore files) {
     Map<String, List<Factor>> all = foreign(files).orElseGet(TreeMap::new);
     FactorOverrides overrides = new FactorOverrides(files);
@@ -133,7 +136,7 @@ public final class SecondFactors {
     return ProxmoxFactors.read(files.text(ProxmoxFactors.PATH));
   }
 
-  /** Takes all factors of users who are deleted: the next one of such a name is someone else. */
+  /** Removes all factors of deleted users, so that a new user of the same name inherits none. */
   public static void forget(AccessStore files, Collection<UserId> users) {
     Map<String, List<Factor>> known = decided(files);
     boolean unknown = foreign(files).isEmpty();
@@ -214,7 +217,10 @@ public final class SecondFactors {
     return FileReserve.bytes(FactorText.write(Map.of("", factors)));
   }
 
-  /** The domain that datacenter.cfg has for keys; empty for that of each node's address. */
+  /**
+   * The WebAuthn relying party ID from datacenter.cfg; empty to use the host name in each node's
+   * URL.
+   */
   private Optional<String> domain() {
     return files
         .text("datacenter.cfg")
@@ -232,7 +238,10 @@ public final class SecondFactors {
     return SecurityKeys.encoded(bytes);
   }
 
-  /** What a browser needs to make a security key for the user, who then calls {@link #newKey}. */
+  /**
+   * The options with which a browser registers a security key; {@link #newKey} completes the
+   * registration.
+   */
   public synchronized Map<String, Object> keyOptions(UserId user) {
     making.values().removeIf(begun -> now() - begun.at() > MAKING_SECONDS);
     if (making.size() >= MAKING_MAX) {
@@ -244,9 +253,9 @@ public final class SecondFactors {
   }
 
   /**
-   * The key that a browser made of {@link #keyOptions}.
+   * The key that a browser registered with {@link #keyOptions}.
    *
-   * @throws InvalidInput when it is none, or comes too late
+   * @throws InvalidInput when the response is invalid or too late
    */
   public Factor newKey(UserId user, String id, String description, String answer) {
     PendingKey begun;
@@ -260,7 +269,7 @@ public final class SecondFactors {
     return SecurityKeys.made(id, description, now(), answer, begun.challenge(), domain());
   }
 
-  /** What a login may be answered with, by kind, as the half ticket tells it. */
+  /** The factors accepted for a login, by type, as the half ticket carries them. */
   public Map<String, Object> challenge(List<Factor> own) {
     Map<String, Object> challenge = new LinkedHashMap<>();
     for (Factor factor : Factor.usable(own)) {
@@ -278,7 +287,7 @@ public final class SecondFactors {
     return challenge;
   }
 
-  /** New codes on paper, in place of the old ones; shown this once. */
+  /** Generates recovery keys that replace the old ones; they are shown only once. */
   public List<String> newCodes(UserId user) {
     Set<String> codes = new LinkedHashSet<>();
     while (codes.size() < CODES) {
@@ -298,14 +307,14 @@ public final class SecondFactors {
     return List.copyOf(codes);
   }
 
-  /** Until when nobody gets in with this user's codes; 0 when they count. */
+  /** The end of the user's lockout; 0 when the user is not locked out. */
   public synchronized long lockedUntil(UserId user) {
     Attempts seen = attempts.get(user.toString());
     long until = seen == null || seen.wrong < WRONG_MAX ? 0 : seen.at + LOCK_SECONDS;
     return until > now() ? until : 0;
   }
 
-  /** Lets a user try again; whether he was locked. */
+  /** Lifts a user's lockout; returns whether there was one. */
   public synchronized boolean unlock(UserId user) {
     boolean locked = lockedUntil(user) > 0;
     Attempts seen = attempts.get(user.toString());
@@ -316,10 +325,10 @@ public final class SecondFactors {
   }
 
   /**
-   * Whether it is one of the user's codes now; a code on paper is used up.
+   * Whether the answer is currently valid for the user; a recovery key is consumed.
    *
    * @param answer {@code totp:123456}, {@code recovery:CODE}, {@code webauthn:JSON}, or a bare code
-   * @param challenge what {@link #challenge} told him; empty when he was asked nothing
+   * @param challenge the result of {@link #challenge}; empty when none was issued
    */
   public synchronized boolean accepts(UserId user, String answer, Map<?, ?> challenge) {
     if (lockedUntil(user) > 0) {
@@ -373,7 +382,7 @@ public final class SecondFactors {
     return uses.isPresent();
   }
 
-  /** Under the cluster's lock, so that two nodes do not both take one code. */
+  /** Runs under the cluster lock, so that two nodes cannot accept the same key. */
   private boolean spent(UserId user, String code) {
     boolean[] there = {false};
     edit(

@@ -27,8 +27,8 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.UserId;
 
 /**
- * Security keys, and what computers and telephones have in their place (W3C, Web Authentication). A
- * key belongs to the name under which the browser sees the console; it answers under no other.
+ * WebAuthn security keys and platform authenticators (W3C, Web Authentication). A key is bound to
+ * the domain under which the browser reaches the console, and works under no other.
  */
 final class SecurityKeys {
   private static final int TIMEOUT_MS = 60_000;
@@ -41,17 +41,17 @@ final class SecurityKeys {
   private static final AttestedCredentialDataConverter CREDENTIALS =
       new AttestedCredentialDataConverter(CONVERTER);
 
-  /** Keys of every maker are taken, so none is asked who made it. */
+  /** Keys of all vendors are accepted, so attestation is not verified. */
   private static final WebAuthnManager CHECKS =
       WebAuthnManager.createNonStrictWebAuthnManager(CONVERTER);
 
   private SecurityKeys() {}
 
   /**
-   * What a browser needs to make a key for the user.
+   * The options with which a browser registers a key for the user.
    *
-   * @param own the user's factors, whose keys are not taken twice
-   * @param name the domain that all nodes share; empty for the one in the address
+   * @param own the user's factors, whose keys are excluded
+   * @param name the domain that all nodes share; empty for the host in the URL
    */
   static Map<String, Object> creation(
       UserId user, List<Factor> own, String challenge, Optional<String> name) {
@@ -82,7 +82,7 @@ final class SecurityKeys {
     return Map.of("publicKey", options);
   }
 
-  /** What a browser needs to ask one of the user's keys. */
+  /** The options with which a browser requests an assertion from one of the user's keys. */
   static Map<String, Object> request(List<Factor> own, String challenge, Optional<String> name) {
     Map<String, Object> options = new LinkedHashMap<>();
     options.put("challenge", challenge);
@@ -103,7 +103,7 @@ final class SecurityKeys {
     return keys;
   }
 
-  /** Base 64 without what addresses cannot hold, as browsers write bytes. */
+  /** Encodes bytes in base64url, as browsers do. */
   static String encoded(byte[] bytes) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
@@ -113,10 +113,10 @@ final class SecurityKeys {
   }
 
   /**
-   * The key that a browser made.
+   * Verifies a key that a browser registered.
    *
    * @param answer a PublicKeyCredential as JSON
-   * @throws InvalidInput when it is none, or made for something else
+   * @throws InvalidInput when it is invalid, or belongs to another challenge or origin
    */
   static Factor.Key made(
       String id,
@@ -146,12 +146,12 @@ final class SecurityKeys {
     }
   }
 
-  /** Under which name the browser sees this page. */
+  /** The host name under which the browser reached this page. */
   private static String host(@Nullable CollectedClientData client) {
     return client == null ? "" : String.valueOf(client.getOrigin().getHost());
   }
 
-  /** What an answer has to be about: any port of the name, or of one below it, by TLS. */
+  /** The accepted origins: HTTPS on any port of the domain or of a subdomain. */
   private static ServerProperty here(String domain, String challenge) {
     return ServerProperty.builder()
         .originPredicate(
@@ -166,11 +166,11 @@ final class SecurityKeys {
   }
 
   /**
-   * The uses that the key counted when it gave this answer, 0 for one that does not count.
+   * Verifies an assertion and returns the key's signature counter, 0 for a key without one.
    *
    * @param answer a PublicKeyCredential as JSON
-   * @param used how many it had counted before
-   * @return empty when the answer is not this key's, or not to this challenge
+   * @param used the previous counter
+   * @return empty when the assertion is not from this key, or not for this challenge
    */
   static OptionalLong uses(Factor.Key key, String answer, String challenge, long used) {
     try {
@@ -197,12 +197,12 @@ final class SecurityKeys {
       var said = checked.getAuthenticatorData();
       return said == null ? OptionalLong.empty() : OptionalLong.of(said.getSignCount());
     } catch (RuntimeException wrong) {
-      // What is no credential at all ends in any of them.
+      // Input that is not a credential can cause any of these exceptions.
       return OptionalLong.empty();
     }
   }
 
-  /** The challenge in what {@link #request} made; empty when there is none. */
+  /** The challenge in the result of {@link #request}; empty when there is none. */
   static String challengeIn(@Nullable Object request) {
     return request instanceof Map<?, ?> map
             && map.get("publicKey") instanceof Map<?, ?> options

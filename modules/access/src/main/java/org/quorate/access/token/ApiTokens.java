@@ -18,23 +18,23 @@ import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
 /**
- * API tokens: a program proves with each request who it is, and needs no login. Of a token's secret
- * the hash is kept; it is random and long, so that a quick one will do.
+ * API tokens, with which a program authenticates each request without a login. A token's secret is
+ * stored as a hash; the secret is long and random, so a fast hash suffices.
  */
 public final class ApiTokens {
-  /** Of more programs than this each has its secret hashed at every request. */
+  /** The cache size; beyond it, a token's secret is hashed at every request. */
   private static final int KNOWN_MAX = 1000;
 
   private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}+");
 
-  /** A token that was shown with its secret. */
+  /** A token whose secret was verified. */
   private record Proven(UserId token, Secret secret) {}
 
   /**
-   * Tokens that were proven, by name: programs ask many times.
+   * Verified tokens by name, cached because programs send many requests.
    *
-   * @param hashes what {@link SecretFile#TOKEN_HASHES} had in it then
-   * @param clear the same of {@link SecretFile#TOKENS}
+   * @param hashes the content of {@link SecretFile#TOKEN_HASHES} at that time
+   * @param clear the content of {@link SecretFile#TOKENS} at that time
    */
   private record Cached(String hashes, String clear, Map<String, Proven> tokens) {
     @Override
@@ -46,12 +46,11 @@ public final class ApiTokens {
   private final AccessStore users;
   private final BooleanSupplier foreign;
 
-  /** Begun anew when one of the files changes. */
+  /** Reset when one of the files changes. */
   private volatile Cached known = new Cached("", "", new ConcurrentHashMap<>());
 
   /**
-   * @param foreign whether nodes of Proxmox VE are there, which can only compare the secrets
-   *     themselves
+   * @param foreign whether the cluster has Proxmox VE nodes, which need the secrets in clear text
    */
   public ApiTokens(AccessStore users, BooleanSupplier foreign) {
     this.users = users;
@@ -59,7 +58,7 @@ public final class ApiTokens {
   }
 
   /**
-   * The token that somebody proves to have.
+   * Authenticates a token.
    *
    * @param text {@code USER@REALM!NAME=SECRET}
    */
@@ -93,8 +92,8 @@ public final class ApiTokens {
   }
 
   /**
-   * The name as it was before the HTTP server replaced the bytes beyond ASCII in the header. The
-   * secret tells which token is meant, whichever character set the client used.
+   * The name as it was before the HTTP server replaced the non-ASCII bytes in the header. The
+   * secret identifies the token, whichever character set the client used.
    */
   private String restored(String name, byte[] secret) {
     if (!NOT_ASCII.matcher(name).find()) {
@@ -137,7 +136,7 @@ public final class ApiTokens {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Gives a token a new secret, which is shown this once. */
+  /** Gives a token a new secret, which is shown only once. */
   public String renew(UserId token) {
     String secret = UUID.randomUUID().toString();
     boolean clear = foreign.getAsBoolean();

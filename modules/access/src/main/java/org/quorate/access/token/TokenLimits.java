@@ -9,7 +9,7 @@ import org.quorate.model.tree.FileReserve;
 
 /** How much of user.cfg one user's API tokens may take. Any user may create tokens. */
 public final class TokenLimits {
-  /** One token for each program is usual, and far fewer. */
+  /** Users typically have one token per program, far below this limit. */
   private static final int MAX_TOKENS = 100;
 
   /** A hundred tokens with comments of 200 characters; a thirty-second of the file. */

@@ -6,11 +6,11 @@ import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
-/** Paths of the tree in which privileges are given: {@code /}, {@code /vms/100}. */
+/** Paths in the permission tree: {@code /}, {@code /vms/100}. */
 public final class AccessPath {
   private static final Pattern FORM = Pattern.compile("/|(/[^\\s:/,\\p{Cntrl}]{1,128}){1,8}");
 
-  /** Where something is that privileges are about. */
+  /** The paths of objects to which privileges can apply. */
   private static final Pattern KNOWN =
       Pattern.compile(
           "/|/access(/groups(/[^/]+)?|/realm(/[^/]+)?)?|/nodes(/[^/]+)?|/pool(/[^/]+){0,3}"
@@ -22,7 +22,7 @@ public final class AccessPath {
   /**
    * The path without doubled or trailing slashes.
    *
-   * @throws InvalidInput when it is no path
+   * @throws InvalidInput when it is not a valid path
    */
   public static String normal(String text) {
     String path = text.replaceAll("/+", "/");
@@ -34,9 +34,9 @@ public final class AccessPath {
   }
 
   /**
-   * As {@link #normal}, for a path that somebody wants to give privileges on.
+   * As {@link #normal}, for a path on which privileges are to be granted.
    *
-   * @throws InvalidInput when nothing can be there
+   * @throws InvalidInput when no object can have that path
    */
   public static String known(String text) {
     String path = normal(text);

@@ -11,7 +11,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
-/** Reads one line of {@code user.cfg}; tells of what it leaves out. */
+/** Parses one line of {@code user.cfg}, and reports what it skips. */
 final class EntryReader {
   /** Names of groups, pools and roles. */
   static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._/-]{0,127}");
@@ -27,10 +27,10 @@ final class EntryReader {
   }
 
   /**
-   * What the line says; null for a kind that is not known here.
+   * Parses the line; null for an unknown entry type.
    *
-   * @param notices takes what was left out of a list
-   * @throws InvalidInput when the line cannot count
+   * @param notices receives the list items that were skipped
+   * @throws InvalidInput when the line is invalid
    */
   static @Nullable UserEntry read(String line, Consumer<String> notices) {
     EntryReader in = new EntryReader(line, notices);
@@ -66,7 +66,7 @@ final class EntryReader {
     if (!id.isToken()) {
       throw new InvalidInput("a token ID must have the form USER@REALM!NAME");
     }
-    // Privileges are separate unless the line clearly says that they are not.
+    // Privilege separation is on unless the line explicitly disables it.
     return new UserEntry.Token(id, time(2), !field(3).equals("0"), text(4));
   }
 

@@ -20,7 +20,7 @@ final class FieldText {
     return out.toString();
   }
 
-  /** Text that somebody wrote with a bare percent sign stands for itself. */
+  /** A bare percent sign is taken literally. */
   static String decode(String field) {
     if (field.indexOf('%') < 0) {
       return field;

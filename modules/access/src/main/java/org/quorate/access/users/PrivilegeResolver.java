@@ -15,16 +15,16 @@ import java.util.stream.Collectors;
 import org.quorate.model.UserId;
 
 /**
- * What a {@link UserFile} lets users and tokens do.
+ * Computes the privileges of users and tokens from a {@link UserFile}.
  *
- * <p>From {@code /} down to the path, what a level gives replaces what came from above: first what
- * the user was given himself, else what his groups were given together. What does not propagate
- * counts on its own path only. {@code NoAccess} among the roles takes everything away. A pool's
- * guests and storages add what is given on the pool. A role that does not exist gives nothing, but
- * replaces like any other.
+ * <p>From {@code /} down to the path, the roles on a level replace the inherited ones: the user's
+ * own roles if there are any, otherwise the union of the groups' roles. An entry that does not
+ * propagate applies to its own path only. {@code NoAccess} among the roles removes all privileges.
+ * A pool's guests and storages also get the roles on the pool. An undefined role grants nothing,
+ * but replaces inherited roles like any other.
  */
 public final class PrivilegeResolver {
-  /** Some megabytes; beyond, it is decided each time. */
+  /** A few megabytes of cache; beyond that, privileges are computed each time. */
   private static final int DECIDED_MAX = 50_000;
 
   private static final List<String> TOPS =
@@ -35,7 +35,7 @@ public final class PrivilegeResolver {
   /** Path to holder to role to whether it propagates. */
   private final Map<String, Map<String, Map<String, Boolean>>> given = new HashMap<>();
 
-  /** What was decided; lists ask for every guest they show. */
+  /** Cached results; lists query every guest that they show. */
   private final Map<Question, SortedMap<String, Boolean>> decided = new ConcurrentHashMap<>();
 
   /** Each distinct answer once, so that an entry of {@link #decided} takes only a few words. */
@@ -43,14 +43,14 @@ public final class PrivilegeResolver {
       new ConcurrentHashMap<>();
 
   /**
-   * All questions with the same answer.
+   * A cache key for all queries with the same result.
    *
-   * @param below about the paths below {@code path} that have no entries of their own and none
-   *     between, not about {@code path} itself
+   * @param below refers not to {@code path} itself, but to the paths below it that have no entries
+   *     of their own or in between
    */
   private record Question(UserId who, String path, boolean below) {}
 
-  /** Paths of guests and storages to those of their pools. */
+  /** Maps the paths of guests and storages to those of their pools. */
   private final Map<String, List<String>> pools = new HashMap<>();
 
   public PrivilegeResolver(UserFile file) {
@@ -80,9 +80,9 @@ public final class PrivilegeResolver {
   }
 
   /**
-   * Whether a user or token may do anything at all: it exists, is enabled and has not expired. A
-   * token needs an owner of whom the same is true. root@pam needs no line, but one that it has
-   * counts. A line that cannot be read disables its user or token.
+   * Whether a user or token exists, is enabled and has not expired. For a token, the same must hold
+   * for its owner. root@pam needs no line, but an existing one applies. An unparsable line disables
+   * its user or token.
    *
    * @param now seconds since 1970
    */
@@ -103,10 +103,7 @@ public final class PrivilegeResolver {
     return expire == 0 || expire > now;
   }
 
-  /**
-   * The privileges that an active user or token has on a path, each with whether it has them on
-   * what is below, too.
-   */
+  /** The privileges of an active user or token on a path, each with whether it propagates. */
   public SortedMap<String, Boolean> on(UserId who, String path) {
     Question question = question(who, path);
     SortedMap<String, Boolean> known = decided.get(question);
@@ -160,7 +157,7 @@ public final class PrivilegeResolver {
     return held;
   }
 
-  /** Paths worth showing: the tops of the tree, and where something was given or pooled. */
+  /** The paths to list: the top-level paths, and those with ACL entries or pool membership. */
   public SortedSet<String> paths() {
     SortedSet<String> paths = new TreeSet<>(TOPS);
     paths.addAll(given.keySet());

@@ -5,19 +5,19 @@ import java.util.Optional;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 
-/** What was given to users; the method table checks permissions against it. */
+/** The privileges granted to users; the method table checks permissions against them. */
 @FunctionalInterface
 public interface Privileges {
   /** Nobody but root@pam holds any. */
   Privileges ROOT_ONLY = user -> Optional.of((path, privilege) -> false);
 
   /**
-   * What a user or token holds now; empty when it must not even come in: it is unknown, disabled or
-   * has expired. Nobody asks for root@pam, who may everything.
+   * The current privileges of a user or token; empty when it is unknown, disabled or expired, and
+   * must be rejected. Never called for root@pam, who has all privileges.
    */
   Optional<Held> of(UserId user);
 
-  /** What one user holds. */
+  /** The privileges of one user. */
   @FunctionalInterface
   interface Held {
     boolean has(String path, String privilege);

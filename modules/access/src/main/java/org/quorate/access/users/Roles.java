@@ -8,9 +8,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** All privileges, and the roles that every cluster has. */
+/** All privileges, and the built-in roles. */
 public final class Roles {
-  /** Takes away everything, whatever else was given. */
+  /** Removes all privileges, regardless of other roles. */
   public static final String NO_ACCESS = "NoAccess";
 
   /** Every privilege there is. */
@@ -29,7 +29,7 @@ public final class Roles {
           User.Modify Group.Allocate Permissions.Modify
           """);
 
-  /** What only {@code Administrator} has: with these one gets at the rest. */
+  /** Privileges that only {@code Administrator} has, because they allow obtaining all others. */
   private static final Set<String> ADMINISTRATORS =
       words(
           """

@@ -10,15 +10,15 @@ import org.quorate.model.Quoted;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
-/** What one line of {@code user.cfg} says. Times are seconds since 1970; 0 is never. */
+/** One parsed line of {@code user.cfg}. Times are seconds since 1970; 0 means never. */
 public sealed interface UserEntry {
-  /** Two lines with the same key are about the same thing. */
+  /** Two lines with the same key describe the same object. */
   String key();
 
   /** The line as Proxmox VE writes it. */
   String line();
 
-  /** The place of its kind in the file. */
+  /** The position of its entry type in the file. */
   int rank();
 
   /**
@@ -42,7 +42,7 @@ public sealed interface UserEntry {
       return new User(id, enabled, 0, "", "", "", "", Secret.of(""));
     }
 
-    /** The value of {@link #keys} when it is only a marker, such as {@code x}, and no secret. */
+    /** The value of {@link #keys} when it is only a marker, such as {@code x}, and not a secret. */
     public Optional<String> keysMarker() {
       return Optional.of(keys.reveal()).filter(text -> text.matches("x(![a-z0-9]{1,10})?"));
     }
@@ -75,8 +75,8 @@ public sealed interface UserEntry {
   /**
    * A user's API token.
    *
-   * @param separated it may what it was given itself, as far as its owner may too; else it may what
-   *     its owner may
+   * @param separated privilege separation: its privileges are the intersection of its own and its
+   *     owner's; otherwise they equal its owner's
    */
   record Token(UserId id, long expire, boolean separated, String comment) implements UserEntry {
     @Override
@@ -100,7 +100,7 @@ public sealed interface UserEntry {
     }
   }
 
-  /** Users who are given something together. */
+  /** A user group. */
   record Group(String name, Set<String> members, String comment) implements UserEntry {
     @Override
     public String key() {
@@ -118,7 +118,7 @@ public sealed interface UserEntry {
     }
   }
 
-  /** Guests and storages that are given together. */
+  /** A resource pool of guests and storages. */
   record Pool(String name, String comment, Set<String> guests, Set<String> storages)
       implements UserEntry {
     @Override
@@ -137,7 +137,7 @@ public sealed interface UserEntry {
     }
   }
 
-  /** A role that an administrator made. */
+  /** A custom role. */
   record Role(String name, Set<String> privileges) implements UserEntry {
     @Override
     public String key() {
@@ -156,7 +156,7 @@ public sealed interface UserEntry {
   }
 
   /**
-   * Roles given on a path.
+   * Roles granted on a path.
    *
    * @param propagate also on everything below it
    * @param holders users, tokens, and groups with an {@code @} before their name

@@ -25,8 +25,8 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.LineNotice;
 
 /**
- * {@code user.cfg}: users, tokens, groups, pools, roles, and who was given what. Lines that are not
- * changed stay as they are, also those that are not understood. Immutable.
+ * {@code user.cfg}: users, tokens, groups, pools, roles and ACLs. Unchanged lines are preserved,
+ * including unrecognized ones. Immutable.
  */
 public final class UserFile {
   /** Below {@code /etc/pve}. */
@@ -73,7 +73,7 @@ public final class UserFile {
     }
   }
 
-  /** Reads any text; lines that cannot count are skipped and named in {@link #notices}. */
+  /** Parses any text; invalid lines are skipped and reported in {@link #notices}. */
   public static UserFile parse(String text) {
     List<Line> lines = new ArrayList<>();
     List<LineNotice> notices = new ArrayList<>();
@@ -124,7 +124,7 @@ public final class UserFile {
   }
 
   /**
-   * The user; root@pam is there without a line of its own.
+   * Looks up a user; root@pam exists even without a line.
    *
    * @throws Refused when there is no such user
    */
@@ -175,7 +175,7 @@ public final class UserFile {
     return Optional.ofNullable(entries.get(key)).map(kind::cast);
   }
 
-  /** Whether the line that counts for a user or token cannot be read. */
+  /** Whether the effective line of a user or token is unparsable. */
   public boolean isDamaged(UserId id) {
     return !damaged.isEmpty() && damaged.contains((id.isToken() ? "token:" : "user:") + id);
   }
@@ -190,7 +190,7 @@ public final class UserFile {
     return Collections.unmodifiableList(tokensByOwner.getOrDefault(user, List.of()));
   }
 
-  /** With the entry in place of the one of the same key, or behind the last of its kind. */
+  /** Replaces the entry with the same key, or inserts it after the last of its type. */
   public UserFile with(UserEntry entry) {
     return changed(List.of(), List.of(entry));
   }
@@ -220,7 +220,7 @@ public final class UserFile {
       }
     }
     if (out.isEmpty() || (!unplaced.isEmpty() && !out.getLast().text().isEmpty())) {
-      out.add(new Line("", null, null)); // the file ended without a line end
+      out.add(new Line("", null, null)); // the file ended without a newline
     }
     unplaced.values().stream()
         .collect(Collectors.groupingBy(UserEntry::rank, TreeMap::new, Collectors.toList()))
@@ -268,7 +268,7 @@ public final class UserFile {
     return holders;
   }
 
-  /** Without a user, token or group wherever something was given to it. */
+  /** Removes a user, token or group from all ACL entries. */
   public UserFile withoutHolder(String holder) {
     return withoutHolders(Set.of(holder));
   }
@@ -307,14 +307,14 @@ public final class UserFile {
         acl -> List.of(narrowed(acl, without(acl.holders(), holders), acl.roles())));
   }
 
-  /** Without a role wherever it was given. */
+  /** Removes a role from all ACL entries. */
   public UserFile withoutGrantsOf(String role) {
     return withAclsReplaced(
         acl -> acl.roles().contains(role),
         acl -> List.of(narrowed(acl, acl.holders(), without(acl.roles(), Set.of(role)))));
   }
 
-  /** Gives roles on a path; what the holders had of these roles there before is replaced. */
+  /** Grants roles on a path, replacing the holders' existing grants of these roles there. */
   public UserFile grant(UserEntry.Acl given) {
     UserFile out = revoke(given);
     for (UserEntry.Acl acl : out.all(UserEntry.Acl.class)) {
@@ -331,7 +331,7 @@ public final class UserFile {
     return out.with(given);
   }
 
-  /** Takes roles on a path away from holders, whether they propagate or not. */
+  /** Revokes roles on a path from holders, whether they propagate or not. */
   public UserFile revoke(UserEntry.Acl taken) {
     return withAclsReplaced(
         acl ->
@@ -372,9 +372,9 @@ public final class UserFile {
   }
 
   /**
-   * With a user in groups that are there.
+   * Adds a user to existing groups.
    *
-   * @param only takes him out of all others
+   * @param only also removes the user from all other groups
    */
   public UserFile withMember(UserId user, Collection<String> groups, boolean only) {
     Set<String> wanted = new HashSet<>(groups);

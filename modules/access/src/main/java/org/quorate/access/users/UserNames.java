@@ -9,7 +9,7 @@ public final class UserNames {
   private UserNames() {}
 
   /**
-   * The user that a path's variable or a parameter names; no token.
+   * Parses the user in a path variable or parameter; token IDs are refused.
    *
    * @throws Refused naming the parameter
    */

@@ -11,12 +11,12 @@ import tools.jackson.databind.json.JsonMapper;
 public final class CephJson {
   private CephJson() {}
 
-  /** As Ceph tells it. */
+  /** Converts a value without changing its content. */
   public static Object plain(JsonNode node) {
     return JsonMapper.shared().treeToValue(node, Object.class);
   }
 
-  /** Some of an object's fields, those that are there. */
+  /** The selected fields of an object, omitting absent ones. */
   public static Map<String, Object> row(JsonNode from, String... keys) {
     Map<String, Object> row = new LinkedHashMap<>();
     for (String key : keys) {

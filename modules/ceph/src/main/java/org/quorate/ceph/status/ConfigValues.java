@@ -20,7 +20,7 @@ public final class ConfigValues {
   }
 
   /**
-   * Names are answered with hyphens, however they are written.
+   * Returns names with hyphens, regardless of their spelling.
    *
    * @param settings each as {@code SECTION:KEY}
    * @param shown maps a key and its value to what the caller may see

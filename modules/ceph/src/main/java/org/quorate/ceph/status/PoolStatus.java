@@ -32,9 +32,9 @@ public final class PoolStatus {
   }
 
   /**
-   * By the names that Proxmox VE's clients know.
+   * Uses the field names that Proxmox VE's clients expect.
    *
-   * @param verbose also what is in it, and what Ceph's autoscaler finds
+   * @param verbose include usage and the autoscaler's status
    */
   public Map<String, Object> of(String name, boolean verbose) throws IOException {
     JsonNode pool = new Pools(place).find(name);

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Figures of one thing at one time, under the names that Proxmox VE's dashboards ask for.
+ * The metrics of one object at one time, under the names that Proxmox VE's dashboards query.
  *
  * @param name {@code cpustat}, {@code memory}, {@code blockstat} or {@code system}
- * @param tags whose they are
- * @param path the same for Graphite: {@code nodes.node1}, {@code qemu.100}
- * @param values by name, in bytes, seconds, or parts of 1
+ * @param tags identify the object
+ * @param path identifies the object for Graphite: {@code nodes.node1}, {@code qemu.100}
+ * @param values by name, in bytes, seconds, or fractions of 1
  */
 public record Measurement(
     String name, Map<String, String> tags, List<String> path, Map<String, Number> values) {
@@ -30,7 +30,7 @@ public record Measurement(
           "diskread",
           "diskwrite");
 
-  /** What rows of {@code /cluster/resources} say. */
+  /** Converts rows of {@code /cluster/resources}. */
   public static List<Measurement> of(List<Map<String, Object>> rows) {
     List<Measurement> all = new ArrayList<>();
     for (Map<String, Object> row : rows) {
@@ -98,7 +98,7 @@ public record Measurement(
   }
 
   /**
-   * A line of InfluxDB's protocol.
+   * Formats it in InfluxDB's line protocol.
    *
    * @param seconds since 1970
    */
@@ -122,9 +122,9 @@ public record Measurement(
   }
 
   /**
-   * Lines of Graphite's plain protocol.
+   * Formats it in Graphite's plaintext protocol.
    *
-   * @param root what all names begin with
+   * @param root the prefix of all names
    */
   List<String> graphite(String root, long seconds) {
     String start =

@@ -19,10 +19,10 @@ import org.slf4j.LoggerFactory;
 public final class MetricSender {
   private static final Logger LOG = LoggerFactory.getLogger(MetricSender.class);
 
-  /** As often as Proxmox VE tells. */
+  /** The same interval as Proxmox VE's. */
   private static final Duration EVERY = Duration.ofSeconds(10);
 
-  /** Servers that did not take the last figures; only the sending thread uses it. */
+  /** Servers to which the last send failed; only the sending thread uses it. */
   private final Map<String, String> failing = new HashMap<>();
 
   private final MetricServers configured;
@@ -45,7 +45,7 @@ public final class MetricSender {
     scheduler.after("metric-servers", EVERY, EVERY, () -> sendAll(http));
   }
 
-  /** One server that is away costs the others nothing but its time-out. */
+  /** An unreachable server delays the others only by its timeout. */
   public void sendAll(Supplier<HttpClient> http) throws InterruptedException {
     List<Section> servers;
     List<Measurement> measurements;

@@ -20,9 +20,9 @@ import org.quorate.model.config.Section;
 import org.quorate.model.tls.UnverifiedTls;
 
 /**
- * One server of {@code status.cfg}, and how it is told.
+ * One server of {@code status.cfg}, and the protocol for sending to it.
  *
- * @param token for InfluxDB over HTTP; empty when it wants none
+ * @param token for InfluxDB over HTTP; empty when it needs none
  */
 public record MetricServer(Section settings, Secret token) {
   public static final String INFLUX = "influxdb";
@@ -32,7 +32,7 @@ public record MetricServer(Section settings, Secret token) {
   private static final int MTU = 1500;
   private static final int BODY = 25_000_000;
 
-  /** Sends all figures; what is sent by UDP may get lost. */
+  /** Sends all metrics; UDP datagrams may be lost. */
   public void send(List<Measurement> figures, long seconds, Supplier<HttpClient> http)
       throws IOException, InterruptedException {
     boolean influx = settings.type().equals(INFLUX);
@@ -62,12 +62,12 @@ public record MetricServer(Section settings, Secret token) {
     return settings.flag("verify-certificate", true);
   }
 
-  /** The administrator said that this server's certificate proves nothing. */
+  /** The administrator disabled certificate verification for this server. */
   private static HttpClient unproven() {
     return HttpClient.newBuilder().sslContext(UnverifiedTls.context()).build();
   }
 
-  /** As many lines in each as the server takes at once; a longer one goes alone. */
+  /** Batches lines up to the server's maximum body size; a longer line is sent alone. */
   private List<String> bodies(List<String> lines) {
     int room = number("max-body-size", BODY);
     List<String> bodies = new ArrayList<>();
@@ -111,7 +111,7 @@ public record MetricServer(Section settings, Secret token) {
         .orElse(fallback);
   }
 
-  /** As many lines in each as the network carries in one piece. */
+  /** Batches lines into datagrams that fit the MTU. */
   private void byDatagrams(List<String> lines) throws IOException {
     int room = Math.max(512, number("mtu", MTU)) - HEADERS;
     try (DatagramSocket socket = new DatagramSocket()) {

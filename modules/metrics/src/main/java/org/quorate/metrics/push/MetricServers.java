@@ -100,7 +100,7 @@ public final class MetricServers {
     }
   }
 
-  /** It names a file, too. */
+  /** The ID is also used as a file name. */
   private static String validId(String id) {
     if (!id.matches("[A-Za-z][A-Za-z0-9_-]{1,63}")) {
       throw Refused.parameter("id", "use letters, digits, '-' and '_'");
@@ -147,7 +147,7 @@ public final class MetricServers {
                 }));
   }
 
-  /** One whose {@code disable} cannot be read is told nothing. */
+  /** A server whose {@code disable} option is unparsable counts as disabled. */
   public static boolean isEnabled(Section server) {
     return !Flag.parse(server.get("disable").orElse("0")).orElse(true);
   }

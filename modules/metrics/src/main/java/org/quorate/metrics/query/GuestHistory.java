@@ -15,7 +15,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
-/** A guest's history, put together from all nodes on which it ran. */
+/** A guest's history, merged from all nodes on which it ran. */
 public final class GuestHistory {
   /** A chart that lacks a slow node's part is better than none. */
   private static final long PATIENCE_SECONDS = 2;
@@ -42,13 +42,13 @@ public final class GuestHistory {
     this.peers = peers;
   }
 
-  /** What this node alone knows. */
+  /** The history stored on this node. */
   public List<Map<String, Object>> here(VmId vmid, Timeframe frame, boolean peaks)
       throws IOException {
     return history.ofGuest(vmid, frame, peaks);
   }
 
-  /** What all nodes know of the guest, and nothing of one that had its number before. */
+  /** The guest's history from all nodes, excluding that of an earlier guest with the same VMID. */
   public List<Map<String, Object>> everywhere(VmId vmid, Timeframe frame, boolean peaks)
       throws IOException {
     long created = created(vmid);
@@ -104,7 +104,7 @@ public final class GuestHistory {
         .exceptionally(failed -> List.of());
   }
 
-  /** In seconds since 1970; 0 for a guest whose configuration does not tell. */
+  /** In seconds since 1970; 0 if the configuration has no creation time. */
   private long created(VmId vmid) throws IOException {
     Matcher meta = CREATED.matcher(options.of(vmid, "meta"));
     return meta.find() ? Long.parseLong(meta.group(1)) : 0;

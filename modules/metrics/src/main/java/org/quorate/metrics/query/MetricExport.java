@@ -16,13 +16,13 @@ import org.quorate.model.NodeName;
 
 /** The current or recent metrics of the cluster as single data points, for monitoring systems. */
 public final class MetricExport {
-  /** Nobody waits longer for a node that does not answer; its figures are missing then. */
+  /** The timeout for a node's response; its metrics are omitted after that. */
   private static final long PATIENCE_SECONDS = 10;
 
-  /** What only grows until it starts anew; everything else goes up and down. */
+  /** Counters, which only increase until they are reset; all other metrics are gauges. */
   private static final Set<String> COUNTERS = Set.of("netin", "netout", "diskread", "diskwrite");
 
-  /** Numbers of {@code /cluster/resources} that say what something is and not how it is. */
+  /** Numeric fields of {@code /cluster/resources} that are attributes, not metrics. */
   private static final Set<String> NOT_METRICS = Set.of("vmid", "template", "shared");
 
   private final NodeName me;

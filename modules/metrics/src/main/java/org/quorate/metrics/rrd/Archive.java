@@ -4,9 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How long figures are kept, and how finely. Each archive is a ring: a row lies in the slot that
- * its time gives, so that a gap needs no filling and a clock that was wrong leaves only rows that
- * nobody asks for.
+ * The retention and resolution of metrics. Each archive is a ring in which a row's time determines
+ * its slot, so gaps need no filling, and a wrong clock leaves only rows that are never queried.
  */
 public enum Archive {
   /** A day. */
@@ -28,7 +27,7 @@ public enum Archive {
     this.rows = rows;
   }
 
-  /** The time that a row tells of. */
+  /** The interval that one row covers. */
   public int seconds() {
     return seconds;
   }
@@ -43,12 +42,12 @@ public enum Archive {
     return Math.floorDiv(time, (long) seconds) * seconds;
   }
 
-  /** Where the row that begins at this time lies. */
+  /** The slot of the row that starts at this time. */
   public int slot(long start) {
     return Math.floorMod(start / seconds, rows);
   }
 
-  /** The archive whose rows are made of this one's. */
+  /** The archive that consolidates this one's rows. */
   public Optional<Archive> coarser() {
     return ordinal() + 1 < ALL.size() ? Optional.of(ALL.get(ordinal() + 1)) : Optional.empty();
   }

@@ -3,7 +3,7 @@ package org.quorate.metrics.rrd;
 import java.util.List;
 import java.util.Set;
 
-/** What has a history, and the figures of it, in the order in which files have them. */
+/** The object types that have a history, and their metrics in file order. */
 public enum MetricKind {
   NODE(
       "cpu",
@@ -31,7 +31,7 @@ public enum MetricKind {
       "diskwrite"),
   STORAGE("total", "used");
 
-  /** Bytes since a start; kept are bytes in a second. */
+  /** Cumulative byte counters, which are stored as bytes per second. */
   private static final Set<String> COUNTERS = Set.of("netin", "netout", "diskread", "diskwrite");
 
   private final List<String> metrics;
@@ -44,7 +44,7 @@ public enum MetricKind {
     return metrics;
   }
 
-  /** Whether it only grows, until it starts anew. */
+  /** Whether the metric only increases until it is reset. */
   static boolean isCounter(String figure) {
     return COUNTERS.contains(figure);
   }

@@ -6,30 +6,30 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Gathers the samples of one object into rows of a minute. Samples come every few seconds and, when
- * something changes, in bursts, so each counts for the time since the one before.
+ * Aggregates the samples of one object into one-minute rows. Samples arrive every few seconds, and
+ * in bursts on changes, so each is weighted by the time since the previous one.
  */
 public final class MinuteAggregator {
-  /** After so long without a sample nothing is known of the time between. */
+  /** A longer gap between samples counts as unknown. */
   private static final long SILENCE_MS = 120_000;
 
-  /** What a sample counts for when there is none before it, and at most. */
+  /** The weight of a sample without a predecessor, and the maximum weight. */
   private static final long FIRST_MS = 1000;
 
   private static final long LONGEST_MS = 10_000;
 
-  /** What happened within less is no peak: a single packet would be one. */
+  /** The shortest interval that counts for a peak; otherwise a single packet would be one. */
   private static final long PEAK_MS = 1000;
 
   private final List<String> metrics;
 
-  /** The counters of the sample before; NaN when unknown. */
+  /** The counters of the previous sample; NaN when unknown. */
   private final double[] counted;
 
-  /** When the sample before was taken, in milliseconds since 1970. */
+  /** The time of the previous sample, in milliseconds since 1970. */
   private long sampled = Long.MIN_VALUE / 2;
 
-  /** The minute that is gathered: its start in seconds, and what is known of it. */
+  /** The current minute: its start in seconds, and its accumulated values. */
   private long start;
 
   private final double[] sums;
@@ -54,11 +54,11 @@ public final class MinuteAggregator {
   }
 
   /**
-   * Takes a sample.
+   * Adds a sample.
    *
    * @param now in milliseconds since 1970; it may step back
-   * @param sample figures by name; what is not a number is unknown
-   * @return the minute before, when this sample begins another
+   * @param sample metrics by name; a non-numeric value is unknown
+   * @return the previous minute, when this sample starts a new one
    */
   public Optional<Row> add(long now, Map<String, ?> sample) {
     long minute = Archive.MINUTES.start(Math.floorDiv(now, 1000L));
@@ -72,7 +72,7 @@ public final class MinuteAggregator {
       double told = sample.get(metrics.get(i)) instanceof Number n ? n.doubleValue() : Double.NaN;
       double value = told;
       if (MetricKind.isCounter(metrics.get(i))) {
-        // One that is lower than before was started anew.
+        // A counter that has decreased was reset.
         value = goesOn && told >= counted[i] ? (told - counted[i]) * 1000 / elapsed : Double.NaN;
         counted[i] = told;
       }
@@ -89,7 +89,7 @@ public final class MinuteAggregator {
     return complete;
   }
 
-  /** What is known of the minute so far; empty when nothing is. */
+  /** The current minute's row so far; empty when it has no data. */
   public Optional<Row> row() {
     float[] means = new float[metrics.size()];
     float[] highest = new float[metrics.size()];

@@ -3,7 +3,7 @@ package org.quorate.metrics.rrd;
 import java.util.Arrays;
 import java.util.List;
 
-/** The mean and the highest value of each figure in a stretch of time; NaN when it is unknown. */
+/** The mean and maximum of each metric over an interval; NaN when unknown. */
 public final class Row {
   private final long time;
   private final float[] means;
@@ -32,7 +32,7 @@ public final class Row {
     return peaks[figure];
   }
 
-  /** One row of several shorter ones: the mean of the known means, the highest of the peaks. */
+  /** Consolidates shorter rows: the mean of the known means, and the maximum of the peaks. */
   public static Row of(long time, int figures, List<Row> shorter) {
     float[] means = new float[figures];
     float[] peaks = new float[figures];

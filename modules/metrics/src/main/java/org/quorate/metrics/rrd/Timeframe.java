@@ -2,7 +2,7 @@ package org.quorate.metrics.rrd;
 
 import java.util.Locale;
 
-/** What clients ask for: the newest rows of an archive. */
+/** The time frames that clients request: the newest rows of an archive. */
 public enum Timeframe {
   HOUR(Archive.MINUTES, 60),
   DAY(Archive.MINUTES, 1440),
@@ -19,12 +19,12 @@ public enum Timeframe {
     this.rows = rows;
   }
 
-  /** By its word in a call: {@code hour}. */
+  /** Parses the API name, such as {@code hour}. */
   public static Timeframe of(String word) {
     return valueOf(word.toUpperCase(Locale.ROOT));
   }
 
-  /** As a call has it. */
+  /** The name in the API. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
@@ -33,7 +33,7 @@ public enum Timeframe {
     return archive;
   }
 
-  /** How many rows, the one that still grows included. */
+  /** The number of rows, including the incomplete current one. */
   public int rows() {
     return rows;
   }

@@ -24,15 +24,17 @@ import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The history of this node's figures, those of its guests and of its storages. */
+/** The metric history of this node, its guests and its storages. */
 public final class MetricStore implements AutoCloseable {
-  /** A crash loses so much; written every minute, hundreds of guests would wear out a disk. */
+  /**
+   * A crash loses at most this much; writing hundreds of guests every minute would wear out a disk.
+   */
   private static final Duration PERIOD = Duration.ofMinutes(5);
 
-  /** Nobody asks for the figures of what has shown none for so long. */
+  /** How long the history of an object without new samples is kept. */
   private static final Duration KEPT_SILENT = Duration.ofDays(366);
 
-  /** A guest that is gone may be restored. */
+  /** A deleted guest may be restored. */
   private static final Duration KEPT_GONE = Duration.ofDays(7);
 
   private static final String GUEST = "qemu-";
@@ -42,9 +44,9 @@ public final class MetricStore implements AutoCloseable {
   /** The guests of the whole cluster. */
   public interface ExistingGuests {
     /**
-     * Looks for them.
+     * Lists the guests.
      *
-     * @throws IOException when nobody knows
+     * @throws IOException when they cannot be determined
      */
     Set<VmId> guests() throws IOException;
   }
@@ -61,7 +63,7 @@ public final class MetricStore implements AutoCloseable {
   }
 
   /**
-   * Goes on with what is in a directory, which need not be there.
+   * Opens the history in a directory, which need not exist.
    *
    * @param directory /var/lib/quorate/rrd
    */
@@ -83,17 +85,17 @@ public final class MetricStore implements AutoCloseable {
         });
   }
 
-  /** Takes a sample of the node, as {@link MetricKind#NODE} names its figures. */
+  /** Records a sample of the node, with the metric names of {@link MetricKind#NODE}. */
   public void node(Map<String, ?> sample) {
     of(MetricKind.NODE, "node").add(clock.millis(), sample);
   }
 
-  /** Takes a sample of a running guest. */
+  /** Records a sample of a running guest. */
   public void guest(VmId vmid, Map<String, ?> sample) {
     of(MetricKind.GUEST, guestFile(vmid)).add(clock.millis(), sample);
   }
 
-  /** Takes a sample of a storage that answers. */
+  /** Records a sample of an available storage. */
   public void storage(StorageId storage, Map<String, ?> sample) {
     of(MetricKind.STORAGE, storageFile(storage)).add(clock.millis(), sample);
   }
@@ -113,7 +115,7 @@ public final class MetricStore implements AutoCloseable {
     return rows(MetricKind.STORAGE, storageFile(storage), frame, peaks);
   }
 
-  /** The last hour of whatever had a reading here, as {@code /cluster/resources} calls it. */
+  /** The last hour of every object sampled here, by its ID in {@code /cluster/resources}. */
   public Map<String, List<Map<String, Object>>> lastHour(NodeName node) throws IOException {
     Map<String, List<Map<String, Object>>> hours = new TreeMap<>();
     for (String name : all.keySet()) {
@@ -144,7 +146,7 @@ public final class MetricStore implements AutoCloseable {
     return all.computeIfAbsent(name, one -> new Series(directory.resolve(one), kind));
   }
 
-  /** One row for each step of the time frame; what is unknown has no key. */
+  /** One row for each step of the time frame; unknown values have no key. */
   private List<Map<String, Object>> rows(
       MetricKind kind, String name, Timeframe frame, boolean peaks) throws IOException {
     Series kept = all.getOrDefault(name, new Series(directory.resolve(name), kind));
@@ -169,7 +171,7 @@ public final class MetricStore implements AutoCloseable {
     return rows;
   }
 
-  /** Bytes are told whole. */
+  /** Byte values are reported as integers. */
   private static Number number(float value) {
     boolean whole = value == Math.rint(value) || Math.abs(value) >= 1 << 20;
     return whole ? (Number) (long) value : (Number) value;
@@ -183,7 +185,7 @@ public final class MetricStore implements AutoCloseable {
     }
   }
 
-  /** Removes the files of guests that are gone, and of whatever has shown nothing for a year. */
+  /** Removes the files of deleted guests, and of objects without samples for a year. */
   void removeOld() throws IOException {
     Set<String> guests =
         living.guests().stream().map(MetricStore::guestFile).collect(Collectors.toSet());

@@ -21,13 +21,13 @@ import org.quorate.metrics.rrd.Row;
  * The archives of one object in a file of fixed size.
  *
  * <pre>
- * header   1024 bytes: "quorate-rrd 1\n", the figures' names with spaces between, "\n", zeros
+ * header   1024 bytes: "quorate-rrd 1\n", the space-separated metric names, "\n", zeros
  * archives MINUTES, HALF_HOURS, QUARTER_DAYS, WEEKS, each with its rows in the order of their slots
  * row      start in seconds (unsigned, 4 bytes), CRC-32 of the rest and the start (4 bytes),
  *          means, peaks (float, 4 bytes each); big-endian
  * </pre>
  *
- * A row that was never written, or written by half, is unknown; it takes no other with it.
+ * A row that was never written, or is torn, is unknown; other rows are not affected.
  */
 final class RingFile implements Closeable {
   private static final int HEADER = 1024;
@@ -43,7 +43,7 @@ final class RingFile implements Closeable {
     this.rowBytes = 8 + 8 * metrics;
   }
 
-  /** A file that begins otherwise than this version writes it. */
+  /** Thrown for a file whose header differs from the one that this version writes. */
   static final class Unreadable extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -53,7 +53,7 @@ final class RingFile implements Closeable {
   }
 
   /**
-   * Opens a file that is there.
+   * Opens an existing file.
    *
    * @throws Unreadable when it is damaged or of another version
    * @throws java.nio.file.NoSuchFileException when there is none
@@ -63,7 +63,7 @@ final class RingFile implements Closeable {
     return checked(channel, file, kind);
   }
 
-  /** Opens a file, which is made when there is none. */
+  /** Opens a file, creating it if missing. */
   static RingFile make(Path file, MetricKind kind) throws IOException {
     FileChannel channel =
         FileChannel.open(
@@ -94,7 +94,7 @@ final class RingFile implements Closeable {
     return ByteBuffer.allocate(HEADER).put(text.getBytes(StandardCharsets.US_ASCII)).rewind();
   }
 
-  /** Writes minutes, and anew every longer row that they are part of. */
+  /** Writes minute rows, and recomputes every coarser row that contains them. */
   void add(Collection<Row> minutes) throws IOException {
     TreeSet<Long> changed = new TreeSet<>();
     for (Row minute : minutes) {
@@ -116,10 +116,10 @@ final class RingFile implements Closeable {
   }
 
   /**
-   * The known rows of a stretch of time.
+   * The known rows of an interval.
    *
-   * @param start of the first one
-   * @param count at most as many as the archive has
+   * @param start of the first row
+   * @param count at most the archive's number of rows
    */
   List<Row> rows(Archive archive, long start, int count) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(count * rowBytes);
@@ -173,7 +173,7 @@ final class RingFile implements Closeable {
     return HEADER + rows * rowBytes;
   }
 
-  /** What lies behind the end of the file reads as zeros. */
+  /** Bytes beyond the end of the file read as zeros. */
   private static void read(FileChannel channel, ByteBuffer into, long position) throws IOException {
     long at = position;
     while (into.hasRemaining()) {

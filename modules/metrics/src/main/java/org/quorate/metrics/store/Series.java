@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One object's history: its file, and the minutes that are not in it yet. Who brings a sample never
- * waits for a disk.
+ * One object's history: its file, and the minutes not yet written to it. Adding a sample never
+ * blocks on disk I/O.
  */
 final class Series {
-  /** While the disk takes nothing, the newest minutes of an hour wait. */
+  /** While writes fail, the newest hour of rows is buffered. */
   private static final int MAX_UNWRITTEN = 60;
 
   private static final Logger LOG = LoggerFactory.getLogger(Series.class);
@@ -38,7 +38,7 @@ final class Series {
 
   private final MinuteAggregator minute;
 
-  /** By their start; each goes when it is in the file. */
+  /** By start time; each is removed once it is written. */
   private final TreeMap<Long, Row> unwritten = new TreeMap<>();
 
   Series(Path file, MetricKind kind) {
@@ -56,7 +56,7 @@ final class Series {
     }
   }
 
-  /** Writes everything: no sample follows. */
+  /** Writes all remaining rows; no sample follows. */
   void end() throws IOException {
     synchronized (memory) {
       minute.row().ifPresent(row -> unwritten.put(row.time(), row));
@@ -86,7 +86,7 @@ final class Series {
     }
   }
 
-  /** A file that cannot be read is kept beside the new one. */
+  /** An unreadable file is kept next to its replacement. */
   private RingFile opened() throws IOException {
     try {
       return RingFile.make(file, kind);

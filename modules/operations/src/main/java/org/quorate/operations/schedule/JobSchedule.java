@@ -13,11 +13,11 @@ import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 
-/** When the jobs of {@code jobs.cfg} run; times are the host's. */
+/** The schedules of the jobs in {@code jobs.cfg}, in the host's local time. */
 public final class JobSchedule {
   private static final Duration EVERY = Duration.ofSeconds(10);
 
-  /** What came due while a node was off or its clock jumped is not made up for. */
+  /** Runs that were missed while a node was off or its clock jumped are not caught up. */
   private static final Duration LATE = Duration.ofMinutes(10);
 
   private JobSchedule() {}
@@ -35,12 +35,12 @@ public final class JobSchedule {
     scheduler.after(name, EVERY, EVERY, () -> seen.set(check.apply(seen.get())));
   }
 
-  /** Whether a job runs at all; one whose {@code enabled} cannot be read does not. */
+  /** Whether a job is enabled; false if its {@code enabled} option is unparsable. */
   public static boolean isEnabled(Section job) {
     return Flag.parse(job.get("enabled").orElse("1")).orElse(false);
   }
 
-  /** The jobs of one type that are enabled and came due between two looks. */
+  /** The enabled jobs of one type that became due between two checks. */
   public static List<Section> due(
       SectionConfig jobs, String type, LocalDateTime seen, LocalDateTime now) {
     return due(jobs.sections(), type, seen, now);
@@ -59,7 +59,7 @@ public final class JobSchedule {
     return due;
   }
 
-  /** When a job runs next; empty when it is off, or its schedule cannot be read or is over. */
+  /** A job's next run; empty when it is disabled, or its schedule is unparsable or has ended. */
   public static Optional<LocalDateTime> next(Section job, LocalDateTime after) {
     if (!isEnabled(job)) {
       return Optional.empty();

@@ -8,7 +8,7 @@ import org.quorate.model.Upid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One task while it runs: carries out the body and keeps the log. */
+/** A running task, which executes the body and writes the log. */
 public final class RunningTask implements Progress {
   private static final Logger LOG = LoggerFactory.getLogger(RunningTask.class);
 
@@ -22,7 +22,7 @@ public final class RunningTask implements Progress {
   /** How many lines the log has. */
   private int lines;
 
-  /** Set when the list of running tasks does not have it any more. */
+  /** Set when the task has left the list of running tasks. */
   private boolean over;
 
   private int warnings;
@@ -101,16 +101,16 @@ public final class RunningTask implements Progress {
     LOG.info("{}: {}", upid, text.stripTrailing());
   }
 
-  /** Wakes those who wait for it. */
+  /** Wakes the threads that wait for the task. */
   synchronized void leave() {
     over = true;
     notifyAll();
   }
 
   /**
-   * Waits until its log has more lines or it is over.
+   * Waits until the log has more lines or the task has ended.
    *
-   * @param seen how many lines are known
+   * @param seen the number of lines already read
    */
   synchronized void awaitNews(int seen, Duration limit) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();

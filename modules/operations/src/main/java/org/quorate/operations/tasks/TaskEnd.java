@@ -3,7 +3,7 @@ package org.quorate.operations.tasks;
 import java.util.List;
 import java.util.Optional;
 
-/** How a task ended, as the last line of its log and the index say it. */
+/** A task's result, as recorded in the last line of its log and in the index. */
 public sealed interface TaskEnd {
   record Ok() implements TaskEnd {}
 
@@ -11,7 +11,7 @@ public sealed interface TaskEnd {
 
   record Failed(String message) implements TaskEnd {}
 
-  /** The daemon died before the task ended: nobody knows. */
+  /** The daemon crashed before the task ended, so the result is unknown. */
   record Unexpected() implements TaskEnd {}
 
   String UNEXPECTED = "unexpected status";
@@ -62,6 +62,6 @@ public sealed interface TaskEnd {
     return status.equals(UNEXPECTED) ? "unknown" : "error";
   }
 
-  /** The kinds {@link #kind} can answer. */
+  /** The possible results of {@link #kind}. */
   List<String> KINDS = List.of("ok", "warning", "error", "unknown");
 }

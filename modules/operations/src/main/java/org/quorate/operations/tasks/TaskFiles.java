@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files below /var/log/pve/tasks: a log per task in a directory named by the last hexadecimal
- * digit of its start time, {@code index} of the ended ones with {@code index.1} before it, {@code
- * active} of the running ones.
+ * The files below /var/log/pve/tasks: one log per task, in a directory named after the last
+ * hexadecimal digit of its start time; {@code index} and the older {@code index.1} for finished
+ * tasks; {@code active} for running ones.
  */
 public final class TaskFiles {
   /** About 2,500 tasks; two such files are kept, with the logs that they name. */
@@ -46,7 +46,10 @@ public final class TaskFiles {
     this.directory = directory;
   }
 
-  /** Creates the directory and closes it to the host's other accounts: logs tell of all tenants. */
+  /**
+   * Creates the directory and denies access to the host's other accounts, since logs cover all
+   * tenants.
+   */
   void restrictAccess() throws IOException {
     Files.createDirectories(directory);
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-x---"));
@@ -84,7 +87,7 @@ public final class TaskFiles {
     }
   }
 
-  /** Adds a line to the log of a task that nobody writes any more; one that is gone stays so. */
+  /** Appends a line to a finished task's log; a deleted log is not recreated. */
   void addLine(Upid upid, String line) throws IOException {
     Path log = log(upid);
     if (Files.exists(log)) {

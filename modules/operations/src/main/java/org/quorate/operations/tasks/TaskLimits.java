@@ -11,7 +11,7 @@ import org.quorate.model.UserId;
  * its own that nobody else can use up, not even its API tokens.
  */
 public final class TaskLimits {
-  /** Far above sane use; a client in a loop is told to wait instead of exhausting the host. */
+  /** Far above normal use; a looping client is refused before it exhausts the host. */
   public static final int MAX_OF_ROOT = 200;
 
   /**

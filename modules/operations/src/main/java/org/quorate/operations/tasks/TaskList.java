@@ -26,14 +26,14 @@ import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The tasks of this node: runs them, and knows the ones that ended, also before a restart. */
+/** Runs the tasks of this node and lists finished ones, including those from before a restart. */
 public final class TaskList implements Tasks {
 
   private static final String INTERRUPTED =
       "interrupted: quorate-api stopped while this task was running; the following state"
           + " was found at its next start, see 'journalctl -u quorate-api' for details";
 
-  /** Tasks about many guests, which no id names. */
+  /** Task types that affect many guests and have no guest id. */
   private static final Set<String> ABOUT_MANY =
       Set.of("vzdump", "startall", "stopall", "suspendall", "migrateall");
 
@@ -52,7 +52,7 @@ public final class TaskList implements Tasks {
   private final AtomicLong counter = new AtomicLong();
   private final Map<Upid, Entry> running = new ConcurrentHashMap<>();
 
-  /** What the daemon before left running; their logs still learn what became of it. */
+  /** The tasks that the previous daemon left running; recovery still appends to their logs. */
   private final List<Upid> interrupted = new CopyOnWriteArrayList<>();
 
   /** The results of tasks whose logs could not be written, oldest first. */
@@ -108,7 +108,7 @@ public final class TaskList implements Tasks {
     }
   }
 
-  /** Tells the interrupted tasks about a guest what was found of it, or undone. */
+  /** Logs to a guest's interrupted tasks what recovery found or rolled back. */
   public void found(VmId vmid, String what) {
     tell(
         task ->
@@ -117,7 +117,7 @@ public final class TaskList implements Tasks {
         "VM " + vmid + ": " + what);
   }
 
-  /** Tells the interrupted tasks of some types what was found, or undone. */
+  /** Logs to the interrupted tasks of some types what recovery found or rolled back. */
   public void found(Set<String> types, String what) {
     tell(task -> types.contains(task.type()), what);
   }
@@ -158,9 +158,9 @@ public final class TaskList implements Tasks {
   }
 
   /**
-   * Waits until a task's log has more lines than are known, or it has ended.
+   * Waits until a task's log has more lines, or the task has ended.
    *
-   * @param seen how many lines are known
+   * @param seen the number of lines already read
    */
   public void awaitNews(Upid upid, int seen, Duration limit) throws InterruptedException {
     Entry entry = running.get(upid);

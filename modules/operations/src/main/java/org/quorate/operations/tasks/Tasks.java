@@ -3,7 +3,9 @@ package org.quorate.operations.tasks;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 
-/** Long work: it gets a UPID at once, and a log and an end that everyone can read later. */
+/**
+ * Long-running work, which gets a UPID immediately, and a log and result that can be read later.
+ */
 @FunctionalInterface
 public interface Tasks {
   /**

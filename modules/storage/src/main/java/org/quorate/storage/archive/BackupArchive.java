@@ -89,7 +89,7 @@ public final class BackupArchive {
   /**
    * Reads the whole archive and compares each entry with its digest.
    *
-   * @param percent gives the receiver of an entry's progress when reading it begins
+   * @param percent supplies an entry's progress listener when reading it begins
    */
   public static Verification verify(Path archive, Function<Entry, IntConsumer> percent)
       throws IOException {

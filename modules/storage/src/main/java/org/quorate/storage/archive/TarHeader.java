@@ -64,7 +64,7 @@ record TarHeader(String name, long bytes, boolean withDigests) {
     block.put(at, text.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** The sum of all bytes, its own field being blank. */
+  /** The checksum of all header bytes, with the checksum field taken as blanks. */
   private static int sum(byte[] block) {
     int sum = SUM * ' ';
     for (int i = 0; i < block.length; i++) {

@@ -1,3 +1,3 @@
-/** Backups as files: what a guest's configuration says and what its disks hold. */
+/** Backup archives, which contain a guest's configuration and disks. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.storage.archive;

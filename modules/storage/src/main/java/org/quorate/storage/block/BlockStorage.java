@@ -30,7 +30,7 @@ import org.quorate.storage.image.ImageStorage;
 public final class BlockStorage implements ImageStorage {
   private static final Pattern NAME = Pattern.compile("(vm|base)-[1-9][0-9]{2,8}-[^/]+");
 
-  /** A linked clone is named behind its origin. */
+  /** A linked clone's name is prefixed with its base. */
   private static final Pattern VOLUME =
       Pattern.compile("(?:base-[1-9][0-9]{2,8}-[^/]+/)?(" + NAME + ")");
 
@@ -38,9 +38,9 @@ public final class BlockStorage implements ImageStorage {
   private final Pool pool;
   private final Exclusion exclusion;
 
-  /** Lets one node of the cluster at a time change a storage that all share. */
+  /** Serializes changes to a shared storage across the cluster's nodes. */
   public interface Exclusion {
-    /** What is done alone. */
+    /** Work that runs under the lock. */
     interface Work<T> {
       T run() throws IOException;
     }
@@ -68,7 +68,7 @@ public final class BlockStorage implements ImageStorage {
     this.exclusion = exclusion;
   }
 
-  /** The images of a pool of Ceph's. */
+  /** The RBD images of a Ceph pool. */
   public static BlockStorage of(
       StorageDefinition definition,
       CephClient client,
@@ -88,10 +88,10 @@ public final class BlockStorage implements ImageStorage {
   }
 
   /**
-   * Volumes of LVM or ZFS.
+   * LVM or ZFS volumes.
    *
    * @param programs runs the host's programs
-   * @throws InvalidInput when storage.cfg does not say what it is cut from
+   * @throws InvalidInput when storage.cfg names no volume group or pool
    */
   public static BlockStorage of(
       VolumeGroupUsers users, ProgramRunner programs, Exclusion exclusion) {
@@ -295,7 +295,7 @@ public final class BlockStorage implements ImageStorage {
         });
   }
 
-  /** Devices are cut in whole extents: it may be larger than asked for. */
+  /** Devices are allocated in whole extents, so the volume may be larger than requested. */
   private Volume made(VmId vmid, String name, DiskSize size) throws IOException {
     pool.create(vmid, name, size);
     Pool.Cut real = pool.volume(name).orElse(new Pool.Cut(size, ""));

@@ -7,7 +7,7 @@ import org.quorate.storage.DiskSize;
 /**
  * One row of lvs(8).
  *
- * @param thinPool empty for a volume that takes all its space at once
+ * @param thinPool empty for a thick-provisioned volume
  * @param origin the volume that it is a snapshot of, or empty
  * @param uuid without hyphens; unlike the name, it is never reused
  * @param groupUuid without hyphens
@@ -25,7 +25,7 @@ record LogicalVolume(
   static final String FIELDS =
       "lv_name,lv_size,pool_lv,origin,lv_uuid,vg_uuid,autoactivation,lv_tags";
 
-  /** The tag by which Proxmox VE knows a guest's volumes; the guest's id follows. */
+  /** The tag with which Proxmox VE marks a guest's volumes; the guest's id follows. */
   static final String OWNER = "pve-vm-";
 
   static LogicalVolume of(List<String> row) {
@@ -48,7 +48,7 @@ record LogicalVolume(
     return tags.stream().filter(tag -> tag.matches(OWNER + "[0-9]+")).toList();
   }
 
-  /** What identifies it to the kernel's device-mapper. */
+  /** The volume's device-mapper UUID. */
   String mapperUuid() {
     return "LVM-" + groupUuid + uuid;
   }

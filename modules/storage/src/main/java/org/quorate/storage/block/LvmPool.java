@@ -30,7 +30,7 @@ final class LvmPool implements Pool {
   /** Guests' disks and their snapshot volumes. */
   private static final Pattern OF_GUEST = Pattern.compile("(snap_)?(vm|base)-[1-9][0-9]{2,8}-.+");
 
-  /** Ends the name of Proxmox VE's qcow2 volumes, and of the snapshot volumes behind them. */
+  /** The name suffix of Proxmox VE's qcow2 volumes and of their backing snapshot volumes. */
   private static final String QCOW2 = ".qcow2";
 
   private final VolumeGroupUsers users;
@@ -38,7 +38,7 @@ final class LvmPool implements Pool {
   private final LvmActivation activation;
   private final LvmWipe wipe;
 
-  /** Empty for volumes that take all their space at once. */
+  /** Empty for thick-provisioned volumes. */
   private final String thinPool;
 
   private final boolean taggedOnly;
@@ -78,7 +78,9 @@ final class LvmPool implements Pool {
     return volumes;
   }
 
-  /** Names are unique in the whole group, and an interrupted rollback keeps its volume's. */
+  /**
+   * Names are unique in the whole group, and an interrupted rollback reserves its volume's name.
+   */
   @Override
   public Set<String> takenNames() throws IOException {
     Set<String> taken = new TreeSet<>();
@@ -372,7 +374,7 @@ final class LvmPool implements Pool {
       for (List<String> row : group.report("lvs", "lv_size,data_percent", pool)) {
         long total = Long.parseLong(row.get(0));
         if (row.size() < 2 || row.get(1).isBlank()) {
-          break; // a pool that is not active does not tell
+          break; // an inactive pool reports no usage
         }
         long used = Math.round(total * Double.parseDouble(row.get(1)) / PERCENT);
         return new Storage.Space(total, used, total - used);

@@ -11,9 +11,9 @@ import org.quorate.storage.Storage;
 import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.VolumeSnapshots;
 
-/** What block devices are cut from. */
+/** A backing store from which block devices are allocated. */
 interface Pool {
-  /** The snapshot of a base from which ZFS and Ceph make its clones, as Proxmox VE calls it. */
+  /** Proxmox VE's name for the snapshot of a base from which ZFS and Ceph create clones. */
   String CLONED = "__base__";
 
   /**
@@ -30,7 +30,7 @@ interface Pool {
   /** The volumes by their name. */
   SortedMap<String, Cut> volumes() throws IOException;
 
-  /** One of them; empty when there is none. */
+  /** Looks up one volume; empty if it does not exist. */
   default Optional<Cut> volume(String name) throws IOException {
     return Optional.ofNullable(volumes().get(name));
   }
@@ -42,10 +42,10 @@ interface Pool {
 
   void create(VmId vmid, String name, DiskSize size) throws IOException;
 
-  /** Makes an existing volume at least so large. */
+  /** Grows an existing volume to at least this size. */
   void grow(String name, DiskSize size) throws IOException;
 
-  /** Removes a volume with its snapshots; one that is gone is fine. */
+  /** Removes a volume with its snapshots; succeeds if it no longer exists. */
   void remove(String name) throws IOException;
 
   /** As {@link Storage#snapshots}. */
@@ -62,22 +62,22 @@ interface Pool {
   /** As {@link Storage#deleteForeignReplicationSnapshots}. */
   default void deleteForeignReplicationSnapshots(String name) throws IOException {}
 
-  /** Whether volumes can begin as another one without a copy. */
+  /** Whether the pool supports linked clones. */
   boolean clones();
 
-  /** Makes a volume another guest's, under a name that is free. */
+  /** Reassigns a volume to another guest, under a free name. */
   void give(String name, VmId to, String fresh) throws IOException;
 
-  /** Gives a volume the name of a base and makes it ready to be cloned. */
+  /** Renames a volume to its base name and prepares it for cloning. */
   void toBase(String name, String base) throws IOException;
 
-  /** The reverse, for one that has no clones. */
+  /** Converts a base without clones back into an ordinary disk. */
   void toDisk(String base, String name) throws IOException;
 
-  /** Makes a volume that begins as a base. */
+  /** Creates a linked clone of a base. */
   void clone(VmId vmid, String base, String name) throws IOException;
 
-  /** Makes an existing volume's device appear. */
+  /** Activates an existing volume, so that its device exists. */
   void activate(String name) throws IOException;
 
   /** As {@link Storage#deactivate}. */

@@ -6,13 +6,13 @@ import java.util.List;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
 
-/** Runs programs of the host that have to succeed. */
+/** Runs host programs and throws when they fail. */
 @FunctionalInterface
 public interface ProgramRunner {
-  /** Ends a query or a small change that hangs. */
+  /** The timeout for queries and small changes. */
   Duration LIMIT = Duration.ofMinutes(2);
 
-  /** The host's own. */
+  /** Runs the real programs of the host. */
   ProgramRunner REAL =
       new ProgramRunner() {
         @Override
@@ -38,8 +38,8 @@ public interface ProgramRunner {
   /**
    * Runs a program that is killed after {@link #LIMIT}.
    *
-   * @return what the program wrote
-   * @throws IOException with what it complained of
+   * @return the program's output
+   * @throws IOException with its error message
    */
   String run(List<String> argv) throws IOException;
 

@@ -23,14 +23,16 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** RBD images of one of Ceph's pools, which QEMU opens by itself (rbd(8)). */
+/** The RBD images of a Ceph pool, which QEMU opens directly (rbd(8)). */
 final class RbdPool implements Pool {
-  /** Neither an option nor a mark of QEMU's names of images. */
+  /**
+   * A name that cannot be mistaken for an option and contains no separator of QEMU's image names.
+   */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.][A-Za-z0-9_.+-]*");
 
   private static final JsonMapper JSON = JsonMapper.shared();
 
-  /** Ceph forgets a client that died after 30 s; until then it keeps its images. */
+  /** Ceph drops a dead client's watch after 30 s; until then its images count as in use. */
   private static final Retry WHILE_WATCHED =
       new Retry("has watchers", Duration.ofSeconds(40), Duration.ofSeconds(2));
 
@@ -140,7 +142,7 @@ final class RbdPool implements Pool {
         linked ? parent.path("image").asString("") : "");
   }
 
-  /** Looks at no other image, of which there can be thousands. */
+  /** Queries only this image, since a pool can have thousands. */
   @Override
   public Optional<Cut> volume(String name) throws IOException {
     for (JsonNode image : json(List.of("ls"))) {
@@ -227,7 +229,7 @@ final class RbdPool implements Pool {
     return snapshot.path("protected").asString("").equals("true");
   }
 
-  /** A base changes no more: the snapshot that its clones need is made with the first one. */
+  /** A base is immutable; the snapshot that its clones need is created with the first clone. */
   @Override
   public void clone(VmId vmid, String base, String name) throws IOException {
     RbdSnapshots snapshots = new RbdSnapshots(this, base);
@@ -248,7 +250,7 @@ final class RbdPool implements Pool {
 
   @Override
   public void activate(String name) {
-    // QEMU opens images by itself.
+    // QEMU opens RBD images directly.
   }
 
   @Override
@@ -270,7 +272,7 @@ final class RbdPool implements Pool {
         + client.config();
   }
 
-  /** What can still be written counts each copy that Ceph keeps. */
+  /** The available space takes Ceph's replicas into account. */
   @Override
   public Storage.Space space() throws IOException {
     List<String> argv = new ArrayList<>(List.of("ceph"));

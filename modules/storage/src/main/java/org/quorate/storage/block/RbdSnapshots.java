@@ -17,7 +17,7 @@ final class RbdSnapshots implements VolumeSnapshots {
     this.image = image;
   }
 
-  /** What rbd(8) tells of one; empty when there is none. */
+  /** The rbd(8) entry of a snapshot; empty if it does not exist. */
   Optional<JsonNode> find(String name) throws IOException {
     for (JsonNode snapshot : pool.json(List.of("snap", "ls"), "--image", image)) {
       if (snapshot.path("name").asString("").equals(name)) {

@@ -11,7 +11,7 @@ import org.quorate.storage.VolumeSnapshots;
 
 /** Snapshots of a thin logical volume, which are thin volumes themselves (lvmthin(7)). */
 final class ThinSnapshots implements VolumeSnapshots {
-  /** What the volume will be, and what it was, while it goes back. */
+  /** Temporary names of the new and the old volume during a rollback. */
   private static final String NEXT = "next_";
 
   private static final String LAST = "last_";
@@ -29,7 +29,7 @@ final class ThinSnapshots implements VolumeSnapshots {
     return name.replaceFirst("^(" + NEXT + "|" + LAST + ")", "");
   }
 
-  /** Creates a thin volume that begins as another one, and can be activated like any other. */
+  /** Creates a thin snapshot of a volume that can be activated like any other volume. */
   static void create(VolumeGroup group, String origin, String name, List<String> tags)
       throws IOException {
     List<String> argv = new ArrayList<>(List.of("lvcreate", "--yes", "--name", name));
@@ -38,7 +38,7 @@ final class ThinSnapshots implements VolumeSnapshots {
     group.change(argv);
   }
 
-  /** Also puts right what a daemon left that ended while the volume went back. */
+  /** Also repairs a rollback that a daemon's exit interrupted. */
   @Override
   public boolean has(String name) throws IOException {
     Set<String> there = group.volumes().keySet();
@@ -46,7 +46,7 @@ final class ThinSnapshots implements VolumeSnapshots {
     return there.contains(SnapshotName.of(volume, name));
   }
 
-  /** Undoes a rollback that stopped between its two renamings; whether there was one. */
+  /** Undoes a rollback that stopped between its two renames; returns whether there was one. */
   boolean restoreName(Set<String> names) throws IOException {
     boolean interrupted = names.contains(LAST + volume) && !names.contains(volume);
     if (interrupted) {
@@ -76,7 +76,7 @@ final class ThinSnapshots implements VolumeSnapshots {
     group.remove(SnapshotName.of(volume, name));
   }
 
-  /** The volume has its name but for the moment between two renamings. */
+  /** The volume keeps its name, except briefly between two renames. */
   @Override
   public void rollback(String name) throws IOException {
     boolean exists = has(name); // first, or the only copy of the last state would be removed below

@@ -19,9 +19,9 @@ public record VolumeGroupUsers(NodeName node, List<StorageDefinition> storages) 
   }
 
   /**
-   * A storage and those on the same volume group; a storage that is not LVM stands alone.
+   * A storage and the others on its volume group; a non-LVM storage has no others.
    *
-   * @param all of storage.cfg
+   * @param all the storages of storage.cfg
    */
   public static VolumeGroupUsers of(
       StorageDefinition own, List<StorageDefinition> all, NodeName node) {

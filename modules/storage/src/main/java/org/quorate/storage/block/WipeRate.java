@@ -58,7 +58,7 @@ record WipeRate(long stepBytes, long bytesPerSecond) {
         : Math.clamp(bytesPerSecond / MIB * MIB, MIB, MAX_BATCH_BYTES);
   }
 
-  /** The least time that zeroing so many bytes may take. */
+  /** The minimum duration for zeroing this many bytes. */
   Duration timeFor(long bytes) {
     return bytesPerSecond == 0 ? Duration.ZERO : Duration.ofMillis(bytes * 1000 / bytesPerSecond);
   }

@@ -13,16 +13,16 @@ import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeChanges;
 
 /**
- * The changes of a ZFS volume: a moment is a snapshot's bookmark, and what changed since is what an
- * incremental stream would carry (zfs-bookmark(8), zfs-send(8), zstream(8)).
+ * Change tracking for a ZFS volume. A mark is a snapshot's bookmark, and the changes since are the
+ * content of an incremental stream (zfs-bookmark(8), zfs-send(8), zstream(8)).
  *
- * @param volume with its dataset
+ * @param volume including its dataset
  */
 record ZfsChanges(ProgramRunner programs, String volume) implements VolumeChanges {
-  /** Tells these bookmarks from those of other programs. */
+  /** Distinguishes these bookmarks from those of other programs. */
   private static final String OURS = "#quorate.";
 
-  /** The snapshot that is needed for a moment; none of a user's has a dot. */
+  /** A temporary snapshot; the names of users' snapshots contain no dot. */
   static final String NOW = "replica.now";
 
   /** A record of object 1, which is a volume's content; a length of -1 means all the rest. */
@@ -42,7 +42,7 @@ record ZfsChanges(ProgramRunner programs, String volume) implements VolumeChange
 
   private ZfsSnapshots snapshot() throws IOException {
     ZfsSnapshots snapshots = new ZfsSnapshots(programs, volume);
-    if (snapshots.has(NOW)) { // of a daemon that died
+    if (snapshots.has(NOW)) { // left by a daemon that crashed
       snapshots.delete(NOW);
     }
     snapshots.take(NOW);
@@ -87,9 +87,9 @@ record ZfsChanges(ProgramRunner programs, String volume) implements VolumeChange
   }
 
   /**
-   * Reads what {@code zstream dump -v} prints.
+   * Parses the output of {@code zstream dump -v}.
    *
-   * @throws IOException when it is not whole, or a record of the content is not understood
+   * @throws IOException when it is incomplete, or has an unrecognized data record
    */
   static BitSet parts(BufferedReader dump, DiskSize size) throws IOException {
     BitSet parts = new BitSet();
@@ -103,7 +103,8 @@ record ZfsChanges(ProgramRunner programs, String volume) implements VolumeChange
         if (from < to) {
           parts.set((int) (from / PART_BYTES), (int) Math.ceilDiv(to, PART_BYTES));
         }
-      } else if (line.matches("(WRITE\\w*|FREE|REDACT) (?!object = 2 ).*")) { // 2 holds its size
+      } else if (line.matches(
+          "(WRITE\\w*|FREE|REDACT) (?!object = 2 ).*")) { // object 2 holds the volume's size
         throw new IOException("unexpected zstream output '" + Quoted.of(line) + "'");
       }
       whole |= line.startsWith("END checksum");

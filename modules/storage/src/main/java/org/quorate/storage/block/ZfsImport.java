@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Imports a pool that the boot has left out because its disks came late. The import is never
+ * Imports a pool that was not imported at boot because its disks appeared late. The import is never
  * forced, so ZFS refuses a pool that another host may be using (zpool-import(8)).
  */
 final class ZfsImport {

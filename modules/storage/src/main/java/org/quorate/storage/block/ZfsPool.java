@@ -14,7 +14,7 @@ import org.quorate.storage.Storage;
 import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.VolumeSnapshots;
 
-/** ZFS volumes right below a pool or dataset. */
+/** ZFS volumes directly below a pool or dataset. */
 final class ZfsPool implements Pool {
   /** Volumes are made of whole blocks of at most this size. */
   private static final long STEP = 1 << 20;
@@ -85,7 +85,9 @@ final class ZfsPool implements Pool {
     add(name, argv);
   }
 
-  /** Runs a command that creates the volume; one that gets no device is not left behind. */
+  /**
+   * Runs a command that creates the volume, and removes the volume if its device does not appear.
+   */
   private void add(String name, List<String> argv) throws IOException {
     zvols.awaitRemoval(dataset + "/" + name);
     programs.run(argv);
@@ -174,7 +176,7 @@ final class ZfsPool implements Pool {
     rename(base, name);
   }
 
-  /** A base changes no more: the snapshot that its clones need is made with the first one. */
+  /** A base is immutable; the snapshot that its clones need is created with the first clone. */
   @Override
   public void clone(VmId vmid, String base, String name) throws IOException {
     if (!snapshotsOf(base).has(CLONED)) {
@@ -184,7 +186,7 @@ final class ZfsPool implements Pool {
     add(name, List.of("zfs", "clone", snapshot, dataset + "/" + name));
   }
 
-  /** The device appears a moment after its volume. */
+  /** The device appears shortly after the volume is created. */
   @Override
   public void activate(String name) throws IOException {
     if (!Files.exists(device(name))) {

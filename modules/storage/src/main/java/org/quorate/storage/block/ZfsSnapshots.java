@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeSnapshots;
 
-/** Snapshots of a ZFS volume, which goes back to its newest one only (zfs-rollback(8)). */
+/** Snapshots of a ZFS volume, which can roll back only to its newest one (zfs-rollback(8)). */
 final class ZfsSnapshots implements VolumeSnapshots {
   /** What Proxmox VE's replication keeps as the base of its next incremental stream. */
   private static final Pattern FOREIGN_REPLICATION = Pattern.compile("__replicate_.+_[0-9]+__");
@@ -147,7 +147,7 @@ final class ZfsSnapshots implements VolumeSnapshots {
       delete(obsolete);
     }
     ZfsChanges changes = new ZfsChanges(programs, volume);
-    for (String mark : changes.marks()) { // ZFS goes back past no bookmark
+    for (String mark : changes.marks()) { // ZFS cannot roll back past a bookmark
       changes.forget(mark);
     }
     zvols.change("rollback", volume + "@" + name);

@@ -10,8 +10,8 @@ import java.util.List;
 import org.quorate.model.process.Uninterruptible;
 
 /**
- * Keeps ZFS commands in step with udev, which creates and removes the links below {@code /dev/zvol}
- * after the command has returned, and opens a volume for a moment whenever a writer closes it.
+ * Synchronizes ZFS commands with udev, which creates and removes the links below {@code /dev/zvol}
+ * after the command has returned, and briefly opens a volume whenever a writer closes it.
  */
 record Zvols(ProgramRunner programs) {
   /** A loaded host's udev can lag by many seconds. */

@@ -17,28 +17,28 @@ import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.StorageDefinition;
 
 /**
- * What a storage's programs need to log in at its Ceph cluster, as one {@code ceph.conf} for all of
- * them: QEMU takes a key only from there.
+ * The connection settings and credentials for a storage's Ceph cluster, as one {@code ceph.conf}
+ * for all programs, because QEMU accepts a key only from there.
  *
  * @param config the file, which no other storage uses
  * @param user without {@code client.}
  */
 public record CephClient(Path config, String user) {
-  /** Where the nodes' own Ceph cluster is described, below {@code /etc/pve}. */
+  /** The configuration of the hyper-converged Ceph cluster, relative to {@code /etc/pve}. */
   public static final String CLUSTER = "ceph.conf";
 
-  /** Ceph itself waits five minutes for monitors that do not answer. */
+  /** By default Ceph waits five minutes for unresponsive monitors. */
   private static final String PATIENCE_S = "15";
 
-  /** Where such files are written, in a directory of each storage. */
+  /** The parent directory of these files, with one subdirectory per storage. */
   public static final Path DIRECTORY = Path.of("/run/quorate/ceph");
 
   /**
-   * Writes the storage's file when it is not as it should be.
+   * Writes the storage's file if it is missing or outdated.
    *
    * @param etcPve normally {@code /etc/pve}, with keys in {@code priv/ceph/ID.keyring} or {@code
    *     ID.secret}
-   * @throws InvalidInput when nothing says where the cluster is
+   * @throws InvalidInput when the cluster's address is not configured
    */
   public static CephClient of(StorageDefinition storage, Path etcPve, Path directory)
       throws IOException {
@@ -66,7 +66,7 @@ public record CephClient(Path config, String user) {
     if (config.get(section, "client_mount_timeout").isEmpty()) {
       config = config.with(section, "client_mount_timeout", PATIENCE_S);
     }
-    // Ceph takes the cluster's name, which other settings may hold, from the file's.
+    // Ceph derives the cluster name, which other settings may refer to, from the file name.
     Path file = directory.resolve(storage.id().value()).resolve(CLUSTER);
     write(file, config.text());
     return new CephClient(file, user);

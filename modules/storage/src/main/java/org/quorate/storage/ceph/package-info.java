@@ -1,3 +1,3 @@
-/** How this node's programs reach the Ceph cluster behind a storage. */
+/** Client configuration for the Ceph cluster behind a storage. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.storage.ceph;

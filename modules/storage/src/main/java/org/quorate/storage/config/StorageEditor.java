@@ -17,7 +17,7 @@ import org.quorate.storage.node.Storages;
 
 /** Adds, changes and removes the storages of storage.cfg. */
 public final class StorageEditor {
-  /** Restores what a client was not shown of an option, such as a password in mount options. */
+  /** Restores the masked parts of an option, such as a password in mount options. */
   @FunctionalInterface
   public interface Unmasking {
     String toStore(String key, String sent, Optional<String> stored);

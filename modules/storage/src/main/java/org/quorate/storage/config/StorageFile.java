@@ -14,7 +14,7 @@ import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.StorageConfig;
 
-/** {@code storage.cfg}, and what storages need to log in somewhere, which only root reads. */
+/** {@code storage.cfg} and the storages' credentials, which only root can read. */
 public final class StorageFile {
   private final Tree tree;
   private final SectionFile file;
@@ -60,12 +60,12 @@ public final class StorageFile {
     deleted.forEach(removed);
   }
 
-  /** Keeps what a storage logs in with, as {@code priv/storage/ID.pw}. */
+  /** Stores a storage's password in {@code priv/storage/ID.pw}. */
   void password(StorageId storage, String user, String password) throws IOException {
     secret("priv/storage", storage + ".pw", "username=" + user + "\npassword=" + password + "\n");
   }
 
-  /** Keeps a Ceph client's key, {@code priv/ceph/ID.keyring}, or only the key itself. */
+  /** Stores a Ceph client's keyring, {@code priv/ceph/ID.keyring}, or only its secret. */
   public void cephKey(StorageId storage, String ending, String text) throws IOException {
     secret("priv/ceph", storage + ending, text.endsWith("\n") ? text : text + "\n");
   }
@@ -75,7 +75,7 @@ public final class StorageFile {
     tree.write(directory + "/" + name, text);
   }
 
-  /** Forgets all that a storage logs in with. */
+  /** Deletes all credentials of a storage. */
   public void forget(StorageId storage) throws IOException {
     for (String path :
         new String[] {

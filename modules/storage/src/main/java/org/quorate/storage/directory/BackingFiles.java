@@ -13,15 +13,16 @@ import org.quorate.storage.image.Image;
 import org.quorate.storage.image.QcowFile;
 
 /**
- * The backing files that a disk on a storage of files may have: other disks of that storage. Only
- * root can make an overlay on another guest's disk, since no guest writes a qcow2 volume's header.
+ * The backing files allowed for a disk on a file-based storage: other disks of that storage. Only
+ * root can create an overlay on another guest's disk, since guests cannot write a qcow2 volume's
+ * header.
  */
 final class BackingFiles {
   private final Path images;
   private final BackingChain chains = new BackingChain((file, backing) -> isAllowed(backing));
 
   /**
-   * @param images where the storage's disks are, normalized
+   * @param images the storage's disk directory, normalized
    */
   BackingFiles(Path images) {
     this.images = images;
@@ -31,7 +32,7 @@ final class BackingFiles {
     return backing.startsWith(images) && backing.getNameCount() == images.getNameCount() + 2;
   }
 
-  /** The base that a disk was cloned from, as a volume's name; empty when it shows none. */
+  /** The volume name of the base that a disk was cloned from; empty if it has no backing file. */
   Optional<String> base(Path disk, QcowFile header) {
     try {
       List<Path> chain = header.backing().isPresent() ? snapshots(disk) : List.of();
@@ -45,7 +46,7 @@ final class BackingFiles {
                       String.valueOf(file.getFileName())))
           .filter(name -> name.contains("/base-"));
     } catch (IOException | InvalidInput unusable) {
-      return Optional.empty(); // told when somebody wants to use it
+      return Optional.empty(); // reported when the disk is used
     }
   }
 

@@ -19,9 +19,9 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.FileRange;
 import org.quorate.storage.image.ImportVolumes;
 
-/** What a storage of files holds beside disks. */
+/** The files of a file-based storage other than disks. */
 public final class DirectoryFiles {
-  /** Beside a backup: what was written down about it, and that it shall stay. */
+  /** Suffixes of a backup's companion files: its notes and its protection marker. */
   private static final String NOTES = ".notes";
 
   private static final String KEPT = ".protected";
@@ -46,7 +46,7 @@ public final class DirectoryFiles {
     this.layout = DirectoryLayout.with(definition.option("content-dirs").orElse(""));
   }
 
-  /** The files of one kind, ordered by name. */
+  /** The files of one content type, ordered by name. */
   public List<StoredFile> list(Content content) throws IOException {
     List<StoredFile> files = new ArrayList<>();
     for (String name : DirectoryStorage.names(root.resolve(layout.directory(content)))) {
@@ -54,14 +54,14 @@ public final class DirectoryFiles {
         try {
           find(new VolumeId(definition.id(), content.word() + "/" + name)).ifPresent(files::add);
         } catch (InvalidInput noVolume) {
-          // A name with blanks or the like, which no configuration could hold.
+          // A name with blanks or similar characters, which no configuration could reference.
         }
       }
     }
     return files;
   }
 
-  /** The file as it is; empty when there is none. */
+  /** Looks up the file; empty if it does not exist. */
   public Optional<StoredFile> find(VolumeId id) throws IOException {
     Content content = content(id);
     Path path = path(id);
@@ -106,7 +106,7 @@ public final class DirectoryFiles {
     return ImportVolumes.open(file, path(file));
   }
 
-  /** Writes down something about a backup; empty text takes it away. */
+  /** Sets a backup's notes; empty text removes them. */
   public void note(VolumeId id, String text) throws IOException {
     Path file = beside(backup(id), NOTES);
     if (text.isEmpty()) {
@@ -116,7 +116,7 @@ public final class DirectoryFiles {
     }
   }
 
-  /** Protects a backup from being removed, or not any more. */
+  /** Sets or clears a backup's protection against removal. */
   public void keep(VolumeId id, boolean kept) throws IOException {
     Path file = beside(backup(id), KEPT);
     if (!kept) {
@@ -144,7 +144,7 @@ public final class DirectoryFiles {
     guard.require(id);
   }
 
-  /** Removes the file; one that is gone already is fine. */
+  /** Removes the file; succeeds if it no longer exists. */
   public void delete(VolumeId id) throws IOException {
     requireRemovable(id);
     Path path = path(id);
@@ -158,7 +158,7 @@ public final class DirectoryFiles {
   /**
    * The volume that {@link #receive} would write.
    *
-   * @param name as the sender has it; what cannot stand in a volume's name becomes '_'
+   * @param name the sender's file name; characters that are invalid in a volume name become '_'
    */
   public VolumeId volume(Content content, String name) {
     String file = name.replaceFirst("^.*[/\\\\]", "").replaceAll("[^A-Za-z0-9_.+-]", "_");
@@ -173,7 +173,7 @@ public final class DirectoryFiles {
     return new VolumeId(definition.id(), content.word() + "/" + file);
   }
 
-  /** Begins to take a file in, as the {@link #volume} of that name. */
+  /** Starts receiving a file, as the {@link #volume} of that name. */
   public PartialFile receive(Content content, String name) throws IOException {
     VolumeId id = volume(content, name);
     requireContent(content);
@@ -187,7 +187,7 @@ public final class DirectoryFiles {
     return PartialFile.of(id, path);
   }
 
-  /** Files of a kind that the storage's content lacks may be another cluster's. */
+  /** Files of a content type that the storage does not allow may belong to another cluster. */
   public void requireContent(Content content) {
     if (!definition.content().contains(content.word())) {
       throw new InvalidInput(
@@ -196,7 +196,7 @@ public final class DirectoryFiles {
     }
   }
 
-  /** Removes what a daemon that died had begun to take in. */
+  /** Removes the partial files of a daemon that crashed. */
   public void sweep() throws IOException {
     for (Content content : Content.values()) {
       PartialFile.sweep(root.resolve(layout.directory(content)));

@@ -30,11 +30,11 @@ import org.quorate.storage.image.ImageStorage;
 import org.quorate.storage.image.QcowFile;
 
 /**
- * The volumes of one {@code dir} storage. Nodes that share the directory may allocate at the same
- * time: a disk's name is taken by creating its file, which only one can.
+ * The volumes of one {@code dir} storage. Nodes that share the directory may allocate concurrently:
+ * a disk name is reserved by creating its file exclusively.
  */
 public final class DirectoryStorage implements ImageStorage {
-  /** Names tried when other nodes keep taking them first. */
+  /** The number of names to try when other nodes reserve them first. */
   private static final int ALLOCATE_ATTEMPTS = 100;
 
   private static final String BTRFS = "btrfs";
@@ -56,9 +56,9 @@ public final class DirectoryStorage implements ImageStorage {
   }
 
   /**
-   * Where the volume lies; it need not exist.
+   * The volume's path; the volume need not exist.
    *
-   * @throws InvalidInput when the name has no place on a directory storage
+   * @throws InvalidInput when the name is invalid on a directory storage
    */
   @Override
   public Path path(VolumeId volume) {
@@ -78,21 +78,21 @@ public final class DirectoryStorage implements ImageStorage {
     return path;
   }
 
-  /** The subvolume that a disk is in; empty when it is a file of its own, or not there. */
+  /** The subvolume that contains a disk; empty if the disk is a plain file or does not exist. */
   private Optional<Subvolume> subvolume(VolumeId volume) {
     return sharesBlocks() && volume.owner().isPresent()
         ? Subvolume.of(plain(volume)).filter(Subvolume::exists)
         : Optional.empty();
   }
 
-  /** Makes an empty, sparse disk under the guest's next free disk name. */
+  /** Allocates an empty, sparse disk under the guest's next free disk name. */
   @Override
   public Volume allocate(VmId vmid, DiskFormat format, DiskSize size)
       throws IOException, InterruptedException {
     return next(vmid, format, size, id -> file(id).makeEmpty(format, size));
   }
 
-  /** Writes a disk into the file that was just made for it. */
+  /** Initializes a disk's newly created file. */
   private interface Filling {
     void fill(VolumeId id) throws IOException, InterruptedException;
   }
@@ -127,7 +127,7 @@ public final class DirectoryStorage implements ImageStorage {
         new VolumeId(definition.id(), vmid + "/" + name + "." + format.word()), format, size);
   }
 
-  /** The guest's volume for cloud-init; one that is there is taken. */
+  /** The guest's cloud-init volume; an existing one is reused. */
   @Override
   public Volume seed(VmId vmid, DiskFormat format, DiskSize size)
       throws IOException, InterruptedException {
@@ -137,11 +137,11 @@ public final class DirectoryStorage implements ImageStorage {
     try {
       return made(id, format, size);
     } catch (FileAlreadyExistsException there) {
-      return new Volume(id, format, size); // it is written anew at each start
+      return new Volume(id, format, size); // it is regenerated at each start
     }
   }
 
-  /** Where the guest's disks are; made when there is none. */
+  /** The guest's disk directory; created if missing. */
   private Path directory(VmId vmid) throws IOException {
     StorageRoot.require(definition);
     return Files.createDirectories(images().resolve(vmid.toString()));
@@ -153,7 +153,7 @@ public final class DirectoryStorage implements ImageStorage {
     return new Volume(id, format, size);
   }
 
-  /** Takes the name by creating its file, which only one can; nothing is left when that fails. */
+  /** Reserves the name by creating its file exclusively, and cleans up on failure. */
   private void take(VolumeId id, Filling filling) throws IOException, InterruptedException {
     Optional<Subvolume> own = sharesBlocks() ? Subvolume.of(plain(id)) : Optional.empty();
     if (own.isPresent() && Files.getFileStore(root).type().equals(BTRFS)) {
@@ -198,9 +198,9 @@ public final class DirectoryStorage implements ImageStorage {
   }
 
   /**
-   * Gives a disk another name.
+   * Renames a disk.
    *
-   * @throws FileAlreadyExistsException when there is one
+   * @throws FileAlreadyExistsException when the new name exists
    */
   public void rename(VolumeId from, VolumeId to) throws IOException {
     Optional<Subvolume> own = subvolume(from);
@@ -238,12 +238,12 @@ public final class DirectoryStorage implements ImageStorage {
     return listed(given).orElseThrow(() -> absent(given));
   }
 
-  /** The guest's directory goes with its last disk. */
+  /** The guest's directory is removed with its last disk. */
   private static void removeIfEmpty(Path directory) throws IOException {
     try {
       Files.deleteIfExists(directory);
     } catch (DirectoryNotEmptyException otherDisks) {
-      // The others need it.
+      // Other disks remain in it.
     }
   }
 
@@ -265,7 +265,7 @@ public final class DirectoryStorage implements ImageStorage {
     };
   }
 
-  /** Whether the file system can keep what two files have in common once. */
+  /** Whether the file system supports reflinks. */
   private boolean sharesBlocks() {
     return definition.type().equals(BTRFS);
   }
@@ -274,11 +274,11 @@ public final class DirectoryStorage implements ImageStorage {
   public Volume link(VolumeId base, VmId vmid) throws IOException, InterruptedException {
     Volume from = find(base).orElseThrow(() -> absent(base));
     if (sharesBlocks() && from.format() == DiskFormat.RAW) {
-      // The file system itself keeps what both have in common; neither needs the other.
+      // A reflink copy shares blocks, but neither file depends on the other.
       return next(vmid, DiskFormat.RAW, from.size(), id -> file(id).share(path(base)));
     }
     var checked = image(base);
-    // A relative name, so that it holds wherever the storage is mounted.
+    // A relative name stays valid wherever the storage is mounted.
     String behind = images().resolve("vm").relativize(path(base)).toString();
     Volume made = next(vmid, DiskFormat.QCOW2, from.size(), id -> file(id).makeClone(behind, from));
     VolumeId linked = new VolumeId(definition.id(), base.own().name() + "/" + made.id().name());
@@ -298,7 +298,7 @@ public final class DirectoryStorage implements ImageStorage {
     return new Volume(id, now.format(), size);
   }
 
-  /** Removes the volume; one that is gone already is fine. */
+  /** Removes the volume; succeeds if it no longer exists. */
   @Override
   public void free(VolumeId volume) throws IOException {
     if (volume.owner().isEmpty()) {
@@ -320,12 +320,12 @@ public final class DirectoryStorage implements ImageStorage {
     removeIfEmpty(plain(volume).resolveSibling(""));
   }
 
-  /** Whether a disk's snapshots are files behind it, as Proxmox VE's volume chains have them. */
+  /** Whether a disk's snapshots are its backing files, as in Proxmox VE's volume chains. */
   public boolean isChain(VolumeId disk) {
     return !backing.snapshots(path(disk)).isEmpty();
   }
 
-  /** The disk as it is; empty when there is none. */
+  /** Looks up the disk; empty if it does not exist. */
   @Override
   public Optional<Volume> find(VolumeId id) throws IOException {
     Path path = path(id);
@@ -337,7 +337,7 @@ public final class DirectoryStorage implements ImageStorage {
     }
   }
 
-  /** Every disk in the storage, ordered by its id; files that are no disks are passed over. */
+  /** Every disk in the storage, ordered by id; other files are skipped. */
   @Override
   public List<Volume> list() throws IOException {
     List<Volume> volumes = new ArrayList<>();
@@ -354,7 +354,7 @@ public final class DirectoryStorage implements ImageStorage {
     return volumes;
   }
 
-  /** One that cannot be read is there all the same, and hides no other. */
+  /** An unreadable disk is still listed, and does not fail the listing. */
   private Optional<Volume> listed(VolumeId id) {
     try {
       if (DirectoryLayout.format(id) == DiskFormat.QCOW2) {

@@ -14,12 +14,12 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
 
 /**
- * Writes into the file that was made for a disk.
+ * Writes the file that was created for a disk.
  *
- * @param id named in what goes wrong
+ * @param id for error messages
  */
 record DiskFile(VolumeId id, Path path) {
-  /** Makes it an empty disk, which takes no room yet. */
+  /** Initializes it as an empty, sparse disk. */
   void makeEmpty(DiskFormat format, DiskSize size) throws IOException {
     switch (format) {
       case RAW -> {
@@ -31,7 +31,7 @@ record DiskFile(VolumeId id, Path path) {
     }
   }
 
-  /** Makes it a disk that begins as the base does, and takes room only for what is written. */
+  /** Initializes it as a linked clone of the base, which uses space only for what is written. */
   void makeClone(String name, Volume base) throws IOException {
     // With -u, qemu-img does not open the base, and so none of the files that its header names.
     String format = base.format().word();
@@ -50,14 +50,14 @@ record DiskFile(VolumeId id, Path path) {
         bytes(base.size()));
   }
 
-  /** Has it begin as another file; the file system keeps once what both have in common. */
+  /** Initializes it as a reflink copy of another file. */
   void share(Path other) throws IOException, InterruptedException {
     List<String> argv = List.of("cp", "--reflink=auto", other.toString(), path.toString());
     require("clone", argv, Program.run(argv, Program.NO_LIMIT));
     Fsync.sync(path);
   }
 
-  /** Makes it larger; it takes the image's lock, so that nothing changes below a running QEMU. */
+  /** Grows the image. This takes the image lock, so it cannot change under a running QEMU. */
   void grow(Image image, DiskSize size) throws IOException {
     qemuImg("enlarge", "resize", "-q", "-f", image.format().word(), image.fileName(), bytes(size));
   }

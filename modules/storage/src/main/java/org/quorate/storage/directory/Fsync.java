@@ -22,7 +22,7 @@ final class Fsync {
     }
   }
 
-  /** The name of a file that was created or renamed. */
+  /** Syncs the directory entry of a file that was created or renamed. */
   static void syncName(Path file) throws IOException {
     sync(file.resolveSibling(""));
   }

@@ -24,11 +24,11 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.ImportVolumes;
 
 /**
- * A file that is being taken in. It has a hidden name until it is whole, and is gone when this is
- * closed before; a daemon that died leaves one that the next {@link #sweep} finds.
+ * A file that is being received. It has a hidden name until it is complete, and is deleted if
+ * closed earlier. The next {@link #sweep} removes the files of a daemon that crashed.
  */
 public final class PartialFile implements Closeable {
-  /** Names the writer: one whose process is gone writes no more. */
+  /** The name identifies the writing process, so that orphaned files can be detected. */
   private static final Pattern HIDDEN =
       Pattern.compile("\\.incoming-([^-].*)-([0-9]+)-([0-9]+)-[0-9]+");
 
@@ -66,7 +66,7 @@ public final class PartialFile implements Closeable {
             hidden, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode(id)));
   }
 
-  /** A backup holds a guest's disks, and like them is not for every account of the host. */
+  /** A backup contains a guest's disks, so like them it must not be world-readable. */
   private static FileAttribute<?> mode(VolumeId id) {
     String mode = id.content() == Content.BACKUP ? "rw-r-----" : "rw-rw-rw-";
     return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode));
@@ -84,7 +84,7 @@ public final class PartialFile implements Closeable {
     return process.info().startInstant().map(start -> start.getEpochSecond()).orElse(0L);
   }
 
-  /** Removes this host's files whose writers are gone. */
+  /** Removes this host's files whose writing process has exited. */
   static void sweep(Path directory) throws IOException {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, ".incoming-*")) {
       for (Path file : files) {
@@ -94,7 +94,7 @@ public final class PartialFile implements Closeable {
         }
       }
     } catch (NoSuchFileException | NotDirectoryException none) {
-      // Nothing was ever taken in.
+      // No file was ever received.
     }
   }
 
@@ -104,17 +104,17 @@ public final class PartialFile implements Closeable {
         .isPresent();
   }
 
-  /** What it will be called. */
+  /** The file's final volume id. */
   public VolumeId id() {
     return id;
   }
 
-  /** Whether there is a file of that name, which {@link #keep} would replace. */
+  /** Whether {@link #keep} would replace an existing file. */
   public boolean replaces() {
     return Files.exists(target);
   }
 
-  /** Where it is until then, for programs that look at it. */
+  /** The temporary path, for programs that inspect the file. */
   public Path path() {
     return hidden;
   }
@@ -123,13 +123,13 @@ public final class PartialFile implements Closeable {
     return Channels.newOutputStream(channel);
   }
 
-  /** Returns when all that was written is on the disk. */
+  /** Flushes all written data to disk. */
   public void sync() throws IOException {
     channel.force(true);
   }
 
   /**
-   * It is whole and {@link #sync} was called: it has its name from now on.
+   * Renames the complete file to its final name; call {@link #sync} first.
    *
    * @throws org.quorate.model.InvalidInput if it is an image that refers to another file
    */

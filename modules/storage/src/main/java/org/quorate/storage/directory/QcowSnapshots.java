@@ -39,7 +39,7 @@ public final class QcowSnapshots implements VolumeSnapshots {
 
   @Override
   public void take(String name) throws IOException {
-    if (has(name)) { // qemu-img would make a second one
+    if (has(name)) { // qemu-img would create a duplicate
       throw new IOException(
           "'" + disk + "' already has a snapshot '" + name + "': use another name");
     }
@@ -58,7 +58,7 @@ public final class QcowSnapshots implements VolumeSnapshots {
     run(file, "-a", name);
   }
 
-  /** QEMU goes back only without the marks of what changed since a replica's moment. */
+  /** QEMU can roll back only after replication's dirty bitmaps are removed. */
   private void forgetChanges(String file) throws IOException {
     String info = succeed(List.of("qemu-img", "info", "-f", "qcow2", "--output=json", file));
     Matcher bitmap = BITMAP.matcher(info);

@@ -11,7 +11,7 @@ import org.quorate.storage.DiskSize;
 import org.quorate.storage.SnapshotName;
 import org.quorate.storage.VolumeSnapshots;
 
-/** Snapshots of a raw file on btrfs: copies that share its blocks, beside it. */
+/** Snapshots of a raw file on btrfs: reflink copies in the same directory. */
 final class ReflinkSnapshots implements VolumeSnapshots {
   private static final String RAW = ".raw";
 
@@ -22,9 +22,10 @@ final class ReflinkSnapshots implements VolumeSnapshots {
   }
 
   /**
-   * Copies a file. On btrfs it fails where blocks cannot be shared: a guest may be waiting for it.
+   * Copies a file. On btrfs it fails if reflinks are impossible, since a guest may be waiting for
+   * the copy.
    *
-   * @param to replaced when it is there
+   * @param to replaced if it exists
    */
   static void copy(Path from, Path to) throws IOException, InterruptedException {
     String how = Files.getFileStore(from).type().equals("btrfs") ? "always" : "auto";
@@ -73,7 +74,7 @@ final class ReflinkSnapshots implements VolumeSnapshots {
     replace(at(name), file);
   }
 
-  /** Shows the copy under its name when it is whole. */
+  /** Renames the copy into place once it is complete. */
   static void replace(Path from, Path to) throws IOException, InterruptedException {
     Path fresh = to.resolveSibling("." + to.getFileName());
     try {
@@ -86,7 +87,7 @@ final class ReflinkSnapshots implements VolumeSnapshots {
     }
   }
 
-  /** Removes all that a disk has, when it goes. */
+  /** Removes all snapshots of a disk that is being freed. */
   static void free(Path file) throws IOException {
     String disk = String.valueOf(file.getFileName());
     if (!disk.endsWith(RAW)) {

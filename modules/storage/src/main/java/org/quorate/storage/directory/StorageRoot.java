@@ -5,14 +5,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.quorate.storage.StorageDefinition;
 
-/** The directory of a storage of files. */
+/** The root directory of a file-based storage. */
 final class StorageRoot {
   private StorageRoot() {}
 
   /**
-   * Returns when it is there; one that only this node has is made.
+   * Ensures that the directory exists; it is created for a local storage.
    *
-   * @throws IOException when the nodes share it and it is not there: it would fill this node's disk
+   * @throws IOException when a shared storage's directory is missing, since writes would fill this
+   *     node's disk
    */
   static void require(StorageDefinition definition) throws IOException {
     Path root = definition.directory().normalize();

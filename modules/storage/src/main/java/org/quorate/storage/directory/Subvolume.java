@@ -11,9 +11,9 @@ import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.block.ProgramRunner;
 
 /**
- * A raw disk on btrfs as Proxmox VE keeps it: {@code 100/vm-100-disk-0.raw} is the file {@code
- * disk.raw} in the subvolume {@code images/100/vm-100-disk-0}. Its snapshots are read-only
- * subvolumes beside it, {@code vm-100-disk-0@first}.
+ * A raw disk on btrfs in Proxmox VE's layout: {@code 100/vm-100-disk-0.raw} is the file {@code
+ * disk.raw} in the subvolume {@code images/100/vm-100-disk-0}. Its snapshots are read-only sibling
+ * subvolumes, such as {@code vm-100-disk-0@first}.
  */
 final class Subvolume implements VolumeSnapshots {
   private static final String FILE = "disk.raw";
@@ -26,7 +26,7 @@ final class Subvolume implements VolumeSnapshots {
     this.directory = directory;
   }
 
-  /** Where the disk would be that an ordinary storage keeps in that file; empty for others. */
+  /** The subvolume that corresponds to a disk's ordinary file path; empty for other files. */
   static Optional<Subvolume> of(Path file) {
     String name = String.valueOf(file.getFileName());
     return name.endsWith(RAW)
@@ -35,7 +35,7 @@ final class Subvolume implements VolumeSnapshots {
         : Optional.empty();
   }
 
-  /** What the disk in a directory is called; empty for snapshots and all else. */
+  /** The name of the disk in a directory; empty for snapshots and anything else. */
   static Optional<String> name(Path entry) {
     String name = String.valueOf(entry.getFileName());
     return !name.contains(SNAPSHOT) && Files.exists(entry.resolve(FILE))
@@ -68,9 +68,9 @@ final class Subvolume implements VolumeSnapshots {
   }
 
   /**
-   * Makes it, empty. Only this node has the file system.
+   * Creates the empty subvolume. The file system is local to this node.
    *
-   * @param overwriting whether its blocks are written in place, without checksums
+   * @param overwriting whether blocks are written in place, without checksums
    */
   void create(boolean overwriting) throws IOException {
     synchronized (Subvolume.class) {
@@ -84,7 +84,7 @@ final class Subvolume implements VolumeSnapshots {
     }
   }
 
-  /** Gives it another name, with which nothing is there. */
+  /** Renames the subvolume; the new name must not exist. */
   void rename(Subvolume to) throws IOException {
     synchronized (Subvolume.class) {
       Files.createDirectories(to.directory.resolveSibling(""));
@@ -119,7 +119,7 @@ final class Subvolume implements VolumeSnapshots {
 
   @Override
   public void take(String name) throws IOException {
-    if (has(name)) { // btrfs would make another one inside
+    if (has(name)) { // btrfs would create a nested subvolume
       throw new IOException(
           "'" + directory + "' already has a snapshot '" + name + "': use another name");
     }
@@ -131,7 +131,7 @@ final class Subvolume implements VolumeSnapshots {
     btrfs("delete", at(name));
   }
 
-  /** The file shows the old blocks again; its subvolume stays. */
+  /** Restores the file's blocks from the snapshot; the subvolume is kept. */
   @Override
   public void rollback(String name) throws IOException, InterruptedException {
     ReflinkSnapshots.replace(at(name).resolve(FILE), file());

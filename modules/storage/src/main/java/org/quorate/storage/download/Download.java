@@ -26,12 +26,12 @@ public final class Download {
   private static final int MAX_REDIRECTS = 5;
   private static final int MAX_PORT = 65_535;
 
-  /** A server that sends nothing for so long has stalled. */
+  /** A server that sends nothing for this long has stalled. */
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
-  /** What a proxy cannot take for an address in some notation, or for itself. */
+  /** Names that a proxy cannot interpret as an IP address in any notation, or as itself. */
   private static final Pattern DOMAIN =
       Pattern.compile("(?i)(?:[a-z0-9-]+\\.)*(?!localhost\\.?$)[a-z][a-z0-9-]*\\.?");
 
@@ -61,9 +61,9 @@ public final class Download {
   }
 
   /**
-   * Downloads as this node makes them.
+   * Creates a download with this node's settings.
    *
-   * @param verified whether the server must show a certificate that this node trusts
+   * @param verified whether the server must present a certificate that this node trusts
    * @param datacenter the text of datacenter.cfg, for its {@code http_proxy}
    */
   public static Download of(boolean verified, String datacenter, AddressGuard guard)
@@ -115,11 +115,11 @@ public final class Download {
   }
 
   /**
-   * Asks for the file, following redirects.
+   * Requests the file, following redirects.
    *
    * @param verb GET, or HEAD to learn its size
    * @throws InvalidInput when the URL or a redirect leads to a forbidden address
-   * @throws IOException when it cannot be had, in one sentence
+   * @throws IOException with a one-sentence reason when the request fails
    */
   public File open(String verb, URI from) throws IOException {
     URI uri = from;
@@ -200,7 +200,8 @@ public final class Download {
 
   static SSLContext tls(boolean verified) throws IOException {
     if (!verified) {
-      return UnverifiedTls.context(); // as the caller asked for; the file's checksum can still tell
+      return UnverifiedTls
+          .context(); // verification is disabled on request; a checksum can still verify the file
     }
     try {
       return SSLContext.getDefault();

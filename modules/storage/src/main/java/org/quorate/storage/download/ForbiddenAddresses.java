@@ -12,12 +12,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Where nobody may have this node fetch files from: the node itself, its link, and the places where
- * clouds keep the secrets of their machines. A user who may fetch files could read there what only
- * the node can reach.
+ * The addresses from which downloads are forbidden: the node itself, link-local addresses and cloud
+ * metadata services. A user with download privileges could otherwise read data that only the node
+ * can reach.
  */
 final class ForbiddenAddresses {
-  /** Metadata services that are not on the link: Alibaba, Azure, Oracle, and Amazon by IPv6. */
+  /** Metadata services that are not link-local: Alibaba, Azure, Oracle, and Amazon over IPv6. */
   private static final List<String> METADATA =
       List.of("64.64.64.c8", "a8.3f.81.10", "c0.00.00.c0", "fd.00.0e.c2");
 
@@ -36,7 +36,7 @@ final class ForbiddenAddresses {
     this.own = Set.copyOf(own);
   }
 
-  /** With the addresses that this node's interfaces have now. */
+  /** Uses the current addresses of this node's interfaces. */
   static ForbiddenAddresses ofThisNode() throws SocketException {
     return new ForbiddenAddresses(
         NetworkInterface.networkInterfaces()
@@ -44,7 +44,7 @@ final class ForbiddenAddresses {
             .collect(Collectors.toSet()));
   }
 
-  /** Why an address must not be fetched from; empty when it is an ordinary one. */
+  /** Why an address is forbidden; empty if it is allowed. */
   Optional<String> refusal(InetAddress address) {
     byte[] bytes = address.getAddress();
     boolean forbidden =
@@ -63,7 +63,7 @@ final class ForbiddenAddresses {
         : Optional.empty();
   }
 
-  /** The IPv4 address that an IPv6 one leads to. */
+  /** The IPv4 address embedded in an IPv6 address. */
   private static Optional<InetAddress> embedded(byte[] bytes) {
     String text = HexFormat.of().formatHex(bytes);
     int at;

@@ -11,12 +11,12 @@ import org.quorate.model.Quoted;
 import org.quorate.storage.DiskFormat;
 
 /**
- * Follows the backing files of a disk in QEMU's place, and only where its storage allows them.
+ * Resolves a disk's backing files instead of QEMU, and only as far as its storage allows.
  *
  * @param allowed whether the second file may be the backing file of the first; both are normalized
  */
 public record BackingChain(BiPredicate<Path, Path> allowed) {
-  /** More than clones of clones make; a circular chain ends here. */
+  /** Longer than any chain of nested clones; also stops a circular chain. */
   public static final int MAX_LENGTH = 64;
 
   /** To QEMU a colon ends the name of a protocol, {@code nbd:} or {@code json:}. */

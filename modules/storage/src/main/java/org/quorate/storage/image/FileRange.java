@@ -70,12 +70,12 @@ public final class FileRange implements Closeable {
     return new FileRange(source, origin, offset + position, size, label + "/" + name);
   }
 
-  /** The path by which the file was opened. It may lead to another file by now. */
+  /** The path by which the file was opened. It may refer to another file by now. */
   public Path origin() {
     return origin;
   }
 
-  /** What messages call it. */
+  /** Its name in messages. */
   public String label() {
     return label;
   }
@@ -118,7 +118,7 @@ public final class FileRange implements Closeable {
     return Arrays.copyOf(bytes, filled);
   }
 
-  /** The block node that shows exactly these bytes, rounded up to a sector. */
+  /** The block node that exposes exactly these bytes, rounded up to a sector. */
   Map<String, Object> node() throws IOException {
     Map<String, Object> file = new LinkedHashMap<>();
     file.put("driver", isBlockDevice() ? "host_device" : "file");

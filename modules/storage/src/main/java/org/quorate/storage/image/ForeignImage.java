@@ -138,7 +138,7 @@ public final class ForeignImage {
     return new String(descriptor, StandardCharsets.ISO_8859_1).contains("parentFileNameHint");
   }
 
-  /** What messages call it. */
+  /** Its name in messages. */
   public String label() {
     return content.label();
   }

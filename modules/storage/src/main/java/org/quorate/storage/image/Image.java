@@ -9,14 +9,13 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A disk image as QEMU and its tools are told to open it: every file with its format, so that they
- * neither probe a format nor follow the backing file in a header. Get a volume's from {@code
+ * A disk image as it is passed to QEMU and its tools: every file with its format, so that they
+ * neither probe a format nor follow the backing file in a header. For a volume, use {@code
  * Storages.image}, which finds and checks its backing files.
  *
- * @param address a path, or a place on the network as {@link org.quorate.storage.Storage#address}
- *     gives it
- * @param locked whether QEMU takes the image's lock, which stops a second QEMU from writing to it;
- *     without it only where the former instance is proven gone and its lock is still there
+ * @param address a path, or a network address from {@link org.quorate.storage.Storage#address}
+ * @param locked whether QEMU takes the image lock, which stops a second QEMU from writing; false
+ *     only when the former instance is proven dead and its stale lock remains
  * @param backing of a qcow2 image; without one, unallocated clusters read as zeros
  */
 public record Image(String address, DiskFormat format, boolean locked, Optional<Image> backing) {
@@ -37,12 +36,12 @@ public record Image(String address, DiskFormat format, boolean locked, Optional<
     return new Image(copy, format, locked, backing);
   }
 
-  /** Whether the host itself has it, as a file or a device. */
+  /** Whether it is a file or device of the host. */
   public boolean isLocal() {
     return address.startsWith("/");
   }
 
-  /** Whether a node that QEMU tells of as {@code file} is the volume at that address. */
+  /** Whether the block node that QEMU reports as {@code file} is the volume at that address. */
   public static boolean isShownAs(String address, String file) {
     if (NetworkDisk.isOne(address)) {
       return address.equals(file) || NetworkDisk.isShownAs(address, file);
@@ -50,7 +49,7 @@ public record Image(String address, DiskFormat format, boolean locked, Optional<
     if (!file.startsWith(JSON)) {
       return address.equals(file);
     }
-    try { // QEMU shows the options of a node whose backing file it was told
+    try { // QEMU reports the options of a node whose backing file was given explicitly
       var node = JsonMapper.shared().readTree(file.substring(JSON.length()));
       return node.path("file").path("filename").asString("").equals(address);
     } catch (JacksonException truncated) {

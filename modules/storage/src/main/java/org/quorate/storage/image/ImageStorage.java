@@ -18,7 +18,7 @@ public interface ImageStorage extends Storage {
     return withBackingFiles(volume);
   }
 
-  /** Activates the volume, and tells how QEMU is to open it. */
+  /** Activates the volume and returns how QEMU is to open it. */
   default Image open(VolumeId volume) throws IOException {
     volume.requireDrive();
     activate(volume);

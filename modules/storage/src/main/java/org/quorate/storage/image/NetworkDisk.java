@@ -11,17 +11,18 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Disks that QEMU itself opens on the network, by the names that qemu-img takes, too. */
+/** Network disks that QEMU opens directly, by addresses that qemu-img also accepts. */
 final class NetworkDisk {
   /**
-   * Source: QEMU's manual, "Disk image file formats", Ceph RBD; no name holds a mark of this one.
+   * Source: QEMU's manual, "Disk image file formats", Ceph RBD. No name contains a separator of
+   * this syntax.
    */
   private static final Pattern RBD =
       Pattern.compile("rbd:([^/:@]+)/(?:([^/:@]+)/)?([^/:@]+):id=([^:]+):conf=([^:]+)");
 
   private static final Pattern NFS = Pattern.compile("nfs://([^/]+)(/.+)");
 
-  /** QEMU names what has no file by its options. */
+  /** QEMU identifies a node without a file name by its options. */
   private static final String OPTIONS = "json:";
 
   private NetworkDisk() {}
@@ -32,7 +33,7 @@ final class NetworkDisk {
         || address.startsWith("nfs://");
   }
 
-  /** What {@code blockdev-add} needs for it. */
+  /** The options for {@code blockdev-add}. */
   static Map<String, String> layer(String address) {
     Matcher rbd = RBD.matcher(address);
     if (rbd.matches()) {
@@ -80,7 +81,7 @@ final class NetworkDisk {
                   !option.getKey().equals("initiator-name")) // not part of the disk's identity
           .allMatch(option -> lowest.path(option.getKey()).asString("").equals(option.getValue()));
     } catch (JacksonException cut) {
-      return false; // QEMU shortens what is very long
+      return false; // QEMU truncates very long names
     }
   }
 }

@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A file that is held open, with a path that leads to it even after another file has taken its name
- * (proc_pid_fd(5)). The JDK does not tell the number of a descriptor, so this calls open(2).
+ * An open file, with a path that refers to it even after another file has replaced it
+ * (proc_pid_fd(5)). The JDK does not expose descriptor numbers, so this calls open(2).
  */
 final class OpenFile implements Closeable {
   /** {@code O_RDONLY | O_NONBLOCK | O_CLOEXEC}: opening a pipe must not wait for a writer. */

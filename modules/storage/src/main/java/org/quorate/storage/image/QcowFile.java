@@ -12,12 +12,12 @@ import org.quorate.storage.DiskSize;
 import org.quorate.storage.QcowHeader;
 
 /**
- * What a qcow2 file says of itself.
+ * The metadata of a qcow2 file.
  *
- * @param size what the guest sees
- * @param backing the file that it shows where it holds nothing itself, as it is written there
- * @param backingFormat the format that it declares for that file
- * @param external whether its content is in another file
+ * @param size the size the guest sees
+ * @param backing the backing file's name, as written in the header
+ * @param backingFormat the declared format of the backing file
+ * @param external whether it has an external data file
  */
 public record QcowFile(
     DiskSize size, Optional<String> backing, Optional<String> backingFormat, boolean external) {
@@ -52,7 +52,7 @@ public record QcowFile(
     return new QcowFile(new DiskSize(header.virtualBytes()), backing, format, header.external());
   }
 
-  /** From the header extensions, which lie between the header and the backing file's name. */
+  /** From the header extensions, which are between the header and the backing file's name. */
   private static Optional<String> backingFormat(ByteBuffer head) {
     boolean version3 = head.limit() >= HEADER_LENGTH_AT + 4 && head.getInt(VERSION_AT) > 2;
     long at = version3 ? Integer.toUnsignedLong(head.getInt(HEADER_LENGTH_AT)) : VERSION_2_LENGTH;
@@ -69,7 +69,7 @@ public record QcowFile(
     return Optional.empty();
   }
 
-  /** Not by a channel, which an interrupt closes: a task that is stopped still has to tidy up. */
+  /** Avoids a channel, which an interrupt would close: a stopped task still has to clean up. */
   private static byte[] bytes(Path path, long from, int length) throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
       in.skipNBytes(from);

@@ -1,3 +1,3 @@
-/** Disk images as QEMU is told to open them: with explicit formats and no hidden references. */
+/** Disk images as they are passed to QEMU: with explicit formats and no hidden references. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.storage.image;

@@ -20,12 +20,16 @@ import org.quorate.storage.block.ProgramRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The host's initiator, open-iscsi: its LUNs are disks of the host, fit for LVM and multipath. */
+/**
+ * The host's initiator, open-iscsi. Its LUNs are host block devices, usable with LVM and multipath.
+ */
 final class HostInitiator implements Initiator {
   private static final Logger LOG = LoggerFactory.getLogger(HostInitiator.class);
   private static final Pattern LUN = Pattern.compile(".*-lun-([0-9]+)");
 
-  /** Names that a disk keeps on every host; those that tell the maker are for people. */
+  /**
+   * Device names that are identical on every host; those with a vendor name are meant for humans.
+   */
   private static final String SAME_EVERYWHERE = "scsi-3";
 
   /** Status queries come every few seconds; they look for missing paths only this often. */
@@ -49,7 +53,7 @@ final class HostInitiator implements Initiator {
     this.disks = disks;
   }
 
-  /** Makes the target's disks appear, by all their paths. */
+  /** Logs in on all paths, so that the target's LUNs appear. */
   void login() throws IOException {
     Long checked = PATHS_CHECKED.get(target);
     if (devices().isEmpty()) {
@@ -106,7 +110,7 @@ final class HostInitiator implements Initiator {
     return luns;
   }
 
-  /** A multipath device keeps its size until it is told; its size is the one that guests see. */
+  /** A multipath device keeps its size until it is resized explicitly, and guests see that size. */
   private Lun lunOf(Path device) throws IOException {
     String id = id(device);
     long bytes = size(device);
@@ -128,7 +132,9 @@ final class HostInitiator implements Initiator {
         programs.run(List.of("blockdev", "--getsize64", device.toString())).strip());
   }
 
-  /** Of several paths, the link leads to one or to the multipath device; udev knows them all. */
+  /**
+   * With several paths, the link points to one of them or to the multipath device; udev knows all.
+   */
   private String id(Path device) throws IOException {
     for (Path link : links("by-id")) {
       String name = String.valueOf(link.getFileName());
@@ -156,7 +162,7 @@ final class HostInitiator implements Initiator {
     return device == null ? Optional.empty() : Optional.of(lunOf(device));
   }
 
-  /** With several ways to it, the name is that of the device that uses them all. */
+  /** With several paths, this names the multipath device. */
   @Override
   public String address(int number, String id) {
     String name =

@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.storage.DiskSize;
 
-/** What reaches the LUNs of a target. */
+/** An iSCSI initiator, which accesses the LUNs of a target. */
 interface Initiator {
   /**
    * A LUN.
    *
-   * @param id what tells the disk from all others, {@code scsi-36001405…}; empty when unknown
+   * @param id the disk's unique identifier, {@code scsi-36001405…}; empty when unknown
    */
   record Lun(DiskSize size, String id) {}
 
@@ -20,16 +20,16 @@ interface Initiator {
    */
   default void rediscover() throws IOException {}
 
-  /** The disks by their number. */
+  /** The LUNs by number. */
   SortedMap<Integer, Lun> luns() throws IOException;
 
-  /** One of them; empty when the target has none of that number. */
+  /** Looks up one LUN; empty if the target has none with that number. */
   Optional<Lun> lun(int number) throws IOException;
 
   /** As {@link org.quorate.storage.Storage#address}. */
   String address(int number, String id);
 
-  /** The text's lines that say something. */
+  /** The non-blank lines of the text. */
   static List<String> lines(String text) {
     return text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
   }

@@ -20,13 +20,13 @@ import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.image.ImageStorage;
 
 /**
- * Disks that an iSCSI server offers: {@code san:lun1}, or {@code san:0.0.1.scsi-36001405…} as the
- * host's initiator numbers them. They are made, enlarged and removed on the server.
+ * The LUNs of an iSCSI target: {@code san:lun1}, or {@code san:0.0.1.scsi-36001405…} with the
+ * host's initiator. They are created, resized and removed on the server.
  */
 public final class IscsiStorage implements ImageStorage {
   private static final Pattern NUMBERED = Pattern.compile("lun([0-9]{1,5})");
 
-  /** Channel, id and LUN, then what udev calls the disk. */
+  /** Channel, id and LUN, then the disk's udev name. */
   private static final Pattern PLACED =
       Pattern.compile("[0-9]+\\.[0-9]+\\.([0-9]{1,5})(?:\\.(scsi-[A-Za-z0-9_.+-]+))?");
 
@@ -52,18 +52,18 @@ public final class IscsiStorage implements ImageStorage {
     return host ? ofHost(definition, programs, DISKS) : ofQemu(definition, programs);
   }
 
-  /** Opened by QEMU itself. */
+  /** LUNs that QEMU opens directly. */
   static IscsiStorage ofQemu(StorageDefinition definition, ProgramRunner programs) {
     return new IscsiStorage(definition, new QemuInitiator(programs, IscsiTarget.of(definition)));
   }
 
-  /** Disks of the host. */
+  /** LUNs that are block devices of the host. */
   static IscsiStorage ofHost(StorageDefinition definition, ProgramRunner programs, Path disks) {
     return new IscsiStorage(
         definition, new HostInitiator(programs, IscsiTarget.of(definition), disks));
   }
 
-  /** Makes the host's disks appear from which volume groups are made. */
+  /** Logs in, so that the physical volumes of volume groups appear on the host. */
   public static void login(StorageDefinition definition, ProgramRunner programs)
       throws IOException {
     new HostInitiator(programs, IscsiTarget.of(definition), DISKS).login();
@@ -129,7 +129,7 @@ public final class IscsiStorage implements ImageStorage {
     String id = id(volume);
     return initiator
         .lun(number(volume))
-        // A server that numbers its disks anew must not put another one below a guest.
+        // If the server renumbers its LUNs, a guest must not get a different disk.
         .filter(lun -> id.isEmpty() || lun.id().isEmpty() || lun.id().equals(id))
         .map(lun -> new Volume(volume, DiskFormat.RAW, lun.size()));
   }
@@ -217,7 +217,7 @@ public final class IscsiStorage implements ImageStorage {
     return Optional.empty();
   }
 
-  /** Whatever the server has is given out. */
+  /** All capacity of the target counts as allocated. */
   @Override
   public Space space() throws IOException {
     long total = initiator.luns().values().stream().mapToLong(lun -> lun.size().bytes()).sum();

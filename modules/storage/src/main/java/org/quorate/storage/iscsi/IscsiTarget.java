@@ -6,9 +6,9 @@ import org.quorate.model.Quoted;
 import org.quorate.storage.StorageDefinition;
 
 /**
- * Whose LUNs a storage offers.
+ * The iSCSI target of a storage.
  *
- * @param portal an address, perhaps with a port
+ * @param portal an address with an optional port
  */
 record IscsiTarget(String portal, String name) {
   private static final String PORT = "3260";
@@ -39,7 +39,7 @@ record IscsiTarget(String portal, String name) {
     return portal.matches(".*[^:]:[0-9]{1,5}") ? portal : portal + ":" + PORT;
   }
 
-  /** A LUN as QEMU and its programs name it. */
+  /** A LUN's URL for QEMU and its tools. */
   String address(int lun) {
     return "iscsi://" + portal + "/" + name + "/" + lun;
   }

@@ -12,7 +12,7 @@ import org.quorate.storage.DiskSize;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.image.IscsiUrl;
 
-/** QEMU's own initiator, libiscsi: it needs nothing of the host's kernel. */
+/** QEMU's built-in initiator, libiscsi, which needs no kernel support. */
 final class QemuInitiator implements Initiator {
   private static final Pattern TARGET = Pattern.compile("Target:(\\S+)\\s+Portal:.*");
   private static final Pattern DISK = Pattern.compile("Lun:([0-9]+)\\s+Type:DIRECT_ACCESS\\b.*");

@@ -59,7 +59,7 @@ record Sessions(ProgramRunner programs, IscsiTarget target) {
         errors.add(portal + ": " + failed.getMessage());
       }
     }
-    if (!usable && listed("session").isEmpty()) { // another call may have been first
+    if (!usable && listed("session").isEmpty()) { // a concurrent call may have logged in first
       throw new IOException(
           "cannot log in to iSCSI target '" + target.name() + "': " + String.join("; ", errors));
     }
@@ -71,7 +71,7 @@ record Sessions(ProgramRunner programs, IscsiTarget target) {
   void rescan() {
     try {
       programs.run(List.of("iscsiadm", "-m", "node", "-T", target.name(), "--rescan"));
-    } catch (IOException failed) { // the disks that the host has still work
+    } catch (IOException failed) { // the host's existing disks still work
       LOG.warn("cannot rescan iSCSI target '{}': {}", target.name(), failed.getMessage());
     }
   }

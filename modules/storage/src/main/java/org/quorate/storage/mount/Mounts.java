@@ -22,7 +22,10 @@ public final class Mounts {
   private final Path secrets;
   private final Path run;
 
-  /** Where network file systems were needed since this process began, until they are released. */
+  /**
+   * The mount points of network file systems used since this process started, until they are
+   * released.
+   */
   private final Set<Path> used = ConcurrentHashMap.newKeySet();
 
   /**
@@ -38,7 +41,7 @@ public final class Mounts {
   }
 
   /**
-   * Returns when the storage's directory is there.
+   * Ensures that the storage's directory is available.
    *
    * @throws IOException when it cannot be mounted
    */
@@ -67,7 +70,7 @@ public final class Mounts {
     try {
       programs.run(argv);
     } catch (IOException failed) {
-      if (!isMounted(directory)) { // another call may have been first
+      if (!isMounted(directory)) { // a concurrent call may have mounted it first
         throw new IOException("storage '" + storage.id() + "': " + failed.getMessage(), failed);
       }
     }
@@ -82,10 +85,9 @@ public final class Mounts {
   }
 
   /**
-   * Unmounts what no storage of this node needs any more. One that is in use stays until a later
-   * call.
+   * Unmounts what no storage of this node needs any more. A busy mount stays until a later call.
    *
-   * @param needed the directories of those that it has
+   * @param needed the directories of the node's storages
    */
   public void release(List<Path> needed) {
     for (Path directory : used) {
@@ -118,7 +120,8 @@ public final class Mounts {
                 : "guest";
         String domain = storage.option("domain").map(name -> ",domain=" + name).orElse("");
         String version = storage.option("smbversion").map(v -> ",vers=" + v).orElse("");
-        // Such servers keep a writer from the bytes on which QEMU itself puts its image lock.
+        // Such servers enforce byte-range locks, which blocks writes to the bytes of QEMU's own
+        // image lock.
         String locks = ",nobrl";
         yield words(
             "cifs",

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The functions of libnfs that are used, as its versions 4 and 5 have them (nfsc/libnfs.h). */
+/** Bindings for the required functions of libnfs 4 and 5 (nfsc/libnfs.h). */
 final class Libnfs {
-  /** Debian 12's and 13's; later ones take the arguments of a read in another order. */
+  /** The versions in Debian 12 and 13; later ones change the argument order of reads. */
   private static final List<String> NAMES = List.of("libnfs.so.13", "libnfs.so.14");
 
   private static final Map<String, MethodHandle> FUNCTIONS = new ConcurrentHashMap<>();
@@ -37,9 +37,9 @@ final class Libnfs {
   }
 
   /**
-   * Calls one whose arguments are pointers, ints and longs.
+   * Calls a function whose arguments are pointers, ints and longs.
    *
-   * @param result what it returns; any for one that returns nothing
+   * @param result its return type; arbitrary for a void function
    */
   static Object call(String name, ValueLayout result, List<Object> arguments) {
     MethodHandle function =

@@ -26,7 +26,7 @@ final class NfsExport implements AutoCloseable {
   private static final int ENOTEMPTY = 39;
   private static final int O_EXCL = 0200;
 
-  /** Room for a struct nfs_stat_64 or statvfs, which are read as 64-bit words. */
+  /** Large enough for a struct nfs_stat_64 or statvfs, which are read as 64-bit words. */
   private static final int STRUCT_BYTES = 256;
 
   private static final int SIZE_WORD = 7;
@@ -36,7 +36,7 @@ final class NfsExport implements AutoCloseable {
   private final MemorySegment context =
       (MemorySegment) Libnfs.call("nfs_init_context", ADDRESS, List.of());
 
-  /** What is done with one. */
+  /** Work that uses a connection. */
   interface Work<T> {
     T run(NfsExport export) throws IOException;
   }
@@ -44,8 +44,8 @@ final class NfsExport implements AutoCloseable {
   private NfsExport() {}
 
   /**
-   * Connects, works and disconnects. That has a thread of the kernel's: a server that hangs would
-   * otherwise hold one of the few on which all virtual threads run.
+   * Connects, runs the work and disconnects, on a platform thread: a hung server would otherwise
+   * pin one of the few carriers of virtual threads.
    */
   static <T> T with(String server, String directory, Work<T> work) throws IOException {
     return Uninterruptible.get(
@@ -94,7 +94,7 @@ final class NfsExport implements AutoCloseable {
     };
   }
 
-  /** In their order, without hidden ones; none where there is no such directory. */
+  /** The sorted names, without hidden ones; empty if the directory does not exist. */
   List<String> names(String directory) throws IOException {
     MemorySegment out = arena.allocate(ADDRESS);
     try {
@@ -106,7 +106,7 @@ final class NfsExport implements AutoCloseable {
     List<String> names = new ArrayList<>();
     while (call("nfs_readdir", ADDRESS, open) instanceof MemorySegment entry
         && entry.address() != 0) {
-      // struct nfsdirent begins with the next one and its name.
+      // struct nfsdirent begins with the next pointer and the name.
       names.add(text(entry.reinterpret(2 * ADDRESS.byteSize()).getAtIndex(ADDRESS, 1)));
     }
     call("nfs_closedir", JAVA_INT, open);
@@ -119,7 +119,7 @@ final class NfsExport implements AutoCloseable {
     return stat.getAtIndex(JAVA_LONG, SIZE_WORD);
   }
 
-  /** At most so many of its first bytes. */
+  /** Reads up to this many bytes from the start of a file. */
   byte[] head(String file, long bytes) throws IOException {
     MemorySegment out = arena.allocate(ADDRESS);
     checked("nfs_open", "/" + file, 0, out);
@@ -133,9 +133,9 @@ final class NfsExport implements AutoCloseable {
   }
 
   /**
-   * Makes an empty file and the directories above it.
+   * Creates an empty file exclusively, with its parent directories.
    *
-   * @throws FileAlreadyExistsException for all but one of those who try
+   * @throws FileAlreadyExistsException for all but one of concurrent callers
    */
   void create(String file) throws IOException {
     for (int slash = file.indexOf('/'); slash > 0; slash = file.indexOf('/', slash + 1)) {
@@ -150,22 +150,22 @@ final class NfsExport implements AutoCloseable {
     checked("nfs_close", out.get(ADDRESS, 0));
   }
 
-  /** Replaces what has the new name. */
+  /** Replaces an existing file of the new name. */
   void rename(String from, String to) throws IOException {
     checked("nfs_rename", "/" + from, "/" + to);
   }
 
-  /** Removes a file if it is there, and its directory if that is empty then. */
+  /** Removes a file if it exists, and its directory if that becomes empty. */
   void remove(String file) throws IOException {
     try {
       checked("nfs_unlink", "/" + file);
     } catch (NoSuchFileException gone) {
-      // Its directory may be left.
+      // Its directory may still exist.
     }
     try {
       checked("nfs_rmdir", "/" + file.substring(0, file.lastIndexOf('/')));
     } catch (NoSuchFileException | DirectoryNotEmptyException stays) {
-      // Other disks need it.
+      // Other disks remain in it.
     }
   }
 

@@ -28,14 +28,15 @@ import org.quorate.storage.image.Image;
 import org.quorate.storage.image.ImageStorage;
 
 /**
- * The disks of an {@code nfs} storage that is not mounted: QEMU opens them itself. They are the
- * same files that other nodes have mounted, and a name is taken as there, by creating its file.
+ * The disks of an {@code nfs} storage that is not mounted, which QEMU opens directly. They are the
+ * same files that other nodes have mounted, and a name is reserved in the same way, by creating its
+ * file.
  */
 public final class NfsStorage implements ImageStorage {
-  /** Names tried when other nodes keep taking them first. */
+  /** The number of names to try when other nodes reserve them first. */
   private static final int ALLOCATE_ATTEMPTS = 100;
 
-  /** Both become part of a URL, in which other marks have a meaning. */
+  /** Both become part of a URL, in which other characters are reserved. */
   private static final Pattern PLACE = Pattern.compile("[\\w.-]+:/[\\w./+-]*");
 
   private final StorageId id;
@@ -53,7 +54,9 @@ public final class NfsStorage implements ImageStorage {
     }
   }
 
-  /** Whether this host's kernel has no NFS, built in or as a module, and libnfs can stand in. */
+  /**
+   * Whether the kernel lacks NFS support, built in or as a module, and libnfs is available instead.
+   */
   public static boolean isNeeded(StorageDefinition definition) throws IOException {
     return definition.type().equals("nfs")
         && !ReadLimit.DEFAULT.readString(Path.of("/proc/filesystems")).contains("\tnfs\n")
@@ -91,7 +94,7 @@ public final class NfsStorage implements ImageStorage {
     }
   }
 
-  /** Activation has checked the header; each further look would mount the export again. */
+  /** Activation has checked the header; each further check would mount the export again. */
   @Override
   public Image open(VolumeId volume) throws IOException {
     volume.requireDrive();
@@ -175,7 +178,7 @@ public final class NfsStorage implements ImageStorage {
         });
   }
 
-  /** Other nodes may have made some; whose they are is not read here, so each counts. */
+  /** Other nodes may have created clones. Their bases are not read here, so every clone counts. */
   @Override
   public List<Volume> clones(VolumeId base) throws IOException {
     List<Volume> all = list();

@@ -31,16 +31,18 @@ final class ClusterLock implements BlockStorage.Exclusion {
 
   /**
    * @param patience how long to wait for another holder
-   * @param renewal the time between two renewals
-   * @param validity how long after a renewal the lock is surely still this node's
+   * @param renewal the interval between renewals
+   * @param validity how long after a renewal this node is guaranteed to hold the lock
    */
   record Timing(Duration patience, Duration renewal, Duration validity) {
-    /** /etc/pve frees a lock after 120 s: waiting outlasts that, and validity ends before. */
+    /**
+     * /etc/pve frees a lock after 120 s; the wait is longer than that, and the validity shorter.
+     */
     static final Timing USUAL =
         new Timing(Duration.ofSeconds(150), Duration.ofSeconds(10), Duration.ofSeconds(110));
   }
 
-  /** Sorted, so that two nodes never wait for each other. */
+  /** Sorted, so that two nodes cannot deadlock. */
   private final List<Path> directories;
 
   private final Timing timing;
@@ -71,7 +73,7 @@ final class ClusterLock implements BlockStorage.Exclusion {
         Timing.USUAL);
   }
 
-  /** For a storage that only this node has. */
+  /** For a local storage. */
   static final class Alone implements BlockStorage.Exclusion {
     private static final Object TURN = new Object();
 
@@ -130,7 +132,7 @@ final class ClusterLock implements BlockStorage.Exclusion {
     try {
       Files.setLastModifiedTime(directory, UNLOCK);
     } catch (IOException stillHeld) {
-      // Its holder refreshed it in the last two minutes, or gave it back just now.
+      // Its holder refreshed it in the last two minutes, or has just released it.
     }
   }
 

@@ -14,44 +14,46 @@ import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
 
 /**
- * How full storages are. Each is asked by a thread of its own, so that one that hangs holds up
- * neither the others nor who asks: it counts as not there until it answers.
+ * Polls the usage of storages. Each is queried in its own thread, so a hung storage blocks neither
+ * the others nor the caller; it counts as unavailable until it responds.
  */
 public final class StorageCapacities {
-  /** Local storages answer at once, a network's within this. */
+  /** Local storages respond immediately, network storages within this time. */
   private static final Duration PATIENCE = Duration.ofMillis(500);
 
-  /** What was heard so long ago is asked again. */
+  /** A result older than this is refreshed. */
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** The same where asking is dear, as Ceph's client is, which starts a Python. */
+  /**
+   * The upper limit of that age for expensive queries, such as Ceph's client, which starts Python.
+   */
   private static final long FRESH_MAX_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-  /** Of this many parts of the time, asking takes one at most. */
+  /** Querying a storage takes at most 1/SHARE of the time. */
   private static final long SHARE = 50;
 
-  /** Asks a storage. */
+  /** Queries a storage. */
   public interface Source {
     public Storage.Space of(StorageDefinition storage) throws IOException;
   }
 
-  /** A storage that answers slowly is as full as it was so long. */
+  /** How long the last result of a slow storage stays valid. */
   private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /**
-   * A question to a storage.
+   * A query of a storage.
    *
-   * @param known what it answered last, {@code heard} then
+   * @param known its last result, received at {@code heard}
    */
   private record Reading(
       CompletableFuture<Storage.Space> space, long begun, Storage.Space known, long heard) {}
 
   private final Source source;
 
-  /** When each storage was last there, or first asked; set by the threads that ask. */
+  /** When each storage was last available, or first queried; set by the query threads. */
   private final Map<StorageId, Long> seen = new ConcurrentHashMap<>();
 
-  /** How long each storage's last answer took; set by the threads that ask. */
+  /** The duration of each storage's last query; set by the query threads. */
   private final Map<StorageId, Long> tookNanos = new ConcurrentHashMap<>();
 
   private final Map<StorageId, Reading> readings = new ConcurrentHashMap<>();
@@ -87,7 +89,7 @@ public final class StorageCapacities {
     return Math.clamp(SHARE * tookNanos.getOrDefault(storage, 0L), FRESH_NANOS, FRESH_MAX_NANOS);
   }
 
-  /** For how long a storage that is not there has been away. */
+  /** How long an unavailable storage has been unavailable. */
   public Duration absence(StorageId storage) {
     long now = System.nanoTime();
     return Duration.ofNanos(now - seen.getOrDefault(storage, now));

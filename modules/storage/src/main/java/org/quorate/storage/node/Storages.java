@@ -43,8 +43,8 @@ import org.quorate.storage.usage.VolumeUsage;
 
 /**
  * The storages as this node sees them. storage.cfg is read at every call, so that a change made on
- * any node counts at once. Throws {@link InvalidInput} when a storage is unknown, disabled, not for
- * this node or of a type that cannot be used.
+ * any node takes effect immediately. Throws {@link InvalidInput} when a storage is unknown,
+ * disabled, restricted to other nodes or of an unsupported type.
  *
  * <p>Every method that frees or renames a volume passes {@link VolumeGuard}.
  */
@@ -56,7 +56,9 @@ public final class Storages {
   private final Mounts mounts;
   private final VolumeProbe probe = new VolumeProbe(this);
 
-  /** One operation asks for the configuration hundreds of times; it is parsed when it differs. */
+  /**
+   * One operation reads the configuration hundreds of times; it is parsed only when it has changed.
+   */
   private volatile @Nullable Parsed parsed;
 
   private record Parsed(ByteBuffer bytes, StorageConfig config) {}
@@ -75,7 +77,7 @@ public final class Storages {
             ProgramRunner.REAL, Path.of("/proc/self/mountinfo"), secrets, CephClient.DIRECTORY);
   }
 
-  /** What storage.cfg says now. */
+  /** The current content of storage.cfg. */
   public StorageConfig config() throws IOException {
     try {
       ByteBuffer bytes = ByteBuffer.wrap(ReadLimit.DEFAULT.readBytes(storageCfg));
@@ -90,7 +92,7 @@ public final class Storages {
     }
   }
 
-  /** Makes an empty disk for the guest under its next free name. */
+  /** Allocates an empty disk for the guest under its next free name. */
   public Volume allocate(StorageId storage, VmId vmid, DiskFormat format, DiskSize size)
       throws IOException, InterruptedException {
     requireImages(storage);
@@ -99,8 +101,8 @@ public final class Storages {
   }
 
   /**
-   * A storage picks a name that it does not have, but the guest may still name a missing volume so,
-   * such as one that stayed on a failed node. The new volume must not be taken for that one.
+   * A storage picks an unused name, but the guest may still reference a missing volume of that
+   * name, such as one left on a failed node. The new volume must not be mistaken for it.
    */
   private Volume withUnreferencedName(Volume made, VmId vmid, VolumeUsage named)
       throws IOException {
@@ -119,10 +121,10 @@ public final class Storages {
   }
 
   /**
-   * Makes an empty disk under a name of its own.
+   * Allocates an empty disk with the given name.
    *
-   * @param name as {@link org.quorate.storage.VolumeName} gives it
-   * @throws java.nio.file.FileAlreadyExistsException when there is one
+   * @param name as returned by {@link org.quorate.storage.VolumeName}
+   * @throws java.nio.file.FileAlreadyExistsException when the name exists
    */
   public Volume create(StorageId storage, VmId vmid, String name, DiskFormat format, DiskSize size)
       throws IOException, InterruptedException {
@@ -130,19 +132,19 @@ public final class Storages {
     return storage(storage).create(vmid, name, format, size);
   }
 
-  /** The guest's volume for cloud-init, made when there is none. */
+  /** The guest's cloud-init volume; created if missing. */
   public Volume seed(StorageId storage, VmId vmid, DiskFormat format, DiskSize size)
       throws IOException, InterruptedException {
     requireImages(storage);
     return storage(storage).seed(vmid, format, size);
   }
 
-  /** Checks of volumes that return although a storage hangs. */
+  /** Volume checks that return even if a storage hangs. */
   public VolumeProbe probe() {
     return probe;
   }
 
-  /** Where the volume lies; it need not exist. */
+  /** The volume's path; the volume need not exist. */
   public Path path(VolumeId volume) throws IOException {
     return storage(volume.storage()).path(volume);
   }
@@ -157,13 +159,13 @@ public final class Storages {
     return storage(volume.storage()).image(volume);
   }
 
-  /** Activates a volume, and tells how QEMU is to open it. */
+  /** Activates a volume and returns how QEMU is to open it. */
   public Image open(VolumeId volume) throws IOException {
     volume.requireDrive();
     return storage(volume.storage()).open(volume);
   }
 
-  /** The volume as it is; empty when there is none. */
+  /** Looks up the volume; empty if it does not exist. */
   public Optional<Volume> find(VolumeId volume) throws IOException {
     return storage(volume.storage()).find(volume);
   }
@@ -178,9 +180,9 @@ public final class Storages {
   }
 
   /**
-   * Removes the volume; one that is gone already is fine.
+   * Removes the volume; succeeds if it no longer exists.
    *
-   * @throws InvalidInput when a guest uses it under any name, or its storage is not for disks
+   * @throws InvalidInput when a guest uses it under any name, or its storage does not allow disks
    */
   public void free(VolumeId volume) throws IOException {
     free(volume, VolumeGuard.NO_EXEMPTION);
@@ -239,7 +241,7 @@ public final class Storages {
     guard().requireNoBaseOfStorage(volume);
   }
 
-  /** Who uses which volume, according to the guests' configurations as they are now. */
+  /** Which guest uses which volume, according to the current guest configurations. */
   public VolumeUsage usage() throws IOException {
     return usage(guest -> true);
   }
@@ -270,9 +272,9 @@ public final class Storages {
   }
 
   /**
-   * Why a volume has to stay, when linked clones were made from it.
+   * Why a volume cannot be removed while linked clones depend on it.
    *
-   * @return a sentence that names them; empty when there are none
+   * @return a message that names the clones; empty when there are none
    */
   public Optional<String> need(VolumeId volume) throws IOException {
     return guard().need(volume);
@@ -297,7 +299,7 @@ public final class Storages {
     storage(disk.storage()).deleteForeignReplicationSnapshots(disk);
   }
 
-  /** Whether disks there can be linked clones. */
+  /** Whether the storage supports linked clones. */
   public boolean links(StorageId storage) throws IOException {
     return storage(storage).links();
   }
@@ -330,7 +332,7 @@ public final class Storages {
     return storage(base.storage()).link(base, vmid);
   }
 
-  /** Gives a disk another name on its storage; one that has it already is fine. */
+  /** Renames a disk on its storage; succeeds if it already has the new name. */
   public Volume renamed(VolumeId from, VolumeId to) throws IOException {
     if (!from.storage().equals(to.storage())) {
       throw new InvalidInput("cannot rename '" + from + "' to '" + to + "'");
@@ -350,15 +352,15 @@ public final class Storages {
         : List.of();
   }
 
-  /** Whether this node has its directory, in which more than disks can lie. */
+  /** Whether the storage has a directory on this node, which can hold files other than disks. */
   public boolean hasFiles(StorageDefinition definition) throws IOException {
     return definition.isDirectory() && !NfsStorage.isNeeded(definition);
   }
 
   /**
-   * What the storage holds beside disks.
+   * The storage's files other than disks.
    *
-   * @throws InvalidInput when it can hold nothing else
+   * @throws InvalidInput when it supports only disks
    */
   public DirectoryFiles files(StorageId storage) throws IOException {
     StorageDefinition definition = definition(storage);
@@ -376,9 +378,9 @@ public final class Storages {
   }
 
   /**
-   * Makes a storage ready that storage.cfg does not name yet, as far as this node is concerned.
+   * Prepares a storage on this node before it is added to storage.cfg.
    *
-   * @throws IOException when it is not there
+   * @throws IOException when it is unavailable
    */
   public void prepare(StorageDefinition definition) throws IOException {
     if (definition.refusal(node).isPresent()) {
@@ -396,14 +398,17 @@ public final class Storages {
     }
   }
 
-  /** The format that a disk has there unless told otherwise: its own where disks are files. */
+  /** The default disk format of a storage; a file-based storage can configure it. */
   public DiskFormat format(StorageId storage, DiskFormat own) throws IOException {
     return config().storage(storage).filter(StorageDefinition::isDirectory).isPresent()
         ? own
         : DiskFormat.RAW;
   }
 
-  /** Unmounts those that were removed or disabled. Call only while storage.cfg is the cluster's. */
+  /**
+   * Unmounts removed and disabled storages. Call only while storage.cfg is in sync with the
+   * cluster.
+   */
   public void release() throws IOException {
     mounts.release(
         config().storages().stream()
@@ -506,7 +511,7 @@ public final class Storages {
     return storage(storage).allocatesZeroed();
   }
 
-  /** How full the storage is; nothing when it cannot be used on this node. */
+  /** The storage's capacity and usage; zero when it cannot be used on this node. */
   public Storage.Space space(StorageDefinition definition) throws IOException {
     return definition.refusal(node).isPresent() ? Storage.Space.NONE : storage(definition).space();
   }
@@ -536,7 +541,7 @@ public final class Storages {
     return BlockStorage.of(users, ProgramRunner.REAL, ClusterLock.of(locks, users));
   }
 
-  /** A volume group on an iSCSI server's disks is there when the node is logged in. */
+  /** A volume group on iSCSI LUNs is available only while the node is logged in. */
   private void requireBase(StorageDefinition definition) throws IOException {
     Optional<String> base = definition.option("base");
     if (base.isPresent()) {
@@ -554,9 +559,9 @@ public final class Storages {
   }
 
   /**
-   * The storage, which can be used on this node.
+   * The definition of a storage that is usable on this node.
    *
-   * @throws InvalidInput with the reason when it cannot
+   * @throws InvalidInput with the reason when it is not
    */
   public StorageDefinition definition(StorageId id) throws IOException {
     StorageConfig config = config();

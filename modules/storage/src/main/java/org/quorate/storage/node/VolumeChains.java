@@ -10,16 +10,17 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.directory.DirectoryStorage;
 
 /**
- * What may be done with the disks that Proxmox VE 9 makes under {@code snapshot-as-volume-chain}:
+ * The operations allowed on disks that Proxmox VE 9 creates with {@code snapshot-as-volume-chain}:
  * qcow2 images whose snapshots are their backing volumes. Guests run on them, and a full copy of a
- * stopped guest's disk makes an ordinary volume; what would damage or misread them is refused.
+ * stopped guest's disk yields an ordinary volume. Operations that would damage or misread them are
+ * refused.
  */
 public record VolumeChains(Storages storages) {
   /** How a chain is stored. */
   public enum Kind {
     /** qcow2 on a logical volume, whose size is not the disk's. */
     DEVICES,
-    /** A qcow2 file with snapshot files behind it. */
+    /** A qcow2 file whose backing files are snapshots. */
     FILES
   }
 

@@ -39,7 +39,7 @@ record VolumeGuard(Storages storages) {
     }
   }
 
-  /** A file that is only in a CD drive may go, as it may be ejected. */
+  /** A file that is only in a CD drive may be removed, just as it may be ejected. */
   void requireNoDisk(VolumeId file) throws IOException {
     Optional<Reference> user = storages.usage().first(file, Reference::isMedium);
     if (user.isPresent()) {

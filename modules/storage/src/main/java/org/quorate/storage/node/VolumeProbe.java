@@ -19,8 +19,9 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.process.BoundedQueries;
 
 /**
- * Tells whether volumes can be used on this node now, within a time limit even if their storage
- * hangs. It mounts and logs in as any use of a storage does, but activates and changes no volume.
+ * Checks whether volumes are usable on this node now, within a time limit even if their storage
+ * hangs. It mounts and logs in like any use of a storage, but neither activates nor changes a
+ * volume.
  */
 public final class VolumeProbe {
   /** What is needed of a volume. */
@@ -36,7 +37,10 @@ public final class VolumeProbe {
   /** What a probe found. */
   public enum State {
     USABLE,
-    /** The storage is undefined, disabled, not for this node, not mounted, read-only or silent. */
+    /**
+     * The storage is undefined, disabled, not for this node, not mounted, read-only or
+     * unresponsive.
+     */
     UNAVAILABLE,
     FULL,
     /** The storage is available and does not have the volume. */
@@ -55,7 +59,7 @@ public final class VolumeProbe {
 
   record Key(StorageDefinition storage, VolumeId volume, Access access) {}
 
-  /** What hangs as a whole: a storage that is redefined does not wait for its old place. */
+  /** The unit that hangs together. A redefined storage does not wait for its old location. */
   record Group(StorageDefinition storage) {
     @Override
     public String toString() {

@@ -7,6 +7,6 @@ import org.quorate.storage.VolumeId;
 /** Which guest's configuration names a volume. */
 @FunctionalInterface
 public interface VolumeUses {
-  /** Empty when nobody has it. */
+  /** Empty when no guest references it. */
   Optional<VmId> user(VolumeId volume);
 }

@@ -1,3 +1,3 @@
-/** The storages as one node sees them; the door of this module. */
+/** The storages as one node sees them; the entry point of this module. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.storage.node;

@@ -34,13 +34,13 @@ public final class BoundedQueries<K, V> {
   /** Longer than the interval of any poller, so that a late answer is still collected. */
   private static final Duration REUSE_MAX = Duration.ofSeconds(15);
 
-  /** Before the first new try of a hung group; longer than the limit of any caller. */
+  /** The delay before the first retry of a hung group; longer than the limit of any caller. */
   private static final Duration RETRY = Duration.ofSeconds(30);
 
   /** The interval grows with each abandoned query up to this many times {@link #RETRY}. */
   private static final int RETRY_FACTOR_MAX = 20;
 
-  /** The most threads that a group may leave blocked: more than three days of tries. */
+  /** The most threads that a group may leave blocked: more than three days of retries. */
   private static final int ABANDONED_MAX = 512;
 
   private record Answer<V>(V value, long validUntilNanos) {}

@@ -13,11 +13,11 @@ import org.quorate.model.Quoted;
 import org.quorate.model.Secret;
 import org.quorate.storage.block.ProgramRunner;
 
-/** Asks the host and other machines, by the programs made for it. Each answer is a list of rows. */
+/** Scans the host and remote servers with their standard tools. Each result is a list of rows. */
 public final class Scan {
   private static final String HOST = "[A-Za-z0-9_][A-Za-z0-9_.:-]{0,252}";
 
-  /** What libiscsi writes before a target's name and its portal. */
+  /** The labels that libiscsi prints before a target's name and its portal. */
   private static final String TARGET = "Target:";
 
   private static final String PORTAL = "Portal:";
@@ -28,7 +28,7 @@ public final class Scan {
     this.programs = programs;
   }
 
-  /** A host's name or address, fit to be an argument. */
+  /** Validates a host name or address for use as an argument. */
   private static String host(String server) {
     if (!server.matches(HOST)) {
       throw new InvalidInput("'" + Quoted.of(server) + "' is not a valid host name or address");
@@ -56,7 +56,7 @@ public final class Scan {
     return String.valueOf(failed.getMessage()).startsWith("Cannot run program");
   }
 
-  /** The directories that an NFS server exports: {@code path}, and to whom as {@code options}. */
+  /** The exports of an NFS server: {@code path}, and the allowed clients as {@code options}. */
   public List<Map<String, Object>> nfs(String server) throws IOException {
     List<Map<String, Object>> rows = new ArrayList<>();
     run("nfs-common", List.of("showmount", "--no-headers", "--exports", host(server)))
@@ -68,7 +68,7 @@ public final class Scan {
     return rows;
   }
 
-  /** The targets that an iSCSI portal offers, asked by the host's initiator or by libiscsi. */
+  /** The targets of an iSCSI portal, discovered with the host's initiator or libiscsi. */
   public List<Map<String, Object>> iscsi(String portal) throws IOException {
     List<Map<String, Object>> rows = new ArrayList<>();
     List<String> host =
@@ -176,7 +176,7 @@ public final class Scan {
     return rows;
   }
 
-  /** The password goes by a file: everyone can read a program's arguments. */
+  /** The password is passed in a file, because process arguments are world-readable. */
   public List<Map<String, Object>> cifs(String server, String user, Secret password, String domain)
       throws IOException {
     Path file =

@@ -1,3 +1,3 @@
-/** What there is to make storages of: exports, shares, targets, volume groups. */
+/** Discovery of backing stores for storages: exports, shares, targets, volume groups. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.storage.scan;

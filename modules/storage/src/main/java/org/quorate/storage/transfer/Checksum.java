@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.quorate.model.Refused;
 
-/** What a file's content must add up to, as its publisher says. */
+/** The expected checksum of a file, as given by its publisher. */
 public final class Checksum {
   private static final Map<String, String> ALGORITHMS =
       Map.of(
@@ -47,12 +47,12 @@ public final class Checksum {
     }
   }
 
-  /** Passes on what it adds up. */
+  /** Wraps a stream and hashes the data written to it. */
   OutputStream adding(OutputStream to) {
     return wanted.isEmpty() ? to : new DigestOutputStream(to, digest);
   }
 
-  /** Refuses what does not add up. */
+  /** Throws if the checksum does not match. */
   void require() {
     if (!wanted.isEmpty()) {
       String found = HexFormat.of().formatHex(digest.digest());

@@ -23,7 +23,7 @@ public final class FileTransfers {
   private static final int CHUNK = 256 << 10;
   private static final int STEP = 10;
 
-  /** Left free for the others on the storage. */
+  /** Space left free for the storage's other users. */
   private static final long RESERVE = 64L << 20;
 
   /** Where a file is stored. */

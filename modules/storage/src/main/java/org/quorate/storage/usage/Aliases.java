@@ -19,14 +19,14 @@ import org.quorate.storage.ceph.CephClient;
 import org.quorate.storage.directory.DirectoryStorage;
 
 /**
- * Tells whether two names lead to the same data on this node. Disabled storages count: their guests
- * still need their volumes.
+ * Checks whether two names refer to the same data on this node. Disabled storages are included,
+ * since their guests still need their volumes.
  */
 public final class Aliases {
   private final StorageConfig config;
   private final Host host;
 
-  /** What has to be asked of the node. */
+  /** The host operations that the check needs. */
   public interface Host {
     /** Mounts the storage if this node can use it. */
     void mount(StorageDefinition storage) throws IOException;
@@ -57,7 +57,7 @@ public final class Aliases {
       return sameName && samePool(storage, otherStorage);
     }
     if (isMount(otherStorage) && !storage.equals(otherStorage)) {
-      // An unreachable server blocks every access, so it is asked only about a likely alias.
+      // An unreachable server blocks every access, so it is queried only for a likely alias.
       if (!sameName) {
         return false;
       }

@@ -11,8 +11,8 @@ import org.quorate.model.tree.Tree;
 import org.quorate.storage.VolumeId;
 
 /**
- * Who allocated a disk before its guest was created, as Packer does. A pool's user may take a VMID
- * with such disks of his own, but not one whose disks an earlier guest left.
+ * Records who allocated a disk before its guest was created, as Packer does. A pool user may take a
+ * VMID that has such disks of their own, but not one with disks orphaned by an earlier guest.
  */
 public record PreallocatedDisks(Tree tree, FileLock lock) {
   /** Lines of {@code VMID VOLUME USER}, oldest first. */

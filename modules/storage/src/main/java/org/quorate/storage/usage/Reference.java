@@ -15,7 +15,7 @@ import org.quorate.storage.VolumeId;
  */
 public record Reference(
     VmId guest, NodeName node, String section, String key, String target, boolean cdrom) {
-  /** Whether it is a CD, or a file in {@code args}, of which it is not known what it is. */
+  /** Whether it is a CD, or a file of unknown purpose in {@code args}. */
   public boolean isMedium() {
     return cdrom || key.equals("cdrom") || key.equals("args");
   }

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 
-/** Tells whether two paths lead to one file, through symbolic links and mounts. */
+/** Checks whether two paths refer to the same file, through symbolic links and mounts. */
 final class SameFile {
   private SameFile() {}
 

@@ -14,7 +14,7 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
 
 /**
- * One reading of all guest configurations, which tells who uses a volume of this node. A guest of
+ * A snapshot of all guest configurations, which shows who uses a volume of this node. A guest of
  * another node counts when the volume, or the name that the guest has for it, is on a shared
  * storage; otherwise that name means the other node's own volume, and this one is at most a
  * replica.

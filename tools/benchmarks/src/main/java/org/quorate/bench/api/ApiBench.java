@@ -10,12 +10,12 @@ import org.quorate.bench.clusterfs.Machine;
 import org.quorate.bench.node.ApiProgram;
 import org.quorate.bench.node.Measure;
 
-/** Measures the API's requests beside a server that only sends the same bytes. */
+/** Compares API requests with a bare server that only sends the same bytes. */
 public final class ApiBench {
   private static final int SMALL = 1_000;
   private static final int LARGE = 10_000;
 
-  /** A read may take this many times what the bare server takes. */
+  /** A read may take this many times as long as on the bare server. */
   private static final double FACTOR = 2;
 
   /** Requests that are refused at the same time; the server takes 1,000 connections. */
@@ -88,7 +88,7 @@ public final class ApiBench {
     }
   }
 
-  /** The processor's time tells more than the clock on a machine that others use. */
+  /** On a shared machine, CPU time is more meaningful than wall time. */
   private void compare(String name, Measure real, List<Measure> all) {
     Measure bare = of(ApiProgram.BARE + real.what(), real, all);
     double time = of(ApiProgram.PROCESSOR + real.what(), real, all).p50Nanos() / 1e3;

@@ -21,12 +21,15 @@ import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Waiting;
 import org.quorate.lab.report.LabFailure;
 
-/** One node with {@code quorate-clusterfs}, {@code quorate-api} and many guests on paper. */
+/**
+ * One node with {@code quorate-clusterfs}, {@code quorate-api} and many guests that exist only as
+ * configurations.
+ */
 final class ApiNode implements AutoCloseable {
   static final int PORT = 8006;
   static final int BARE_PORT = 8007;
 
-  /** The guests are spread like this over nodes of which one runs. */
+  /** Guests per node; only one of the nodes runs. */
   private static final int GUESTS_OF_A_NODE = 200;
 
   private static final Duration LIMIT = Duration.ofSeconds(90);
@@ -54,7 +57,7 @@ final class ApiNode implements AutoCloseable {
     secrets = user();
   }
 
-  /** The node and its log are removed when this fails, so the log's end is told. */
+  /** A failure removes the node and its log, so the error includes the end of the log. */
   private void awaitPort() {
     try {
       new Waiting("quorate-api to listen", "the output below", LIMIT)
@@ -107,7 +110,7 @@ final class ApiNode implements AutoCloseable {
     }
   }
 
-  /** A user who may do everything, with a password and an API token. */
+  /** A user with all privileges, a password and an API token. */
   private Map<String, String> user() {
     byte[] random = new byte[16];
     new SecureRandom().nextBytes(random);
@@ -155,7 +158,7 @@ final class ApiNode implements AutoCloseable {
     return daemon.pid();
   }
 
-  /** How many threads of the kernel the daemon has. */
+  /** The number of the daemon's kernel threads. */
   int threads() throws IOException {
     return Files.readString(Path.of("/proc", Long.toString(daemon.pid()), "status"))
         .lines()

@@ -1,4 +1,4 @@
-/** {@code ./bench api}: what clients of the REST API get in a second. */
+/** {@code ./bench api}: the throughput of the REST API. */
 @NullMarked
 package org.quorate.bench.api;
 

@@ -3,7 +3,7 @@ package org.quorate.bench.clusterfs;
 import java.util.Locale;
 import org.quorate.bench.node.Measure;
 
-/** What Quorate wants to reach, and whether it did; a report, never a test's assertion. */
+/** A performance target and whether it was met; reported, but never asserted by a test. */
 record Aim(String text, boolean reached) {
   private static final double CREATE_MANY = 2000;
   private static final double REPLACE_MANY = 1500;

@@ -4,7 +4,7 @@ package org.quorate.bench.clusterfs;
 final class Changes {
   private Changes() {}
 
-  /** 0 for what changes nothing. */
+  /** 0 for a read-only operation. */
   static int of(String operation) {
     return switch (operation) {
       case "create", "overwrite" -> 2;

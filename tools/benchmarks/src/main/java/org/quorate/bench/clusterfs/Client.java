@@ -11,11 +11,11 @@ import org.quorate.bench.node.NodeProgram;
 import org.quorate.lab.bare.BareNode;
 import org.quorate.lab.report.LabFailure;
 
-/** Runs a program that measures in a node, and reads what it measured. */
+/** Runs a measuring program in a node, and reads its results. */
 public final class Client {
   /** A program that measures in a node. */
   public record Running(Process process, String what) {
-    /** Returns when it has begun to watch. */
+    /** Returns when it has started to measure. */
     public void awaitReady() {
       BufferedReader out = process.inputReader(); // the same one each time
       List<String> other = new ArrayList<>();
@@ -34,7 +34,7 @@ public final class Client {
       }
     }
 
-    /** Waits for its end. */
+    /** Waits for it to exit. */
     public List<Measure> result() {
       try (BufferedReader out = process.inputReader()) {
         List<Measure> measures = new ArrayList<>();
@@ -70,9 +70,9 @@ public final class Client {
   }
 
   /**
-   * Any other.
+   * Starts any other program.
    *
-   * @param arguments the first says what it is about
+   * @param arguments the first names the measurement
    * @param secrets for its environment, which other users cannot read
    */
   public static Running start(

@@ -22,7 +22,7 @@ public final class ClusterFsBench {
   private final Set<Part> parts;
   private final Report report;
 
-  /** What can be measured alone. */
+  /** The parts that can be measured separately. */
   public enum Part {
     operations,
     joining,

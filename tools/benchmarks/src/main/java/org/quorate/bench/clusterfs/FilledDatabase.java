@@ -25,7 +25,7 @@ public final class FilledDatabase implements AutoCloseable {
   private final Map<String, Long> directories = new HashMap<>(Map.of("", 0L));
   private long inode = 1;
 
-  /** Begins {@code config.db} in that directory of the node. */
+  /** Creates {@code config.db} in that directory of the node. */
   public FilledDatabase(Path directory) throws IOException {
     Files.createDirectories(directory);
     store = new SqliteStore(directory.resolve("config.db"), SqliteStore.Durability.NORMAL);

@@ -9,7 +9,7 @@ import org.quorate.lab.bare.BareNode;
 import org.quorate.lab.process.Waiting;
 import org.quorate.lab.report.LabFailure;
 
-/** A node with nothing joins two that hold many files. */
+/** An empty node joins two nodes that hold many files. */
 final class Joining {
   private static final double SECONDS_MAX = 3;
   private static final Duration LIMIT = Duration.ofSeconds(120);

@@ -7,16 +7,16 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * The machine the figures are of, and how busy it was.
+ * The machine on which the results were measured, and its load.
  *
- * @param cpu its processor's name
- * @param cores how many it has
+ * @param cpu the processor model
+ * @param cores the number of cores
  * @param memoryGib rounded
  * @param kernel the kernel's release
  * @param java the runtime's version
  */
 public record Machine(String cpu, int cores, long memoryGib, String kernel, String java) {
-  /** A load above this share of the cores before a run means that others work too. */
+  /** A load per core above this before a run indicates other workloads. */
   private static final double QUIET_LOAD_PER_CORE = 0.5;
 
   /** This machine. */
@@ -53,7 +53,7 @@ public record Machine(String cpu, int cores, long memoryGib, String kernel, Stri
     return Double.parseDouble(text("/proc/loadavg").split(" ", 2)[0]);
   }
 
-  /** What to say above a run's figures. */
+  /** The text printed before a run's results. */
   public String before(double load) {
     String quietness =
         load <= cores * QUIET_LOAD_PER_CORE
@@ -63,7 +63,7 @@ public record Machine(String cpu, int cores, long memoryGib, String kernel, Stri
         Locale.ROOT, "%s%nload average before: %.2f (%s)", description(), load, quietness);
   }
 
-  /** What to say below them. */
+  /** The text printed after a run's results. */
   public static String after(double load) {
     return String.format(
         Locale.ROOT, "load average after: %.2f (this run's own work included)", load);

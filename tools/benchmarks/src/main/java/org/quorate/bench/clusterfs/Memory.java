@@ -4,15 +4,15 @@ import java.time.Duration;
 import org.quorate.lab.bare.BareNode;
 import org.quorate.lab.process.Waiting;
 
-/** Resident memory of a node's daemon, whose aim does not count the files themselves. */
+/** The resident memory of a node's daemon; the target excludes the files themselves. */
 final class Memory {
   private static final double MIB = 1 << 20;
   private static final double LIMIT_MIB = 150;
 
-  /** The files may make the heap grow by this factor of themselves. */
+  /** The heap may grow by this multiple of the files' size. */
   private static final double GROWTH_MAX = 2;
 
-  /** Within this the daemon gives back what loading and synchronising needed. */
+  /** Within this time the daemon releases the memory used for loading and synchronising. */
   private static final Duration REST = Duration.ofSeconds(6);
 
   private Memory() {}

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What pmxcfs (git 7091d92, 9.1.6) did in another run, on another day, with a client in C. Three
+ * Reference results of pmxcfs (git 7091d92, 9.1.6), measured separately with a client in C. Three
  * nodes in namespaces of one machine with 2 cores, 1 kB files, token timeout 3650 ms; that machine
- * was shared and busy, so each figure is good to 30 %. The better of its two rounds stands here.
+ * was shared and busy, so each result is accurate to 30 %. These are from the better of two rounds.
  *
  * @param what the operation
  * @param writers how many threads
- * @param perSecond operations a second
+ * @param perSecond operations per second
  * @param p50Micros microseconds
  * @param p99Micros microseconds
  */

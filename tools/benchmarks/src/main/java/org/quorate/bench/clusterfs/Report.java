@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.bench.node.Measure;
 import tools.jackson.databind.ObjectMapper;
 
-/** Prints each figure as it comes, and keeps all of them for the end and for {@link #json}. */
+/**
+ * Prints each result as it arrives, and keeps all of them for the summary and for {@link #json}.
+ */
 public final class Report {
   private static final String ROW = "%-10s %2d  %9s  %9s %9s %9s   %9s %9s  %8s %8s   %s%n";
   private static final String HEADS = "%-10s %2s  %9s  %9s %9s %9s   %9s %9s  %8s %8s   %s%n";
@@ -68,7 +70,10 @@ public final class Report {
         "target");
   }
 
-  /** One operation, beside the reference and as a share of the limits for its messages. */
+  /**
+   * Prints one operation, compared with the reference and as a share of the limits for its
+   * messages.
+   */
   void operation(Measure m, List<Measure> limits) {
     Pmxcfs reference = Pmxcfs.of(m.what(), m.writers()).orElseThrow();
     Aim aim = Aim.of(m, reference);
@@ -109,7 +114,7 @@ public final class Report {
     return "-";
   }
 
-  /** A single value with an aim, or none. */
+  /** Prints a single value with an optional target. */
   void value(String what, double value, String unit, @Nullable Aim aim) {
     say("  %-58s %9.2f %-4s %s", what, value, unit, aim == null ? "" : aim.verdict());
     Map<String, Object> figure = new LinkedHashMap<>();
@@ -153,7 +158,7 @@ public final class Report {
     return String.format(Locale.ROOT, "%.0f", value);
   }
 
-  /** All figures with the machine they are of. */
+  /** All results, with the machine on which they were measured. */
   public String json() {
     Map<String, Object> all = new LinkedHashMap<>();
     all.put("time", Instant.now().toString());

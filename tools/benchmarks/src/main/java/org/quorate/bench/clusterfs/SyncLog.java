@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.util.List;
 
-/** The daemon's own word on how long a sync round took, by the times in its log. */
+/** Reads the duration of a sync round from the timestamps in the daemon's log. */
 final class SyncLog {
   private static final String GROUP = "pve_dcdb_v1: ";
   private static final String SYNCED = "-> SYNCED";
@@ -24,7 +24,7 @@ final class SyncLog {
     }
   }
 
-  /** From the group's first change of mode before it is in sync, to that; 0 without a round. */
+  /** The time from the group's first mode change until it is in sync; 0 without a round. */
   static double secondsOfLastRound(List<String> lines) {
     List<String> modes = lines.stream().filter(line -> line.contains(GROUP)).toList();
     String begin = "";

@@ -1,4 +1,6 @@
-/** The cluster file system on three real nodes, beside references, limits and aims. */
+/**
+ * Benchmarks the cluster file system on three real nodes against references, limits and targets.
+ */
 @NullMarked
 package org.quorate.bench.clusterfs;
 

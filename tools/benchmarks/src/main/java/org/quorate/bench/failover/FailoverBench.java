@@ -23,11 +23,11 @@ import org.quorate.lab.report.Progress;
 import org.quorate.lab.setup.BringUp;
 import org.quorate.lab.setup.Removal;
 
-/** Lets whichever node runs the guest fail, again and again, in a lab of its own. */
+/** Repeatedly fails the node that runs the guest, in a dedicated lab. */
 public final class FailoverBench {
   private static final int NODES = 3;
 
-  /** Until a node that came back has nothing left to do of its start. */
+  /** The time for a returned node to finish its startup work. */
   private static final Duration CALM = Duration.ofSeconds(5);
 
   private final LabPaths paths;
@@ -38,7 +38,7 @@ public final class FailoverBench {
 
   /**
    * @param home the repository's root
-   * @param timelines whether each failover's own is printed
+   * @param timelines whether to print each failover's timeline
    */
   public FailoverBench(Path home, int runs, boolean timelines, Setting setting, PrintStream out) {
     this.setting = setting;

@@ -7,15 +7,15 @@ import java.util.function.ToLongFunction;
 import org.quorate.lab.demo.Recovery;
 
 /**
- * What one guest's absence consisted of, in milliseconds.
+ * The phases of one guest's downtime, in milliseconds.
  *
- * @param membershipMs from the fault until a survivor knew that the node was gone: Corosync's part
- * @param proofMs until the fence device had said that it is off, or its lease was over
- * @param startMs until the new QEMU was there
- * @param bootMs until the guest had written to its disk: its own part
+ * @param membershipMs from the fault until a survivor detected the node's loss: Corosync's part
+ * @param proofMs until the fence device reported off, or the node's lease expired
+ * @param startMs until the new QEMU had started
+ * @param bootMs until the guest had written to its disk: the guest's own part
  */
 record Phases(long membershipMs, long proofMs, long startMs, long bootMs) {
-  /** A column of the table, with the time that is aimed at. */
+  /** A column of the table, with its target time. */
   private record Column(String name, ToLongFunction<Phases> value, String aim) {}
 
   private static List<Column> columns(Setting setting) {

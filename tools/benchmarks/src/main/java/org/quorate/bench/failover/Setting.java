@@ -1,10 +1,10 @@
 package org.quorate.bench.failover;
 
 /**
- * How the cluster is set up whose nodes fail, and how they do.
+ * The cluster's configuration, and how its nodes fail.
  *
- * @param tokenMs Corosync's token, without a coefficient; 0 for what a new cluster has
- * @param fenceDevices without them a lost node's lease is waited for
+ * @param tokenMs Corosync's token timeout, without a coefficient; 0 for a new cluster's default
+ * @param fenceDevices without them, failover waits for the lost node's lease to expire
  */
 public record Setting(int tokenMs, boolean fenceDevices, Scenario scenario) {
   private boolean byLease() {

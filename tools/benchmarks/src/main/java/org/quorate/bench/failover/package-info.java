@@ -1,4 +1,4 @@
-/** How long a guest is away when its node loses power, phase by phase. */
+/** Measures a guest's downtime, phase by phase, when its node loses power. */
 @NullMarked
 package org.quorate.bench.failover;
 

@@ -4,7 +4,7 @@ package org.quorate.bench.ha;
 enum Case {
   /** Nothing happens; every service has a new result, as in every round of a working cluster. */
   STEADY("steady state"),
-  /** A node has been away for a minute: it is fenced, and all its services get other nodes. */
+  /** A node has been offline for a minute: it is fenced, and all its services fail over. */
   FAILURE("a node fails");
 
   private final String text;

@@ -90,7 +90,7 @@ final class Fleet {
     return configs;
   }
 
-  /** What every LRM says: each service of its node was looked after. */
+  /** The status of every LRM, with a result for each service of its node. */
   Map<NodeName, LrmStatus> lrmStatuses(ManagerStatus status) {
     Map<NodeName, Map<String, JobResult>> results = new HashMap<>();
     status
@@ -115,9 +115,9 @@ final class Fleet {
   }
 
   /**
-   * All the CRM reads for a round.
+   * The CRM's complete input for a round.
    *
-   * @param away nodes that are not there
+   * @param away the offline nodes
    */
   CrmReading reading(
       long nowMs,

@@ -20,7 +20,7 @@ public final class HaBench {
           new Size(50, 25_000),
           new Size(100, 50_000));
 
-  /** The memory a daemon with the largest cluster may take, in MiB. */
+  /** The memory target for a daemon with the largest cluster, in MiB. */
   private static final long MEMORY_AIM_MIB = 300;
 
   private static final long MIB = 1L << 20;
@@ -67,7 +67,10 @@ public final class HaBench {
     memory();
   }
 
-  /** A daemon has run for days when a node fails; what it compiles first is not measured. */
+  /**
+   * A daemon has run for days when a node fails, so JIT compilation is excluded from the
+   * measurement.
+   */
   private static void warmUp() {
     for (SchedulerMode mode : List.of(SchedulerMode.BASIC, SchedulerMode.STATIC)) {
       for (Case what : Case.values()) {

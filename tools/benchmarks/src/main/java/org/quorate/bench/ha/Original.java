@@ -5,14 +5,15 @@ import java.util.Optional;
 import org.quorate.ha.scheduling.SchedulerMode;
 
 /**
- * What Proxmox VE's HA manager (pve-ha-manager 5.2.0) took for the same rounds: the best of several
- * runs on another machine, on another day. A ratio to it tells the order of magnitude, no more.
+ * The times of Proxmox VE's HA manager (pve-ha-manager 5.2.0) for the same rounds: the best of
+ * several runs, measured separately on another machine. A ratio to them gives only the order of
+ * magnitude.
  */
 record Original(Size size, Case what, SchedulerMode mode, double milliseconds) {
   private static final Size SMALL = new Size(20, 2_000);
   private static final Size LARGE = new Size(50, 10_000);
 
-  /** How many times faster Quorate wants to be. */
+  /** The target speedup. */
   static final double AIM = 20;
 
   private static final List<Original> KNOWN =

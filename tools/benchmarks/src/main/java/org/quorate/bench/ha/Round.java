@@ -11,11 +11,11 @@ import org.quorate.ha.crm.CrmMemory;
 import org.quorate.ha.crm.CrmReading;
 import org.quorate.ha.status.ManagerStatus;
 
-/** Does rounds as the daemon does, with every lock free and no command waiting. */
+/** Runs rounds as the daemon does, with every lock free and no command waiting. */
 final class Round {
   private Round() {}
 
-  /** One round with all its questions. */
+  /** Runs one round, answering all its queries. */
   static Step.Done<CrmMemory, CrmCommand> run(CrmMemory memory, CrmReading reading) {
     return Step.untilDone(answers -> Crm.step(memory, reading, answers), Round::answer);
   }

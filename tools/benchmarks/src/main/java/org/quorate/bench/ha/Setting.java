@@ -16,14 +16,14 @@ import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 
-/** The moment before the round that is measured; the round itself changes nothing of it. */
+/** The state before the measured round, which the round does not modify. */
 final class Setting {
   private static final long ROUND_MS = 10_000;
 
-  /** Rounds until every service is started and has been looked after. */
+  /** Rounds until every service is started and has an LRM result. */
   private static final int SETTLING_ROUNDS = 3;
 
-  /** Longer than a node may be away before its services count as lost. */
+  /** Longer than a node may be offline before its services count as lost. */
   private static final long AWAY_MS = 70_000;
 
   private final Fleet fleet;
@@ -71,7 +71,7 @@ final class Setting {
     return fleet.reading(now, status, fleet.lrmStatuses(status), fleet.configs(), missing);
   }
 
-  /** Refuses to measure something else than it says. */
+  /** Verifies that the round is the case that it claims to measure. */
   private void check(Case what, Size size) {
     ManagerStatus after = decide();
     long started =
@@ -92,8 +92,8 @@ final class Setting {
   }
 
   /**
-   * With the nodes' statuses parsed from their texts and the own status written as text. What the
-   * daemon remembers, because it wrote it itself or nobody changed it, is compared and not parsed.
+   * Includes parsing the nodes' statuses and serializing the manager's own. Texts that the daemon
+   * has cached, because it wrote them or they are unchanged, are compared and not parsed.
    */
   int decideOnTexts() {
     Map<NodeName, LrmStatus> lrmStatuses = new TreeMap<>();

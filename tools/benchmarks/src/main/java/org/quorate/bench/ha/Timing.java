@@ -7,14 +7,13 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Repeated rounds, in milliseconds.
+ * The timing of repeated rounds, in milliseconds.
  *
- * @param processor what a round took of the processors on average, collecting garbage included
- * @param median the time that passed in the round in the middle; more than the former on a machine
- *     that others use
+ * @param processor the mean CPU time of a round, including garbage collection
+ * @param median the median wall time of a round; exceeds the CPU time on a shared machine
  */
 record Timing(double processor, double median) {
-  /** What the compiler needs before it is worth measuring. */
+  /** The warm-up time for the JIT compiler. */
   private static final long WARM_UP_NANOS = 1_500_000_000L;
 
   /** The kernel counts processor time in hundredths of a second. */
@@ -23,7 +22,7 @@ record Timing(double processor, double median) {
   private static final int WARM_UP_MIN = 5;
   private static final double NANOS_PER_MS = 1e6;
 
-  /** Something to be timed; its result is looked at, so that nobody optimizes it away. */
+  /** The work to time; its result is consumed, so that the compiler cannot eliminate it. */
   interface Work {
     Object run();
   }

@@ -21,7 +21,7 @@ import org.quorate.clusterfs.tree.Tree;
 import org.quorate.clusterfs.tree.TreeLoader;
 import org.quorate.clusterfs.wire.Index;
 
-/** What a sync round of 20,000 files of 2 kB costs in computing, without disk and network. */
+/** The CPU cost of a sync round of 20,000 files of 2 kB, without disk and network. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
@@ -59,7 +59,7 @@ public class TreeBenchmark {
     encoded = index.encode();
   }
 
-  /** A start: rows to tree. */
+  /** Builds the tree from rows, as at startup. */
   @Benchmark
   public Tree load() {
     return TreeLoader.load(rows);

@@ -21,8 +21,8 @@ import org.quorate.model.NodeName;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The least that a migration takes: the same QEMU on both nodes, told to send and then to quit, and
- * nobody who would notice if something failed. QEMU can encrypt what it sends.
+ * The baseline for a migration: the same QEMU on both nodes, commanded to send and then to quit,
+ * without any failure handling. QEMU can encrypt what it sends.
  */
 final class BareQemu implements Mover {
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -32,7 +32,10 @@ final class BareQemu implements Mover {
   private static final Duration POLL = Duration.ofMillis(1);
   private static final String FILES = "/run/bare";
 
-  /** A name of its own: a node removes the guest's when it notices that it ended. */
+  /**
+   * A separate name, because a node removes the guest's tap device when it notices the guest's
+   * exit.
+   */
   private static final String TAP = "bare0";
 
   private static final int PORT = 4444;
@@ -77,7 +80,7 @@ final class BareQemu implements Mover {
       run(node, List.of("ip", "tuntap", "add", TAP, "mode", "tap"));
       run(node, List.of("ip", "link", "set", TAP, "master", "vmbr0", "up"));
     }
-    // The disk went with the guest that it was made for.
+    // The disk was removed with the guest for which it was created.
     String disk =
         commandLine.stream()
             .filter(word -> word.contains("/mnt/shared/images/"))
@@ -159,7 +162,7 @@ final class BareQemu implements Mover {
     awaitEnd(from);
   }
 
-  /** Its file with the number goes when QEMU does. */
+  /** QEMU's pid file is removed when it exits. */
   private void awaitEnd(LabNode node) throws InterruptedException {
     Path file = Path.of(root(node) + FILES + "/" + Quorate.VMID + ".pid");
     long end = System.nanoTime() + LIMIT.toNanos();
@@ -168,7 +171,9 @@ final class BareQemu implements Mover {
     }
   }
 
-  /** Permits the same stand-still as Quorate does, or a guest that writes would never arrive. */
+  /**
+   * Permits the same downtime as Quorate does; otherwise a guest that writes would never converge.
+   */
   private static void await(QmpClient qmp) throws IOException, InterruptedException {
     int allowed = TERMS.downtimeMs();
     long end = System.nanoTime() + MOVE_LIMIT.toNanos();

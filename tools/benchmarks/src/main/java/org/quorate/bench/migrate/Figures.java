@@ -5,10 +5,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What one mover's migrations of one guest took; medians.
+ * The median results of one tool's migrations of one guest.
  *
- * @param totalMs from the command to its end
- * @param silenceMs for how long the network heard nothing of the guest
+ * @param totalMs from the command to its completion
+ * @param silenceMs the downtime observed on the network
  */
 record Figures(String mover, double totalMs, double silenceMs) {
   static Figures of(String mover, double[] totalsMs, double[] silencesMs) {
@@ -25,7 +25,7 @@ record Figures(String mover, double totalMs, double silenceMs) {
   /**
    * One row.
    *
-   * @param limit of this machine, to stand beside; empty where it could not be measured
+   * @param limit this machine's baseline, for comparison; empty if it could not be measured
    */
   String row(Optional<Figures> limit) {
     String own = String.format(Locale.ROOT, "  %-16s %7.0f ms", mover, totalMs);

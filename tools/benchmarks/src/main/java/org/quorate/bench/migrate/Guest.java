@@ -5,7 +5,7 @@ import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.plan.Network;
 
 /**
- * A guest that is moved: it sends a datagram every 10 ms and writes to its memory.
+ * A guest to migrate, which sends a datagram every 10 ms and dirties its memory.
  *
  * @param mebibytes of memory
  * @param writes megabytes that it writes to its memory each second
@@ -13,7 +13,7 @@ import org.quorate.lab.plan.Network;
 record Guest(int mebibytes, int writes) {
   private static final int HOST_ADDRESS = 201;
 
-  /** The same kernel and programs for everybody who runs it. */
+  /** The same kernel and programs for every tool that runs it. */
   String kernelLine() {
     return "%s console=ttyS0 quiet panic=1 hb.name=bench hb.ip=%s/24 hb.udp=%s:%d hb.memory=%d"
         .formatted(

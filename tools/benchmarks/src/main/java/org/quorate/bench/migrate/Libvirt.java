@@ -12,7 +12,7 @@ import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.Network;
 
-/** libvirt on both nodes, as unprotected and as little burdened as it can be. */
+/** libvirt on both nodes, with minimal security and overhead. */
 final class Libvirt implements Mover {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final String NAME = "bench";
@@ -50,7 +50,7 @@ final class Libvirt implements Mover {
       for (String directory : DIRECTORIES) {
         Files.createDirectories(disk.resolve(directory));
       }
-      // Its QEMU driver looks for this user even when it is told to take root.
+      // Its QEMU driver looks up this user even when configured to run as root.
       Files.writeString(disk.resolve("etc/passwd"), USER, StandardOpenOption.APPEND);
       Files.writeString(disk.resolve("etc/group"), GROUPS, StandardOpenOption.APPEND);
       Path etc = disk.resolve("etc/libvirt");
@@ -143,7 +143,7 @@ final class Libvirt implements Mover {
         "migrate",
         "--live",
         "--unsafe",
-        // A guest that writes faster than it is sent would never arrive.
+        // A guest that dirties memory faster than it is sent would never converge.
         "--auto-converge",
         "--timeout",
         "60",

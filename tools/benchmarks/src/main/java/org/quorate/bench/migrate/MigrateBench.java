@@ -21,14 +21,14 @@ import org.quorate.lab.report.Progress;
 import org.quorate.lab.setup.BringUp;
 import org.quorate.lab.setup.Removal;
 
-/** Moves guests to and fro between the two nodes of a lab of its own. */
+/** Migrates guests back and forth between the two nodes of a dedicated lab. */
 public final class MigrateBench {
   private static final Duration BOOT_LIMIT = Duration.ofMinutes(2);
 
-  /** A guest that was just moved speaks again before this has passed. */
+  /** A migrated guest sends again within this time. */
   private static final Duration AFTERWARDS = Duration.ofMillis(500);
 
-  /** Long enough for a guest to have written to all its memory that it writes to. */
+  /** Long enough for a guest to dirty its whole working set. */
   private static final Duration WARM = Duration.ofSeconds(2);
 
   private static final int LARGE = 1024;
@@ -48,7 +48,7 @@ public final class MigrateBench {
 
   /**
    * @param home the repository's root
-   * @param rounds how often each guest is moved
+   * @param rounds how often each guest is migrated
    * @param guests how many of the four
    */
   public MigrateBench(Path home, int rounds, int guests, PrintStream out) {

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.List;
 import org.quorate.lab.plan.LabNode;
 
-/** Somebody who can run a guest and move it to another node while it runs. */
+/** A tool that can run a guest and live-migrate it to another node. */
 interface Mover {
-  /** As it is called in the report. */
+  /** Its name in the report. */
   String name();
 
   void start(Guest guest, LabNode on) throws IOException, InterruptedException;
@@ -16,6 +16,6 @@ interface Mover {
 
   void end(LabNode on) throws IOException, InterruptedException;
 
-  /** Ends the guest wherever it is, after something failed. */
+  /** Stops the guest on whichever node it is, after a failure. */
   void giveUp(List<LabNode> nodes);
 }

@@ -6,7 +6,7 @@ import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.heartbeat.GuestImages;
 import org.quorate.lab.plan.LabNode;
 
-/** What an administrator types. */
+/** Migrates with the commands that an administrator uses. */
 final class Quorate implements Mover {
   static final String VMID = "100";
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -57,7 +57,7 @@ final class Quorate implements Mover {
     commandLine = List.of(words.split("\0"));
   }
 
-  /** How QEMU was called for the guest that was started last. */
+  /** QEMU's command line for the guest that was started last. */
   List<String> commandLine() {
     return commandLine;
   }

@@ -7,7 +7,7 @@ import java.net.InetSocketAddress;
 import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.plan.LabPlan;
 
-/** How long the network hears nothing of a guest that sends all the time. */
+/** Measures the gaps in the datagrams of a guest that sends continuously. */
 final class Silence implements AutoCloseable {
   static final int PORT = 9998;
   private static final int DATAGRAM_MAX = 256;
@@ -17,7 +17,7 @@ final class Silence implements AutoCloseable {
   /** When the last datagram came, by the monotonic clock; 0 before the first. */
   private long lastNanos;
 
-  /** The longest wait for one since {@link #begin}. */
+  /** The longest gap since {@link #begin}. */
   private long longestNanos;
 
   Silence() {
@@ -47,7 +47,7 @@ final class Silence implements AutoCloseable {
     lastNanos = nowNanos;
   }
 
-  /** Forgets what was before, the guest that spoke then included. */
+  /** Discards all earlier datagrams, including those of the previous guest. */
   synchronized void forget() {
     lastNanos = 0;
     longestNanos = 0;
@@ -57,12 +57,12 @@ final class Silence implements AutoCloseable {
     return lastNanos != 0;
   }
 
-  /** Counts from now on. */
+  /** Starts measuring. */
   synchronized void begin() {
     longestNanos = 0;
   }
 
-  /** The longest silence since then, one that lasts included. */
+  /** The longest gap since {@link #begin}, including an ongoing one. */
   synchronized double longestMs(long nowNanos) {
     return Math.max(longestNanos, nowNanos - lastNanos) / 1e6;
   }

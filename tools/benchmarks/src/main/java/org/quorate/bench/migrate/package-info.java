@@ -1,4 +1,4 @@
-/** Live migration between two nodes, beside a bare QEMU and libvirt in the same run. */
+/** Compares live migration between two nodes with bare QEMU and libvirt in the same run. */
 @NullMarked
 package org.quorate.bench.migrate;
 

@@ -14,13 +14,10 @@ import java.util.List;
  * Measure} a line and nothing else.
  */
 public final class ApiProgram {
-  /** What a measure of {@link BareServer} is called, before the path. */
+  /** The name prefix of a {@link BareServer} measure; the path follows. */
   public static final String BARE = "bare ";
 
-  /**
-   * What a measure is called, before the rest, whose times are the processor time that the server
-   * took for a request.
-   */
+  /** The name prefix of a measure whose times are the server's CPU time per request. */
   public static final String PROCESSOR = "processor ";
 
   /** The variables with an API token and with a user's password. */
@@ -37,11 +34,12 @@ public final class ApiProgram {
   private static final int MANY = 8;
 
   /**
-   * A daemon runs for months; after so many requests of each client both sides' code is compiled.
+   * A daemon runs for months; after this many requests per client, both sides' code is
+   * JIT-compiled.
    */
   private static final int WARM_UP_REQUESTS = 2_000;
 
-  /** Long answers and busy machines need not reach that. */
+  /** Limits the warm-up, since large responses and busy machines may not reach that count. */
   private static final Duration WARM_UP = Duration.ofSeconds(15);
 
   private ApiProgram() {}
@@ -64,7 +62,7 @@ public final class ApiProgram {
   }
 
   private record Server(String name, int port, long pid) {
-    /** All its threads' time so far. */
+    /** The total CPU time of all its threads so far. */
     long processorNanos() {
       return ProcessHandle.of(pid)
           .flatMap(process -> process.info().totalCpuDuration())
@@ -139,7 +137,7 @@ public final class ApiProgram {
         "PUT", "/nodes/localhost/qemu/" + guest + "/config", token(), "description=" + number);
   }
 
-  /** Many wait for their refusal; meanwhile others are served. */
+  /** Many clients wait for their delayed refusal while others are served. */
   private static void refusals(int port, int count, Duration duration)
       throws IOException, InterruptedException {
     byte[] version = HttpsConnection.request("GET", "/version", token(), "");
@@ -168,7 +166,7 @@ public final class ApiProgram {
     return "Authorization: PVEAPIToken=" + System.getenv(TOKEN) + "\r\n";
   }
 
-  @SuppressWarnings("SystemOut") // the one who started it reads this
+  @SuppressWarnings("SystemOut") // the parent process reads this
   private static void say(Measure measure) {
     System.out.println(measure.line());
   }
@@ -178,7 +176,7 @@ public final class ApiProgram {
     System.out.println(NodeProgram.READY);
   }
 
-  /** What to send the next time. */
+  /** Supplies the next request. */
   private interface Requests {
     byte[] get(int index);
   }

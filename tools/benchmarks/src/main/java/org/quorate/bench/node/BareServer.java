@@ -34,7 +34,7 @@ public final class BareServer {
   }
 
   /** Arguments: the port to listen on, the real server's port, the node's name. */
-  @SuppressWarnings("SystemOut") // the one who started it reads this
+  @SuppressWarnings("SystemOut") // the parent process reads this
   public static void main(String[] arguments) throws IOException {
     BareServer bare = new BareServer(Integer.parseInt(arguments[1]));
     NodeTls tls = NodeTls.load(new ClusterKeys(Path.of("/etc/pve")), new NodeName(arguments[2]));

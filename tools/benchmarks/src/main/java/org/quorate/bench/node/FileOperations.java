@@ -3,7 +3,9 @@ package org.quorate.bench.node;
 import java.util.Arrays;
 import org.quorate.lab.posix.FileCalls;
 
-/** What programs do with the files of /etc/pve, as few system calls as C would make. */
+/**
+ * Typical operations on the files of /etc/pve, with as few system calls as a C program would make.
+ */
 final class FileOperations {
   /** Each writer has this many files to write, overwrite, replace and read in turn. */
   static final int FILES = 100;
@@ -118,7 +120,7 @@ final class FileOperations {
     };
   }
 
-  /** The limit of the disk: the same bytes over the start of a file, then fdatasync. */
+  /** The disk's baseline: writes the same bytes over the start of a file, then calls fdatasync. */
   Load.Operation sync(int writer) {
     return new Calls() {
       private int fd = -1;

@@ -19,7 +19,7 @@ import org.quorate.corosync.cpg.SendOutcome;
 final class GroupEcho implements AutoCloseable {
   private static final GroupName GROUP = new GroupName("quorate_bench", false);
 
-  /** A membership change may hold a message up for long. */
+  /** A membership change may delay a message for a long time. */
   private static final long WAIT_LIMIT_S = 60;
 
   private final Cpg cpg;

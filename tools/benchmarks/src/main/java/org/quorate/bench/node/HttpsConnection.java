@@ -11,20 +11,20 @@ import java.util.Locale;
 import javax.net.ssl.SSLSocket;
 import org.quorate.model.tls.UnverifiedTls;
 
-/** A connection that stays open, with nothing between a request and its answer that costs. */
+/** A persistent connection with minimal overhead between request and response. */
 public final class HttpsConnection implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final String LENGTH = "content-length:";
 
   /**
-   * @param headers as they came, the status line not among them
+   * @param headers as received, without the status line
    */
   public record Reply(int status, List<String> headers, byte[] body) {}
 
   private final SSLSocket socket;
   private final InputStream in;
 
-  /** Connects to this port of the node itself, whose own certificate needs no proof there. */
+  /** Connects to this port of the local node, whose certificate needs no verification there. */
   public HttpsConnection(int port) throws IOException {
     socket = (SSLSocket) UnverifiedTls.context().getSocketFactory().createSocket("127.0.0.1", port);
     socket.setTcpNoDelay(true);
@@ -85,7 +85,7 @@ public final class HttpsConnection implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException ignored) {
-      // What was to be measured is measured.
+      // The measurement is already complete.
     }
   }
 }

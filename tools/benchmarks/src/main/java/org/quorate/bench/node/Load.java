@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.LongStream;
 
-/** Some threads that do one operation again and again for some time. */
+/** Threads that repeat one operation for some time. */
 final class Load {
-  /** One writer's operation; it is told how often it was done before. */
+  /** One writer's operation, which receives its iteration number. */
   interface Operation extends AutoCloseable {
     /** Does it once; false when it failed. */
     boolean run(int index);
 
-    /** How often it can be done at most. */
+    /** The maximum number of iterations. */
     default int limit() {
       return Integer.MAX_VALUE;
     }
 
-    /** What goes before each time and is not measured. */
+    /** Runs before each iteration and is not measured. */
     default void rest() {}
 
     @Override
@@ -31,8 +31,8 @@ final class Load {
   }
 
   /**
-   * @param measure what it gave
-   * @param done how often each writer's operation was done
+   * @param measure the measurement
+   * @param done the number of iterations of each writer
    */
   record Result(Measure measure, int[] done) {}
 

@@ -4,16 +4,16 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * What one measurement gave. Between processes it is one line of text.
+ * The result of one measurement, passed between processes as one line of text.
  *
  * @param what the operation's name, for example {@code create}
- * @param writers how many threads did it at once
+ * @param writers the number of concurrent threads
  * @param operations how many were done
  * @param failed how many failed; their times do not count
- * @param nanos how long all of it took
- * @param p50Nanos half of the operations took at most this long
- * @param p99Nanos 99 of 100 took at most this long
- * @param maxNanos the longest
+ * @param nanos the total duration
+ * @param p50Nanos the median latency
+ * @param p99Nanos the 99th percentile
+ * @param maxNanos the maximum latency
  */
 public record Measure(
     String what,
@@ -42,7 +42,7 @@ public record Measure(
         rank(sorted, 100));
   }
 
-  /** The smallest value that {@code percent} of all do not exceed; 0 of nothing. */
+  /** The nearest-rank percentile for {@code percent}; 0 if there are no values. */
   private static long rank(long[] sorted, int percent) {
     return sorted.length == 0 ? 0 : sorted[Math.max(0, (sorted.length * percent + 99) / 100 - 1)];
   }
@@ -66,7 +66,7 @@ public record Measure(
         Long.toString(maxNanos));
   }
 
-  /** Empty when the line says something else. */
+  /** Empty when the line is not a measure. */
   public static Optional<Measure> parse(String line) {
     String[] f = line.split("\t", -1);
     if (f.length != FIELDS || !f[0].equals(MARK)) {

@@ -15,19 +15,19 @@ public final class NodeProgram {
   /** 1 kB, as the reference's files. */
   static final int BYTES = 1000;
 
-  /** What a write of {@link #BYTES} is on the wire: header, path and content. */
+  /** The wire size of a write of {@link #BYTES}: header, path and content. */
   static final int MESSAGE_BYTES = BYTES + 80;
 
-  /** The tree has 256 Ki entries and slows down nobody, but a run must end. */
+  /** The tree allows 256 Ki entries without slowing down, but a run must end. */
   private static final int CREATE_MAX = 4000;
 
-  /** A daemon runs for months; its code is compiled after some thousand changes. */
+  /** A daemon runs for months; its code is JIT-compiled after a few thousand changes. */
   private static final Duration WARM_UP = Duration.ofSeconds(5);
 
   private static final List<Integer> WRITERS = List.of(1, 8);
   private static final int MANY = 8;
 
-  /** Printed when what is to be watched may happen. */
+  /** Printed when the program is ready for the event to be observed. */
   public static final String READY = "ready";
 
   private NodeProgram() {}
@@ -45,7 +45,7 @@ public final class NodeProgram {
     }
   }
 
-  @SuppressWarnings("SystemOut") // the one who started it reads this
+  @SuppressWarnings("SystemOut") // the parent process reads this
   private static void say(Measure measure) {
     System.out.println(measure.line());
   }
@@ -88,7 +88,7 @@ public final class NodeProgram {
     }
   }
 
-  /** What Corosync and the disk could do with the same bytes. */
+  /** Measures the baselines of Corosync and the disk with the same bytes. */
   private static void limits(String directory, Duration duration)
       throws CorosyncUnavailable, InterruptedException {
     FileOperations files = new FileOperations(directory, BYTES);

@@ -1,6 +1,6 @@
 package org.quorate.bench.node;
 
-/** An operation with a rest before each time: to see how long it waits, not how often it can go. */
+/** An operation with a pause before each iteration, to measure latency rather than throughput. */
 record Paced(Load.Operation operation) implements Load.Operation {
   private static final long REST_MILLIS = 5;
 

@@ -9,13 +9,13 @@ import java.util.Map;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.process.Program;
 
-/** A QEMU with one disk, steered by its monitor alone. */
+/** A QEMU with one disk, controlled only through its monitor. */
 final class BareQemu implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private final QmpClient qmp;
 
-  /** The disk's block node, another one after each move; changed by {@link #move}. */
+  /** The disk's block node; {@link #move} replaces it. */
   private String node = "disk0";
 
   private BareQemu(QmpClient qmp) {
@@ -82,7 +82,7 @@ final class BareQemu implements AutoCloseable {
     execute("blockdev-snapshot-internal-sync", Map.of("device", node, "name", name));
   }
 
-  /** What a person types at QEMU's monitor. */
+  /** Runs a human monitor command. */
   void monitor(String line) throws IOException, InterruptedException {
     execute("human-monitor-command", Map.of("command-line", line));
   }

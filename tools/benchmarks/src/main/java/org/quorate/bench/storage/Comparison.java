@@ -7,19 +7,19 @@ import java.util.Arrays;
  * The same work done twice: by Quorate, and by the programs that it uses, without anything else.
  */
 record Comparison(String what, Work quorate, Work bare) {
-  /** What may be added to the bare time, of which a tenth more is allowed besides. */
+  /** The allowed overhead, in addition to 10 % of the bare time. */
   private static final double ALLOWANCE_MS = 300;
 
   private static final double FACTOR = 1.1;
   private static final double NANOS = 1e6;
 
-  /** Something that takes time. */
+  /** The work to time. */
   interface Work {
     void run(int round) throws Exception;
   }
 
   /**
-   * Takes turns, so that what else happens on the machine meets both, and prints the medians.
+   * Alternates between both, so that other load affects them equally, and prints the medians.
    *
    * @return whether Quorate was fast enough
    */
@@ -28,9 +28,9 @@ record Comparison(String what, Work quorate, Work bare) {
   }
 
   /**
-   * The same for work that leaves something to the background, which must not slow the next one.
+   * The same for work with a background part, which must not slow the next measurement.
    *
-   * @param later what that is, for a line of its own
+   * @param later describes that part, for a separate line
    * @param rest waits for it
    */
   boolean measure(int rounds, PrintStream out, String later, Work rest) throws Exception {
@@ -38,7 +38,7 @@ record Comparison(String what, Work quorate, Work bare) {
     double[] ours = new double[rounds];
     double[] theirs = new double[rounds];
     for (int round = 0; round < rounds; round++) {
-      // What the first one left to the disk would slow the second.
+      // Pending writes of the first would slow the second.
       if (round % 2 == 0) {
         theirs[round] = time(bare, round);
       }

@@ -26,7 +26,10 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
-/** Guests' disks in two directories, as the daemon handles them, and the same by hand. */
+/**
+ * Compares the daemon's operations on guest disks in two directories with the same work done
+ * manually.
+ */
 public final class StorageBench {
   private static final VmId VM = new VmId(100);
   private static final VmId CLONE = new VmId(101);
@@ -91,7 +94,7 @@ public final class StorageBench {
   /**
    * Measures and prints everything.
    *
-   * @return whether all aims were reached
+   * @return whether all targets were met
    */
   public boolean run() throws Exception {
     out.println("Milliseconds, the median of " + rounds + " rounds; disks of " + SIZE_MIB + " MiB");
@@ -118,7 +121,7 @@ public final class StorageBench {
     return VolumeId.parse(guests.config(VM).get("virtio0").orElseThrow().split(",", 2)[0]);
   }
 
-  /** Nothing that could be left out or packed. */
+  /** Data that is neither sparse nor compressible. */
   private static void fill(Path disk) throws IOException {
     byte[] chunk = new byte[MIB];
     Random random = new Random(1);
@@ -181,7 +184,7 @@ public final class StorageBench {
         .measure(rounds, out);
   }
 
-  /** There and back in turn; as the rounds are odd, both disks end as qcow2. */
+  /** Moves back and forth; the number of rounds is odd, so both disks end as qcow2. */
   private boolean moves(BareQemu bare) throws Exception {
     Path packed = dir.resolve("bare.qcow2");
     return new Comparison(
@@ -255,7 +258,7 @@ public final class StorageBench {
     return "\"write -P " + (round + 1) + " " + round * CHANGED_MIB + "M " + CHANGED_MIB + "M\"";
   }
 
-  /** The replica takes the last copy in a moment after that is whole. */
+  /** The replica applies the last copy shortly after it is complete. */
   private void replicate() throws Exception {
     while (guests
         .replication()

@@ -1,3 +1,3 @@
-/** What is done with guests' disks, beside the same work by QEMU's programs alone. */
+/** Compares operations on guests' disks with the same work done by QEMU's tools alone. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.bench.storage;

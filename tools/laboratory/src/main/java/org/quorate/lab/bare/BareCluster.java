@@ -12,7 +12,10 @@ import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Waiting;
 import org.quorate.lab.report.LabFailure;
 
-/** Bare nodes that run. {@link #make} gives them without any daemon; {@link #start} starts all. */
+/**
+ * A running cluster of bare nodes. {@link #make} creates them without daemons; {@link #start}
+ * starts all daemons.
+ */
 public final class BareCluster implements AutoCloseable {
   private static final Duration NODE_LIMIT = Duration.ofSeconds(10);
   private static final Duration HEALTHY_LIMIT = Duration.ofSeconds(60);
@@ -36,7 +39,7 @@ public final class BareCluster implements AutoCloseable {
     }
   }
 
-  /** Makes the namespaces; a {@link LabFailure} when the machine does not let us. */
+  /** Creates the namespaces; throws a {@link LabFailure} when the machine does not permit that. */
   public static BareCluster make(BarePlan plan) {
     if (!Files.exists(plan.product().resolve("classpath"))) {
       throw new LabFailure("Quorate is not built: run bin/build-product first.");
@@ -97,14 +100,14 @@ public final class BareCluster implements AutoCloseable {
     return nodes.get(number - 1);
   }
 
-  /** The cables between them. */
+  /** The network between the nodes. */
   public BareNetwork network() {
     return network;
   }
 
   /** Starts Corosync and the daemon on every node, and returns when all are quorate. */
   public void start() {
-    // Delayed lines are ordinary processes. Real-time Corosyncs that occupy every processor while
+    // Delay lines are ordinary processes. Real-time Corosync processes that occupy every CPU while
     // they form a ring would starve the lines that they wait for.
     nodes.forEach(
         network.hasDelayedLines()
@@ -114,13 +117,13 @@ public final class BareCluster implements AutoCloseable {
     awaitHealthy();
   }
 
-  /** Returns when every node says that it is quorate with all nodes online. */
+  /** Returns when every node reports quorum with all nodes online. */
   public void awaitHealthy() {
     new Waiting("all nodes to be online", plan.directory().toString(), HEALTHY_LIMIT)
         .until(() -> nodes.stream().allMatch(node -> node.sees(plan.size())));
   }
 
-  /** Ends every process, namespace and mount, and removes the directory. */
+  /** Kills every process, and removes all namespaces, mounts and the directory. */
   @Override
   public void close() {
     nodes.forEach(BareNode::close);

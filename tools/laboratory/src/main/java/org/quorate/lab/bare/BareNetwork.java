@@ -11,11 +11,11 @@ import org.quorate.lab.process.Command;
 
 /** The network namespaces of bare nodes and the switch between them, whose ports can be cut. */
 public final class BareNetwork {
-  /** Which frames of a cut port are lost. */
+  /** Which frames of a cut port are dropped. */
   public enum Direction {
-    /** It hears the others, but nobody hears it. */
+    /** The node receives, but its own frames are dropped. */
     FROM_NODE,
-    /** The others hear it, but it hears nobody. */
+    /** The node sends, but frames to it are dropped. */
     TO_NODE,
     BOTH
   }
@@ -35,12 +35,15 @@ public final class BareNetwork {
    */
   private final String tag = "qb" + ProcessHandle.current().pid();
 
-  /** The namespaces that this object created; a name that was taken is another cluster's. */
+  /**
+   * The namespaces that this object created; a name that already existed belongs to another
+   * cluster.
+   */
   private final List<String> created = new ArrayList<>();
 
   private final int size;
   private final Map<Port, Direction> cuts = new TreeMap<>();
-  private final List<DelayedLine> lines = new ArrayList<>(); // between two sites, if there are
+  private final List<DelayedLine> lines = new ArrayList<>(); // between two sites, if there are any
 
   BareNetwork(int size) {
     this.size = size;
@@ -93,9 +96,9 @@ public final class BareNetwork {
   }
 
   /**
-   * From now on the nodes from that number on are on another site.
+   * Moves the nodes from that number on to a second site.
    *
-   * @param wayMs how long a frame takes from one site to the other
+   * @param wayMs the one-way latency between the sites
    */
   public void apart(int first, int wayMs) {
     for (int link = 0; link < BarePlan.LINKS; link++) {
@@ -120,7 +123,7 @@ public final class BareNetwork {
     apply();
   }
 
-  /** Mends all links of a node. */
+  /** Restores all links of a node. */
   public synchronized void heal(int node) {
     cuts.keySet().removeIf(port -> port.node() == node);
     apply();

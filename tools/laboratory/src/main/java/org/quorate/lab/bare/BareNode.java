@@ -68,12 +68,12 @@ public final class BareNode {
     };
   }
 
-  /** What the daemon said, all its lives together. */
+  /** The daemon's log, across all restarts. */
   public Path daemonLog() {
     return plan.own(number).resolve("daemon.log");
   }
 
-  /** What Corosync said, all its lives together. */
+  /** Corosync's log, across all restarts. */
   public Path corosyncLog() {
     return plan.own(number).resolve("corosync.log");
   }
@@ -94,7 +94,7 @@ public final class BareNode {
     String program = plan.product().resolve("bin/quorate-clusterfs").toString();
     String options = System.getenv().getOrDefault(JVM_OPTIONS, "");
     if (plan.disk() == BarePlan.Disk.SMALL && number % 2 == 1) {
-      // A full disk makes these nodes read-only; the others write into their reserve.
+      // A full disk makes these nodes read-only; the others use their reserve.
       options += " -Dquorate.clusterfs.reserve=off";
     }
     daemon = start(List.of(program), daemonLog(), Map.of(JVM_OPTIONS, options));
@@ -114,7 +114,7 @@ public final class BareNode {
     }
   }
 
-  /** The words that start a command in the node. */
+  /** The command prefix that runs a command in the node. */
   public List<String> inside(List<String> argv) {
     List<String> all = new ArrayList<>(List.of("nsenter", "-t", Long.toString(holder.pid())));
     all.addAll(List.of("-m", "-u", "-i", "-n", "--"));
@@ -146,22 +146,22 @@ public final class BareNode {
     return corosync != null && corosync.isAlive();
   }
 
-  /** SIGKILL to the daemon, and waits for its end. */
+  /** Sends SIGKILL to the daemon and waits for it to exit. */
   public void killDaemon() {
     end(daemon, true);
   }
 
-  /** SIGTERM to the daemon, and waits for its end. */
+  /** Sends SIGTERM to the daemon and waits for it to exit. */
   public void stopDaemon() {
     end(daemon, false);
   }
 
-  /** SIGKILL to Corosync, and waits for its end. */
+  /** Sends SIGKILL to Corosync and waits for it to exit. */
   public void killCorosync() {
     end(corosync, true);
   }
 
-  /** SIGTERM to Corosync, which leaves the ring orderly, and waits for its end. */
+  /** Sends SIGTERM to Corosync, which leaves the ring gracefully, and waits for it to exit. */
   public void stopCorosync() {
     end(corosync, false);
   }
@@ -205,8 +205,8 @@ public final class BareNode {
   }
 
   /**
-   * Whether the node says that it is quorate with {@code online} nodes online, itself included, and
-   * that their epoch is open.
+   * Whether the node reports quorum with {@code online} nodes online, itself included, and an open
+   * epoch.
    */
   public boolean sees(int online) {
     try {

@@ -4,23 +4,23 @@ import java.nio.file.Path;
 import org.quorate.lab.report.LabFailure;
 
 /**
- * Bare nodes on paper.
+ * The specification of a bare cluster.
  *
- * @param directory everything of theirs, on a disk; removed with them
+ * @param directory holds all its files, on a disk; removed with the cluster
  * @param product the installed product: {@code bin} and {@code lib}
  * @param size nodes pve1 to pveN, 1 to {@link #NODES_MAX}
- * @param disk where each node's database lies
+ * @param disk where each node's database is stored
  */
 public record BarePlan(Path directory, Path product, int size, Disk disk) {
-  /** One digit of node number. */
+  /** Node numbers have one digit. */
   public static final int NODES_MAX = 9;
 
   /** Each node has this many Corosync links. */
   public static final int LINKS = 2;
 
-  /** Where a node's /var/lib/pve-cluster lies. */
+  /** Where a node's /var/lib/pve-cluster is stored. */
   public enum Disk {
-    /** In {@link #directory}: what is measured is that disk. */
+    /** In {@link #directory}, so that measurements reflect that disk. */
     REAL("disk"),
     /** In memory, and so small that it can be filled. */
     SMALL("64m");
@@ -64,7 +64,9 @@ public record BarePlan(Path directory, Path product, int size, Disk disk) {
     return "10.66." + link + "." + node;
   }
 
-  /** As a small real cluster has it, with a token timeout of 1000 ms to see more in less time. */
+  /**
+   * The corosync.conf of a small real cluster, with a token timeout of 1000 ms to speed up tests.
+   */
   String corosyncConf() {
     StringBuilder nodes = new StringBuilder();
     for (int node = 1; node <= size; node++) {

@@ -1,9 +1,9 @@
 /**
- * Bare nodes: network, mount, UTS and IPC namespaces with Corosync and {@code quorate-clusterfs}
- * and nothing else. Light enough that measurements see the file system and not its neighbours, and
- * that a nemesis can hurt them hundreds of times. They do not touch the lab of {@code ./lab up}.
+ * Bare nodes: network, mount, UTS and IPC namespaces with only Corosync and {@code
+ * quorate-clusterfs}. They are light enough for measuring the file system in isolation, and for a
+ * nemesis to inject hundreds of faults. They are independent of the lab of {@code ./lab up}.
  *
- * <p>The door is {@link org.quorate.lab.bare.BareCluster}.
+ * <p>The entry point is {@link org.quorate.lab.bare.BareCluster}.
  */
 @NullMarked
 package org.quorate.lab.bare;

@@ -58,7 +58,7 @@ public final class Bmcs {
     return process != null && process.isAlive() && power.hasMains(node);
   }
 
-  /** Starts them, and again each that ends, for ever. */
+  /** Starts the BMCs and restarts each one that exits; never returns. */
   public void run() throws IOException, InterruptedException {
     String password = Files.readString(paths.bmcPasswordFile()).strip();
     beIndependent();
@@ -67,7 +67,7 @@ public final class Bmcs {
         Process process = running.get(node);
         if (!power.hasMains(node)) {
           if (process != null) {
-            process.destroyForcibly(); // its address is gone already; this ends its sessions
+            process.destroyForcibly(); // its address is already removed; this ends its sessions
           }
         } else if (process == null || !process.isAlive()) {
           running.put(node, start(node, password));
@@ -78,7 +78,10 @@ public final class Bmcs {
     }
   }
 
-  /** A BMC has a processor of its own: here it must not wait for those that the nodes keep busy. */
+  /**
+   * A real BMC has its own processor, so this one must not wait for the CPUs that the nodes keep
+   * busy.
+   */
   private static void beIndependent() {
     try {
       Files.writeString(Path.of("/proc/self/autogroup"), "-10");

@@ -19,8 +19,8 @@ import org.quorate.lab.power.PowerSwitch;
 import org.quorate.lab.report.Events;
 
 /**
- * Answers the BMCs' script {@code chassis} on a loopback port in the BMCs' namespace. The power
- * state told is the node's real one.
+ * Answers the BMCs' script {@code chassis} on a loopback port in the BMCs' namespace. It reports
+ * the node's real power state.
  */
 public final class Chassis {
   /** The port on 127.0.0.1 in the BMCs' namespace. */
@@ -43,7 +43,7 @@ public final class Chassis {
             () -> new ServerSocket(PORT, BACKLOG, InetAddress.getByName("127.0.0.1")));
   }
 
-  /** Serves for ever. */
+  /** Serves requests; never returns. */
   public void run() throws IOException {
     while (true) {
       Socket client = server.accept();
@@ -86,7 +86,7 @@ public final class Chassis {
           Events.say(node.name() + ": reset by its BMC");
           var unused = power.reset(node);
         }
-        default -> {} // identify light, boot device: nothing to move here
+        default -> {} // identify light, boot device: nothing to do here
       }
     }
     return "";

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What ipmi_sim asks of a chassis: {@code NODE [MC] get NAME...} or {@code NODE [MC] set NAME VALUE
- * ...}.
+ * A request from ipmi_sim to a chassis: {@code NODE [MC] get NAME...} or {@code NODE [MC] set NAME
+ * VALUE ...}.
  *
  * @param node the node's name
- * @param set true to change, false to ask
+ * @param set true to change, false to query
  * @param words the names, or names and values
  */
 record ChassisRequest(String node, boolean set, List<String> words) {

@@ -24,7 +24,7 @@ public final class FenceDevices {
   private final NodeShell shell;
   private final LabNode first;
 
-  /** Of a cluster whose first node is on. */
+  /** For a cluster whose first node is powered on. */
   public FenceDevices(LabPlan plan, LabPaths paths) {
     this.plan = plan;
     this.paths = paths;
@@ -40,8 +40,8 @@ public final class FenceDevices {
   }
 
   /**
-   * Waits until each switch has reported "on" for its node; before that it proves nothing. All
-   * nodes have to be members. A single node has nobody who could fence it.
+   * Waits until each switch has reported "on" for its node; until then it proves nothing. All nodes
+   * must be members. A single node has no peer that could fence it.
    */
   public void awaitVerified() {
     if (plan.size() > 1) {
@@ -61,12 +61,12 @@ public final class FenceDevices {
             .allMatch(row -> row.path("usable").asInt(0) == 1);
   }
 
-  /** Leaves the nodes only their BMCs, which cannot prove a power cut. */
+  /** Removes the PDUs, leaving only the BMCs, which cannot prove a power cut. */
   public void removePdus() {
     write(FILE, bmcs());
   }
 
-  /** Leaves the nodes without fence devices. */
+  /** Removes all fence devices. */
   public void removeAll() {
     var unused = shell.command(first, "rm", FILE).check();
   }

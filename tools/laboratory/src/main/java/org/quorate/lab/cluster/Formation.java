@@ -52,7 +52,7 @@ public final class Formation {
     return Files.exists(paths.disk(node).resolve("etc/corosync/corosync.conf"));
   }
 
-  /** Does what is missing. */
+  /** Performs the remaining steps of forming the cluster. */
   public void form() {
     LabNode first = plan.nodes().getFirst();
     waitForApi(first);
@@ -110,7 +110,7 @@ public final class Formation {
             .check();
   }
 
-  /** SHA-256 of the certificate that the API of {@code node} shows, as openssl writes it. */
+  /** The SHA-256 fingerprint of the API certificate of {@code node}, in openssl's format. */
   private String fingerprint(LabNode node) {
     String pem =
         new Waiting("the certificate of " + node.name(), paths.logs(node).toString(), READY_LIMIT)
@@ -182,8 +182,8 @@ public final class Formation {
   }
 
   /**
-   * Waits until every node's quorate-api takes commands and its quorate-ha tells of itself: a node
-   * is back then, and not when Corosync alone sees it.
+   * Waits until every node's quorate-api accepts commands and its quorate-ha reports its status.
+   * Corosync membership alone does not mean that a node is back.
    */
   public void waitForDaemons() {
     plan.nodes().forEach(this::waitForApi);

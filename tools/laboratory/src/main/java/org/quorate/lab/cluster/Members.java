@@ -7,9 +7,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The cluster as /etc/pve/.members tells it.
+ * The cluster according to /etc/pve/.members.
  *
- * @param quorate whether the node that told it may write
+ * @param quorate whether the reporting node is quorate
  * @param online the nodes that are online
  */
 public record Members(boolean quorate, Set<String> online) {
@@ -20,7 +20,7 @@ public record Members(boolean quorate, Set<String> online) {
     online = Set.copyOf(online);
   }
 
-  /** Reads the file; a text that is not such a file counts as a node that knows nobody. */
+  /** Parses the file; invalid text counts as a node that sees no members. */
   public static Members parse(String text) {
     try {
       JsonNode root = JSON.readTree(text);

@@ -25,7 +25,7 @@ public final class NodeShell {
     return ProcessId.read(paths.pid1(node)).filter(ProcessId::alive).isPresent();
   }
 
-  /** The words that start a command in {@code node}; it must be on. */
+  /** The command prefix that runs a command in {@code node}, which must be powered on. */
   public List<String> enter(LabNode node) {
     ProcessId first =
         ProcessId.read(paths.pid1(node))

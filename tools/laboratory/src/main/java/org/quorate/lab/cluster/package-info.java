@@ -1,6 +1,5 @@
 /**
- * Nodes seen as an administrator sees them, and forming a cluster of them with the product's
- * commands.
+ * Access to nodes as an administrator has it, and cluster formation with the product's commands.
  */
 @NullMarked
 package org.quorate.lab.cluster;

@@ -40,7 +40,7 @@ public final class Commands extends LabCommand {
 
   private Commands() {}
 
-  /** Runs the command that {@code arguments} name and gives its exit code. */
+  /** Runs the command that {@code arguments} name and returns its exit code. */
   public static int run(String... arguments) {
     return new CommandLine(new Commands())
         .setCaseInsensitiveEnumValuesAllowed(true)

@@ -49,7 +49,7 @@ final class ConsoleCommand extends LabCommand {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         console.send(line);
       }
-      Thread.sleep(ANSWER_MS); // what the last line causes should still be seen
+      Thread.sleep(ANSWER_MS); // show the output caused by the last line
     }
     return 0;
   }
@@ -61,7 +61,7 @@ final class ConsoleCommand extends LabCommand {
       }
       out.println("lab: the guest's console was closed.");
     } catch (IOException closed) {
-      // The user left.
+      // The user disconnected.
     }
   }
 }

@@ -154,7 +154,7 @@ final class NemesisCommand extends LabCommand {
     }
   }
 
-  /** Prints a verdict; the exit code. */
+  /** Prints a verdict and returns the exit code. */
   @SuppressWarnings("SystemOut") // commands talk to the terminal
   private static int verdict(Verdict verdict, String replay) {
     System.out.println(verdict.text());

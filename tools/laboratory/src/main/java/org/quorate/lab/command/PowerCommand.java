@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     footerHeading = "%nExamples:%n",
     footer = {"  ./lab power node1 off", "  ./lab power node1 unplug", "  ./lab power node1 on"})
 final class PowerCommand extends LabCommand {
-  /** What can be done to a node's power. */
+  /** The power actions for a node. */
   enum Action {
     on(Operation.ON),
     off(Operation.OFF),

@@ -22,7 +22,7 @@ import org.quorate.lab.report.LabFailure;
 import org.quorate.lab.report.Progress;
 import org.quorate.lab.supervisor.SupervisorClient;
 
-/** A guest survives the failure of its node, with measured seconds. */
+/** Demonstrates and times the failover of a guest whose node fails. */
 public final class Demo {
   private static final Pattern VIOLATIONS = Pattern.compile("violations=(\\d+)");
 
@@ -88,7 +88,7 @@ public final class Demo {
     return recovery.host();
   }
 
-  /** What the guest's users felt: from its last datagram to the new instance's first. */
+  /** The guest's downtime: from its last datagram to the new instance's first. */
   private void silence(String oldBoot) {
     List<BootBeats> boots = supervisor.heartbeats().beats();
     BootBeats before = null;

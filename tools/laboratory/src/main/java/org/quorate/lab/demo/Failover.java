@@ -12,7 +12,7 @@ import org.quorate.lab.report.Progress;
 import org.quorate.lab.supervisor.Request.Operation;
 import org.quorate.lab.supervisor.SupervisorClient;
 
-/** Lets the node that runs the heartbeat guest fail, and watches what follows. */
+/** Fails the node that runs the heartbeat guest, and observes the failover. */
 public final class Failover {
   /** Proxmox VE without fence devices needs 140 s; nothing here may take longer. */
   private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(180);
@@ -33,7 +33,7 @@ public final class Failover {
   }
 
   /**
-   * Injects the fault and returns when the guest writes to its disk elsewhere.
+   * Injects the fault and returns when the guest writes to its disk from another node.
    *
    * @param boot the boot id of the instance that dies
    */
@@ -45,7 +45,7 @@ public final class Failover {
         .untilAlive(RECOVERY_LIMIT);
   }
 
-  /** Gives the node power again and waits until all see it and its daemons answer. */
+  /** Restores the node's power and waits until all nodes see it and its daemons respond. */
   public void rejoin(LabNode node) {
     var unused = supervisor.power(Operation.ON, node);
     Formation cluster = new Formation(plan, paths, progress);

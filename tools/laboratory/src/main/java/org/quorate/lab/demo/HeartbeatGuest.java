@@ -16,7 +16,7 @@ import org.quorate.lab.plan.Network;
 import org.quorate.lab.process.Waiting;
 import org.quorate.lab.report.LabFailure;
 
-/** A guest that writes its heartbeat to its disk and tells of every foreign write. */
+/** A guest that writes its heartbeat to its disk and reports every foreign write. */
 public final class HeartbeatGuest {
   public static final int VMID = 100;
   public static final String SERVICE = "vm:" + VMID;
@@ -39,25 +39,25 @@ public final class HeartbeatGuest {
     var unused = shell.command(node, argv).within(COMMAND_LIMIT).check();
   }
 
-  /** Has the HA manager start it and keep it running. */
+  /** Adds the guest to HA, which starts it and keeps it running. */
   public void makeHighlyAvailable(LabNode node) {
     run(node, "ha-manager", "add", SERVICE, "--state", "started");
   }
 
-  /** Takes it and its disk away, wherever it is. */
+  /** Removes the guest and its disk, on whichever node it is. */
   public void remove() throws IOException {
     for (LabNode node : plan.nodes()) {
       String config = "/etc/pve/nodes/" + node.name() + "/qemu-server/" + VMID + ".conf";
       if (shell.command(node, "test", "-e", config).run().ok()) {
         var removed = shell.command(node, "ha-manager", "remove", SERVICE).run();
-        // Without the HA manager's care, stop is stop; a stopped guest makes it fail.
+        // Without HA, the stop takes effect directly; it fails for a stopped guest.
         var stopped = shell.command(node, "qm", "stop", "" + VMID).within(COMMAND_LIMIT).run();
         run(node, "qm", "destroy", "" + VMID);
       }
     }
   }
 
-  /** Makes it on that node: 96 MiB, its disk on the shared directory. */
+  /** Creates the guest on that node, with 96 MiB and its disk in the shared directory. */
   public void create(LabNode node) {
     create(node, "shared");
   }
@@ -109,7 +109,7 @@ public final class HeartbeatGuest {
     }
   }
 
-  /** Waits for the guest's first record and gives its boot id. */
+  /** Waits for the guest's first record and returns its boot id. */
   public String firstBeat(LabNode node) throws IOException {
     Path disk = disk();
     return new Waiting(
@@ -127,7 +127,7 @@ public final class HeartbeatGuest {
             });
   }
 
-  /** The node it runs on now, not one it is on its way to; empty while it runs nowhere. */
+  /** The node that runs it now, not a migration target; empty while it is not running. */
   public Optional<LabNode> host() {
     String run = "/run/qemu-server/" + VMID;
     String runs = "test ! -e " + run + ".incoming && kill -0 $(cat " + run + ".pid)";

@@ -29,7 +29,7 @@ final class LedgerText {
                         entry.path("by").asString("?"))));
       }
     } catch (JacksonException torn) {
-      return List.of(); // the next look sees it whole
+      return List.of(); // the next poll reads the complete file
     }
     return marks.stream().filter(mark -> mark.atMs() >= sinceMs).toList();
   }

@@ -3,10 +3,10 @@ package org.quorate.lab.demo;
 import java.util.Locale;
 
 /**
- * Something that happened after the cut.
+ * An event after the fault.
  *
- * @param atMs when, milliseconds since 1970 on the host's clock, which all nodes share
- * @param what for the reader
+ * @param atMs milliseconds since 1970 on the host's clock, which all nodes share
+ * @param what its description
  */
 record Mark(long atMs, String what) {
   private static final double MS_PER_S = 1000.0;

@@ -20,8 +20,8 @@ import org.quorate.lab.process.Waiting;
 import org.quorate.lab.report.LabFailure;
 
 /**
- * Looks at the survivors after a node has failed, from outside, and notes when something has
- * happened first. Looks every 20 ms, so a mark may be that much late.
+ * Observes the surviving nodes from outside after a node failure, and records when each event first
+ * occurs. It polls every 20 ms, so a mark may be that much late.
  */
 final class Watch {
   private static final Duration PERIOD = Duration.ofMillis(20);
@@ -65,7 +65,7 @@ final class Watch {
     this.oldBoot = oldBoot;
   }
 
-  /** Looks until the new instance has written to its disk. */
+  /** Polls until the new instance has written to its disk. */
   Recovery untilAlive(Duration limit) throws IOException {
     long deadline = System.nanoTime() + limit.toNanos();
     while (alive == null) {

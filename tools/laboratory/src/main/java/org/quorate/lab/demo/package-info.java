@@ -1,4 +1,4 @@
-/** The demonstration: a power cut, and the guest runs again elsewhere. */
+/** The demonstration: a node loses power, and its guest fails over. */
 @NullMarked
 package org.quorate.lab.demo;
 

@@ -1,7 +1,7 @@
 package org.quorate.lab.heartbeat;
 
 /**
- * The datagrams of one boot of a guest as they arrived. Times are milliseconds since 1970 on the
+ * The datagrams received during one boot of a guest. Times are milliseconds since 1970 on the
  * host's clock.
  *
  * @param guest its name
@@ -9,7 +9,7 @@ package org.quorate.lab.heartbeat;
  * @param firstMs arrival of the first
  * @param lastMs arrival of the last
  * @param count how many
- * @param gapMaxMs the longest silence between two
+ * @param gapMaxMs the longest gap between two
  */
 public record BootBeats(
     String guest, String boot, long firstMs, long lastMs, long count, long gapMaxMs) {
@@ -18,7 +18,7 @@ public record BootBeats(
     return new BootBeats(beat.guest(), beat.boot(), nowMs, nowMs, 1, 0);
   }
 
-  /** One more. */
+  /** Adds a datagram. */
   BootBeats next(long nowMs) {
     return new BootBeats(
         guest, boot, firstMs, nowMs, count + 1, Math.max(gapMaxMs, nowMs - lastMs));

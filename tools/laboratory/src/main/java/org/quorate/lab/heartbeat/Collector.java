@@ -12,7 +12,7 @@ import java.util.Map;
 import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.plan.LabPlan;
 
-/** Takes the guests' datagrams at the switch. */
+/** Receives the guests' datagrams at the switch. */
 public final class Collector {
   private static final int DATAGRAM_MAX = 256;
 
@@ -37,7 +37,7 @@ public final class Collector {
     return new ArrayList<>(boots.values());
   }
 
-  /** Takes datagrams for ever. */
+  /** Receives datagrams; never returns. */
   public void run() throws IOException {
     byte[] buffer = new byte[DATAGRAM_MAX];
     while (true) {

@@ -41,8 +41,7 @@ public record DiskRecord(String boot, long counter, long realNs, long bootNumber
   }
 
   /**
-   * An earlier record, from the ring of the last 8192; empty when that block is not what was
-   * written.
+   * An earlier record, from the ring of the last 8192; empty when that block is not a valid record.
    */
   public static Optional<DiskRecord> inRing(byte[] image, long counter) {
     int at = (int) (RING_START + counter % RING_SECTORS) * SECTOR;

@@ -29,7 +29,7 @@ public final class GuestConsole implements AutoCloseable {
             new InputStreamReader(Channels.newInputStream(channel), StandardCharsets.UTF_8));
   }
 
-  /** Where QEMU of the node with the first process {@code pid} offers guest {@code vmid}'s. */
+  /** The console socket of guest {@code vmid} on the node whose init process is {@code pid}. */
   public static Path socket(long pid, int vmid) {
     return Path.of("/proc/" + pid + "/root/run/qemu-server/" + vmid + ".serial0");
   }
@@ -49,7 +49,7 @@ public final class GuestConsole implements AutoCloseable {
     return Optional.ofNullable(in.readLine());
   }
 
-  /** Sends {@code line} and gives the first answer that starts with {@code start}. */
+  /** Sends {@code line} and returns the first response that starts with {@code start}. */
   public String ask(String line, String start, Duration limit) throws IOException {
     send(line);
     CompletableFuture<String> answer = new CompletableFuture<>();

@@ -21,7 +21,8 @@ import org.quorate.lab.report.LabFailure;
 
 /**
  * The kernel and initramfs of the heartbeat guest, in the nodes' /mnt/shared/heartbeat. The kernel
- * is Debian's for clouds, fetched but never installed; the initramfs holds our init and busybox.
+ * is Debian's cloud kernel, downloaded but never installed; the initramfs holds our init and
+ * busybox.
  */
 public final class GuestImages {
   /** The kernel as every node sees it. */

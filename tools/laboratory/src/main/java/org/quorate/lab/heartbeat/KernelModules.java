@@ -48,7 +48,7 @@ final class KernelModules {
     }
   }
 
-  /** Files and dependencies spell '-' and '_' as they like. */
+  /** File names and dependencies use '-' and '_' interchangeably. */
   private static String nameOf(Path file) {
     return canonical(file.getFileName().toString().replace(SUFFIX, ""));
   }

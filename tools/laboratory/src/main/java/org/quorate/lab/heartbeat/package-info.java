@@ -1,4 +1,4 @@
-/** The heartbeat guest: building its kernel and initramfs, and reading its signs of life. */
+/** The heartbeat guest: building its kernel and initramfs, and reading its heartbeats. */
 @NullMarked
 package org.quorate.lab.heartbeat;
 

@@ -16,7 +16,7 @@ final class Changes {
   private final Map<String, Latest> byNode = new HashMap<>();
   private @Nullable Latest all;
 
-  /** Of acknowledged changes in the order of their ends: which began last, up to each. */
+  /** For acknowledged changes ordered by end time: the one that began last, up to each. */
   private record Latest(long[] ends, Operation[] begunLast) {
     static Latest of(List<Operation> changes) {
       List<Operation> sorted = new ArrayList<>(changes);
@@ -61,7 +61,7 @@ final class Changes {
     return acknowledged;
   }
 
-  /** Of the changes acknowledged on {@code node} before {@code nanos} the one that began last. */
+  /** The change that began last among those acknowledged on {@code node} before {@code nanos}. */
   @Nullable Operation acknowledgedOn(String node, long nanos) {
     return byNode
         .computeIfAbsent(
@@ -69,7 +69,7 @@ final class Changes {
         .before(nanos);
   }
 
-  /** Of all acknowledged changes the one that began last. */
+  /** The acknowledged change that began last. */
   @Nullable Operation acknowledgedLast() {
     if (all == null) {
       all = Latest.of(acknowledged);

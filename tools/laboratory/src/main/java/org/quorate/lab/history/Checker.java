@@ -15,9 +15,9 @@ import org.quorate.lab.history.Operation.Result;
 import org.quorate.lab.history.Verdict.Violation;
 
 /**
- * Judges a history. It knows no order but that of time: of two changes the one that was over before
- * the other began came first; changes at the same time may have come in either order, and one whose
- * outcome is unknown at any time after it began. What it calls broken is therefore broken.
+ * Checks a history using only real-time order. A change that ended before another began came first;
+ * concurrent changes may have taken effect in either order, and one with an unknown outcome at any
+ * time after it began. It therefore reports no false violations.
  */
 public final class Checker {
   private static final Changes NONE = new Changes();
@@ -43,7 +43,7 @@ public final class Checker {
     }
   }
 
-  /** Examines every promise of {@link Check}. */
+  /** Checks every property of {@link Check}. */
   public static Verdict check(History history) {
     Checker checker = new Checker(history);
     history.operations().stream()
@@ -77,7 +77,10 @@ public final class Checker {
     }
   }
 
-  /** What was seen surely came before {@code acknowledged}; nothing seen is the beginning. */
+  /**
+   * Whether the observed value definitely precedes {@code acknowledged}; no value means the initial
+   * state.
+   */
   private static boolean older(@Nullable Operation seen, Operation acknowledged) {
     return seen == null || seen.surelyBefore(acknowledged);
   }
@@ -85,7 +88,7 @@ public final class Checker {
   private void fromSomewhere(
       String value, @Nullable Operation change, long seenNanos, String where) {
     if (value.isEmpty()) {
-      return; // as at the beginning
+      return; // the initial state
     }
     boolean possible =
         change != null && change.result() != Result.NOT_DONE && change.startNanos() <= seenNanos;

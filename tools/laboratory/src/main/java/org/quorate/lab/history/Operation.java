@@ -24,9 +24,9 @@ public record Operation(
 
   /** What a client does. */
   public enum Kind {
-    /** Replaces the content of a register, which anybody may do. */
+    /** Replaces the content of a register, which all clients share. */
     WRITE,
-    /** Adds an element to a list, which only this client does. */
+    /** Appends an element to a list that only this client writes. */
     APPEND,
     /** Reads a register, or the last element of a list. */
     READ
@@ -34,9 +34,9 @@ public record Operation(
 
   /** What a client knows after its call has returned. */
   public enum Result {
-    /** It is done: it must never be lost. */
+    /** Done; it must never be lost. */
     OK,
-    /** It surely is not done, now and later: nobody may ever see it. */
+    /** Definitely not done, now or later; no read may ever return it. */
     NOT_DONE,
     /** It may have happened, or may still happen. */
     UNKNOWN
@@ -50,7 +50,7 @@ public record Operation(
     };
   }
 
-  /** It surely was over before {@code other} began. */
+  /** Whether it definitely ended before {@code other} began. */
   boolean surelyBefore(Operation other) {
     return result == Result.OK && endNanos < other.startNanos;
   }

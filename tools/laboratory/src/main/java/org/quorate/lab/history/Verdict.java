@@ -6,17 +6,17 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What the checker found.
+ * The checker's result.
  *
- * @param violations every broken promise, in words
- * @param examined how often each promise was examined: a check that saw nothing proves nothing
+ * @param violations every violation, with a description
+ * @param examined how often each property was exercised, since a check without cases proves nothing
  */
 public record Verdict(List<Violation> violations, Map<Check, Long> examined) {
   /**
-   * A promise that was broken.
+   * A violated property.
    *
-   * @param check which
-   * @param what how, with the operations
+   * @param check the property
+   * @param what a description, with the operations
    */
   public record Violation(Check check, String what) {}
 
@@ -26,12 +26,12 @@ public record Verdict(List<Violation> violations, Map<Check, Long> examined) {
     examined = new EnumMap<>(examined);
   }
 
-  /** Whether all promises were kept. */
+  /** Whether there was no violation. */
   public boolean kept() {
     return violations.isEmpty();
   }
 
-  /** One line a promise: how often examined, how often broken. */
+  /** One line per property: how often it was exercised and violated. */
   public String text() {
     return examined.entrySet().stream()
         .map(

@@ -1,7 +1,7 @@
 /**
- * What clients did and saw while nodes failed, and whether the file system kept its promises: pure,
- * so that the judge can itself be judged by tests. {@link org.quorate.lab.history.Checker} is the
- * door.
+ * Histories of client operations during node failures, and the check of the file system's
+ * guarantees. It does no I/O, so that the checker can itself be tested. The entry point is {@link
+ * org.quorate.lab.history.Checker}.
  */
 @NullMarked
 package org.quorate.lab.history;

@@ -81,7 +81,7 @@ final class Client implements Runnable {
     return result;
   }
 
-  /** After an unknown outcome the list is left alone: the element may still come. */
+  /** After an unknown outcome the list is not used again, since the element may still arrive. */
   private Result append(NodeFiles files) {
     String value = value();
     String file = listName();

@@ -2,17 +2,17 @@ package org.quorate.lab.nemesis;
 
 import org.quorate.lab.history.Operation.Result;
 
-/** What a client knows after a system call, by what it returned. */
+/** Maps a system call's return value to the outcome that the client knows. */
 final class Ending {
   private static final int EIO = 5;
   private static final int EBUSY = 16;
 
-  /** The kernel's answer to a request that the daemon had when it died. */
+  /** The kernel's error for a request that was pending when the daemon died. */
   private static final int ECONNABORTED = 103;
 
   private Ending() {}
 
-  /** EIO and EBUSY say that it may have happened; every other error that it did not. */
+  /** EIO and EBUSY mean an unknown outcome; every other error means not done. */
   static Result of(long returned) {
     if (returned >= 0) {
       return Result.OK;

@@ -6,7 +6,7 @@ import org.quorate.lab.bare.BareNetwork.Direction;
 import org.quorate.lab.bare.BareNode;
 import org.quorate.lab.bare.BarePlan;
 
-/** A way to hurt one node, and how to make it good again. */
+/** A fault on one node, and how to heal it. */
 enum Fault {
   KILL_DAEMON("SIGKILL of the daemon") {
     @Override
@@ -41,7 +41,7 @@ enum Fault {
       node.startCorosync();
     }
   },
-  /** Its disk is not the simulated one: what was written but not synced survives here. */
+  /** Unlike in the simulator, data that was written but not synced survives here. */
   POWER_CUT("power cut") {
     @Override
     void strike(BareCluster nodes, BareNode node, Random random) {
@@ -90,7 +90,7 @@ enum Fault {
       nodes.network().heal(node.number());
     }
   },
-  /** A daemon that could not store a change goes on by itself when there is room. */
+  /** A daemon that could not store a change resumes by itself once there is free space. */
   FILL_DISK("disk full") {
     @Override
     void strike(BareCluster nodes, BareNode node, Random random) {
@@ -117,7 +117,7 @@ enum Fault {
 
   abstract void heal(BareCluster nodes, BareNode node);
 
-  /** Whether there is something to strike: a process that has ended cannot be killed. */
+  /** Whether the fault can be injected; a process that has exited cannot be killed. */
   boolean canStrike(BareNode node) {
     return switch (this) {
       case KILL_DAEMON, PAUSE_DAEMON, FILL_DISK -> node.daemonAlive();
@@ -126,7 +126,7 @@ enum Fault {
     };
   }
 
-  /** Whether the effect can be observed; asked just before it is healed. */
+  /** Whether the effect is observable; called just before the fault is healed. */
   boolean tookEffect(BareCluster nodes, BareNode node) {
     return switch (this) {
       case KILL_DAEMON -> !node.daemonAlive();

@@ -6,7 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Takes what is free on a small file system, and gives it back. */
+/** Fills a small file system, and frees the space again. */
 final class FullDisk {
   private static final String FILLER = "filler";
   private static final int PIECE = 4096;

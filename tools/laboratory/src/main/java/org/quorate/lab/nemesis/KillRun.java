@@ -16,13 +16,13 @@ import org.quorate.lab.history.Verdict;
 import org.quorate.lab.report.LabFailure;
 
 /**
- * SIGKILL of a daemon at random moments under load. After each the daemon must start, so its
- * database opens, and the node must hold everything that was acknowledged.
+ * Sends SIGKILL to a daemon at random times under load. After each kill the daemon must start,
+ * which shows that its database opens, and the node must hold all acknowledged changes.
  */
 public final class KillRun {
   private static final int CLIENTS_EACH = 4;
 
-  /** A kill comes up to this long after the daemon works: in the middle of its writes. */
+  /** The longest delay from the daemon being ready to the kill, which lands among its writes. */
   private static final int LIFE_MILLIS_MAX = 700;
 
   private static final int TELL_EVERY = 10;
@@ -32,7 +32,7 @@ public final class KillRun {
 
   /**
    * @param product the installation whose daemons are killed
-   * @param progress hears what happens
+   * @param progress receives progress messages
    */
   public KillRun(Path product, Consumer<String> progress) {
     this.product = product;
@@ -40,7 +40,7 @@ public final class KillRun {
   }
 
   /**
-   * Kills {@code times} times; it ends early when a promise is broken.
+   * Kills {@code times} times, and stops early at a violation.
    *
    * @param size 1 or more nodes; one of them is killed each time
    * @param file where the history is written
@@ -72,7 +72,7 @@ public final class KillRun {
     return new Trial.Judged(verdict, kills);
   }
 
-  /** Returns when the killed daemon works again and all clients rest. */
+  /** Returns when the killed daemon works again and all clients are paused. */
   private static void kill(BareCluster nodes, Pace pace, Random random)
       throws InterruptedException {
     List<BareNode> all = new ArrayList<>(nodes.nodes());

@@ -8,7 +8,7 @@ import java.util.List;
 import org.quorate.lab.bare.BareCluster;
 import org.quorate.lab.bare.BareNode;
 
-/** Keeps what the daemons said, before their directory goes. */
+/** Saves the daemons' logs before their directory is removed. */
 final class Logs {
   private Logs() {}
 

@@ -17,7 +17,7 @@ import org.quorate.lab.history.History;
 import org.quorate.lab.process.Waiting;
 import org.quorate.lab.report.LabFailure;
 
-/** Clients write and read on all nodes while one node after another is hurt. */
+/** Clients write and read on all nodes while faults are injected into one node after another. */
 public final class NemesisRun {
   /** Starts the line about a fault that had no effect; such a fault is not counted. */
   static final String MISSED = "this fault had no effect: ";
@@ -25,13 +25,13 @@ public final class NemesisRun {
   private static final int CLIENTS_EACH = 2;
   private static final int REST_MILLIS_MAX = 40;
 
-  /** Faults last this long at least and at most: around Corosync's 2.5 s until a node is lost. */
+  /** The range of fault durations, around the 2.5 s after which Corosync declares a node lost. */
   private static final int FAULT_MILLIS_MIN = 1000;
 
   private static final int FAULT_MILLIS_MAX = 6000;
   private static final int QUIET_MILLIS_MAX = 3000;
 
-  /** One fault in so many hits all nodes at once. */
+  /** One in this many faults hits all nodes at once. */
   private static final int ALL_NODES_ONE_IN = 8;
 
   private static final Duration SETTLE_LIMIT = Duration.ofSeconds(60);
@@ -41,8 +41,8 @@ public final class NemesisRun {
   private final Consumer<String> progress;
 
   /**
-   * @param product the installation whose daemons are hurt
-   * @param progress hears what happens
+   * @param product the installation whose daemons are tested
+   * @param progress receives progress messages
    */
   public NemesisRun(Path product, Consumer<String> progress) {
     this.product = product;
@@ -50,10 +50,10 @@ public final class NemesisRun {
   }
 
   /**
-   * Runs for {@code duration} and some seconds to settle.
+   * Runs for {@code duration}, plus some seconds to settle.
    *
    * @param size 3 to 9 nodes
-   * @param seed chooses faults, nodes and times; the nodes' own timing it cannot choose
+   * @param seed determines faults, nodes and times, but not the nodes' own timing
    * @param file where the history is written
    */
   public Outcome run(int size, Duration duration, long seed, Path file)
@@ -113,7 +113,7 @@ public final class NemesisRun {
     return nodes.nodes().get(random.nextInt(nodes.nodes().size()));
   }
 
-  /** As systemd would: a daemon that ended is started again. */
+  /** Restarts daemons that have exited, as systemd would. */
   private void restartEnded(BareCluster nodes) {
     for (BareNode node : nodes.nodes()) {
       if (!node.daemonAlive()) {
@@ -123,7 +123,10 @@ public final class NemesisRun {
     }
   }
 
-  /** Lets the cluster come together, but does not insist: faults may overlap with recoveries. */
+  /**
+   * Gives the cluster time to recover but does not require it, so faults may overlap with
+   * recoveries.
+   */
   private void recover(BareCluster nodes) {
     restartEnded(nodes);
     long end = System.nanoTime() + RECOVERY.toNanos();
@@ -140,7 +143,10 @@ public final class NemesisRun {
     return nodes.nodes().stream().allMatch(node -> node.sees(nodes.nodes().size()));
   }
 
-  /** Returns when all nodes take writes and hold the same; the checker says so if they never do. */
+  /**
+   * Waits until all nodes accept writes and have the same tree; the checker reports it if they
+   * never do.
+   */
   private void settle(BareCluster nodes) {
     recover(nodes);
     long end = System.nanoTime() + SETTLE_LIMIT.toNanos();

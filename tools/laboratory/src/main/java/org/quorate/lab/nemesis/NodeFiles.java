@@ -40,7 +40,7 @@ final class NodeFiles implements AutoCloseable {
     return directory.resolve(file).toString();
   }
 
-  /** Writes a register where it stands: one change. */
+  /** Writes a register in place, as one change. */
   Result write(String register, String value) {
     return put(register, FileCalls.O_WRONLY, padded(value));
   }
@@ -60,7 +60,7 @@ final class NodeFiles implements AutoCloseable {
     return result;
   }
 
-  /** Adds a line to a list, which is made when it is missing. */
+  /** Appends a line to a list, which is created if missing. */
   Result append(String list, String element) {
     byte[] line = (element + "\n").getBytes(StandardCharsets.US_ASCII);
     return put(list, FileCalls.O_WRONLY | FileCalls.O_CREAT | FileCalls.O_APPEND, line);
@@ -69,7 +69,7 @@ final class NodeFiles implements AutoCloseable {
   private Result put(String file, int flags, byte[] bytes) {
     int fd = calls.open(path(file), flags);
     if (fd < 0) {
-      return Result.NOT_DONE; // whatever became of the file, these bytes were not written
+      return Result.NOT_DONE; // whatever happened to the file, these bytes were not written
     }
     long written = calls.write(fd, bytes);
     calls.close(fd);

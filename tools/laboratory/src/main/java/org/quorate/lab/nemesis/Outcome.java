@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import org.quorate.lab.history.Verdict;
 
 /**
- * How a run ended.
+ * The result of a run.
  *
- * @param done how many operations were acknowledged
- * @param faults how often nodes were hurt
- * @param history where it is written
+ * @param done the number of acknowledged operations
+ * @param faults the number of injected faults
+ * @param history the history file
  */
 public record Outcome(Verdict verdict, long done, int faults, Path history) {}

@@ -2,7 +2,7 @@ package org.quorate.lab.nemesis;
 
 import java.util.Random;
 
-/** How fast all clients go, and the switch that makes them rest or end. */
+/** Controls the rate of all clients, and pauses or stops them. */
 final class Pace {
   private final int restMillisMax;
   private boolean resting;
@@ -10,13 +10,13 @@ final class Pace {
   private int active;
 
   /**
-   * @param restMillisMax between two operations of a client passes up to this
+   * @param restMillisMax the longest pause between two operations of a client
    */
   Pace(int restMillisMax) {
     this.restMillisMax = restMillisMax;
   }
 
-  /** Returns when the next operation may begin; false when there is none any more. */
+  /** Returns when the next operation may begin; false when the client is to stop. */
   boolean next(Random random) throws InterruptedException {
     if (restMillisMax > 0) {
       Thread.sleep(random.nextInt(restMillisMax));
@@ -38,7 +38,7 @@ final class Pace {
     active++;
   }
 
-  /** Makes the clients rest, and returns when no operation is under way. */
+  /** Pauses the clients, and returns when no operation is in progress. */
   synchronized void rest() throws InterruptedException {
     resting = true;
     while (active > 0) {

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import org.quorate.lab.bare.BareCluster;
 import org.quorate.lab.bare.BareNode;
 
-/** Whether the nodes take changes again. */
+/** Checks whether the nodes accept writes again. */
 final class Probe {
   private Probe() {}
 
-  /** Makes and removes a directory through every node. */
+  /** Creates and removes a directory through every node. */
   static boolean writable(BareCluster nodes) {
     try {
       for (BareNode node : nodes.nodes()) {

@@ -49,7 +49,7 @@ final class Recorder implements AutoCloseable {
     }
   }
 
-  /** For the user: how many operations ended how. */
+  /** The number of operations with each outcome, for the user. */
   synchronized String counts() {
     return "%,d done, %,d not done, %,d unknown"
         .formatted(

@@ -8,24 +8,24 @@ import org.quorate.lab.history.Verdict;
 import org.quorate.lab.report.LabFailure;
 
 /**
- * What every run has: nodes of its own under load, a history that is written, logs that are kept
- * when it goes wrong, and nodes that go even when the program is told to end.
+ * The common frame of every run: dedicated nodes under load, a recorded history, logs that are kept
+ * on failure, and cleanup of the nodes even when the program is terminated.
  *
  * @param file where the history is written
  * @param clientsEach clients on every node
  * @param seed of the clients' choices
  */
 record Trial(BarePlan plan, Path file, Pace pace, int clientsEach, long seed) {
-  /** What happens to the nodes while the clients work. */
+  /** The faults injected while the clients work. */
   interface Story {
     Judged happens(BareCluster nodes, Recorder recorder, Workload workload)
         throws InterruptedException;
   }
 
   /**
-   * How it ended.
+   * The result.
    *
-   * @param faults how often nodes were hurt
+   * @param faults the number of injected faults
    */
   record Judged(Verdict verdict, int faults) {}
 

@@ -14,7 +14,7 @@ import org.quorate.lab.bare.BareNode;
 import org.quorate.lab.history.History;
 import org.quorate.lab.report.LabFailure;
 
-/** Clients on every node, and what the nodes hold of what they wrote. */
+/** Clients on every node, and the resulting files on the nodes. */
 final class Workload implements AutoCloseable {
   private static final long END_LIMIT_MILLIS = 60_000;
 
@@ -29,7 +29,7 @@ final class Workload implements AutoCloseable {
     this.pace = pace;
   }
 
-  /** Makes the registers and starts {@code each} clients on every node. */
+  /** Creates the registers and starts {@code each} clients on every node. */
   void start(int each, long seed) {
     Path directory = nodes.node(1).pve().resolve(NodeFiles.DIRECTORY);
     try {
@@ -50,7 +50,7 @@ final class Workload implements AutoCloseable {
     }
   }
 
-  /** The history up to now; the clients must rest. */
+  /** The history so far; the clients must be paused. */
   History history(List<BareNode> from) {
     Map<String, Map<String, String>> trees = new TreeMap<>();
     from.forEach(node -> trees.put(node.name(), tree(node)));
@@ -71,7 +71,7 @@ final class Workload implements AutoCloseable {
     }
   }
 
-  /** Ends the clients; nothing when they have ended. */
+  /** Stops the clients; does nothing if they have stopped. */
   void end() {
     pace.end();
     for (Thread thread : threads) {

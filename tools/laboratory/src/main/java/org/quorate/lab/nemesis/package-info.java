@@ -1,7 +1,7 @@
 /**
- * Real nodes under load are hurt, and what their clients saw is judged: {@link
- * org.quorate.lab.nemesis.NemesisRun} hurts them in every way for minutes, {@link
- * org.quorate.lab.nemesis.KillRun} kills the daemon again and again.
+ * Injects faults into real nodes under load, and checks what their clients observed. {@link
+ * org.quorate.lab.nemesis.NemesisRun} injects all fault types for minutes; {@link
+ * org.quorate.lab.nemesis.KillRun} kills the daemon repeatedly.
  */
 @NullMarked
 package org.quorate.lab.nemesis;

@@ -5,11 +5,11 @@ import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.Network;
 
 /**
- * A cable that carries nothing, or only one way.
+ * A link that is cut in one or both directions.
  *
- * @param node whose cable
- * @param network in which network
- * @param oneWay true when only frames from the node are lost: it still hears, but nobody hears it
+ * @param node the link's node
+ * @param network the link's network
+ * @param oneWay true when only frames from the node are dropped, so that it still receives
  */
 public record Cut(LabNode node, Network network, boolean oneWay) {
   /** Reads what {@link #line} wrote; empty when it is something else. */
@@ -32,7 +32,7 @@ public record Cut(LabNode node, Network network, boolean oneWay) {
     return node.index() + " " + network.interfaceName() + " " + (oneWay ? "from" : "both");
   }
 
-  /** For the user. */
+  /** The description for the user. */
   public String description() {
     return node.name() + " " + network.interfaceName() + (oneWay ? " (outgoing only)" : "");
   }

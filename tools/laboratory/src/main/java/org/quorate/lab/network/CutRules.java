@@ -3,7 +3,7 @@ package org.quorate.lab.network;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
-/** The rules for nftables that cut cables in the switch. */
+/** The nftables rules that cut links in the switch. */
 final class CutRules {
   private CutRules() {}
 

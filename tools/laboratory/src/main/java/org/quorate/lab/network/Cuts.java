@@ -14,7 +14,7 @@ import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.process.Command;
 
-/** The cables that are cut: kept in a file of the state directory, carried out by nftables. */
+/** The cut links, which are stored in a file of the state directory and enforced by nftables. */
 public final class Cuts {
   private final Path file;
 
@@ -34,14 +34,14 @@ public final class Cuts {
     }
   }
 
-  /** Cuts these cables too; a cable that was cut otherwise is now cut this way. */
+  /** Cuts these links too, replacing any earlier cut of the same link. */
   public void add(List<Cut> cuts) {
     Set<String> lines = keep(old -> cuts.stream().noneMatch(cut -> sameCable(old, cut)));
     cuts.forEach(cut -> lines.add(cut.line()));
     apply(lines);
   }
 
-  /** Mends every cable of {@code node}; of all nodes when empty. */
+  /** Restores every link of {@code node}, or of all nodes when empty. */
   public void heal(Optional<LabNode> node) {
     apply(keep(cut -> node.isPresent() && !cut.node().equals(node.get())));
   }
@@ -66,7 +66,7 @@ public final class Cuts {
     apply();
   }
 
-  /** Carries out what the file says. */
+  /** Applies the cuts in the file. */
   public void apply() {
     var unused =
         Command.of("nft", "-f", "-")

@@ -11,8 +11,8 @@ import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Waiting;
 
 /**
- * A long line between two bridges of a namespace: each frame takes its time. wirefilter(1) holds
- * the frames back, between two switches of vde_switch(1) that have a port in a bridge each.
+ * A link with latency between two bridges of a namespace. wirefilter(1) delays the frames between
+ * two instances of vde_switch(1), each of which has a port in one bridge.
  */
 public final class DelayedLine implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(5);
@@ -28,9 +28,9 @@ public final class DelayedLine implements AutoCloseable {
   }
 
   /**
-   * Lays one.
+   * Creates the link.
    *
-   * @param wayMs how long a frame takes in one direction
+   * @param wayMs the one-way latency
    */
   public static DelayedLine lay(String namespace, String near, String far, int wayMs) {
     try {
@@ -80,7 +80,7 @@ public final class DelayedLine implements AutoCloseable {
     }
   }
 
-  /** Ends its processes, and with them its ports. */
+  /** Kills its processes, which removes its ports. */
   @Override
   public void close() {
     for (Path pid : pids.reversed()) {

@@ -55,7 +55,7 @@ public final class Namespaces {
     }
   }
 
-  /** Makes a namespace unless it exists. */
+  /** Creates a namespace unless it exists. */
   public static void create(String name) {
     if (!existing().contains(name)) {
       var unused = Command.of("ip", "netns", "add", name).check();
@@ -69,7 +69,7 @@ public final class Namespaces {
     }
   }
 
-  /** The words that start a command in the namespace {@code name}. */
+  /** The command prefix that runs a command in the namespace {@code name}. */
   public static List<String> enter(String name) {
     return List.of("nsenter", "--net=" + DIRECTORY.resolve(name), "--");
   }
@@ -83,8 +83,8 @@ public final class Namespaces {
   }
 
   /**
-   * Runs {@code work} on a thread of its own in the namespace {@code name}. Sockets that it opens
-   * stay in that namespace, whoever uses them later.
+   * Runs {@code work} on a dedicated thread in the namespace {@code name}. Sockets that it opens
+   * stay in that namespace, whichever thread uses them later.
    */
   public static <T> T inside(String name, Callable<T> work) {
     FutureTask<T> task =
@@ -93,7 +93,7 @@ public final class Namespaces {
               setNamespace(DIRECTORY.resolve(name));
               return work.call();
             });
-    // A thread that changed its namespace must never serve anyone else: it ends with its task.
+    // A thread that changed its namespace must never be reused, so it ends with its task.
     Thread.ofPlatform().name("in " + name).daemon().start(task);
     try {
       return task.get();

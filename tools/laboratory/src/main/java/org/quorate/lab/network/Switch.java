@@ -16,10 +16,10 @@ import org.quorate.lab.process.Command;
 public final class Switch {
   private static final String PREFIX_24 = "/24";
 
-  /** Makes the switch and the BMCs' namespace unless they exist. */
+  /** Creates the switch and the BMCs' namespace unless they exist. */
   public void create(LabPlan plan) {
     if (Namespaces.existing().contains(LabPlan.BMC_NAMESPACE)) {
-      return; // made last, so all of it exists
+      return; // created last, so everything else exists
     }
     Namespaces.delete(LabPlan.SWITCH_NAMESPACE);
     Namespaces.create(LabPlan.SWITCH_NAMESPACE);
@@ -49,7 +49,7 @@ public final class Switch {
     Namespaces.ip(LabPlan.BMC_NAMESPACE, lines);
   }
 
-  /** Gives the BMC of {@code node} its address, or takes it away: then nothing answers there. */
+  /** Adds or removes the address of the BMC of {@code node}; without it, the BMC is unreachable. */
   public void connectBmc(LabNode node, boolean connected) {
     String present = "addr replace " + bmcAddress(node); // deleting a missing address would fail
     Namespaces.ip(
@@ -62,8 +62,8 @@ public final class Switch {
   }
 
   /**
-   * Gives {@code node} a fresh network namespace with a cable to every bridge, as a machine has
-   * after power-on. Whatever the node's former life left there is gone.
+   * Gives {@code node} a fresh network namespace with a link to every bridge, like a machine after
+   * power-on. No state from its previous boot remains.
    */
   public void connect(LabNode node) {
     disconnect(node);
@@ -110,7 +110,7 @@ public final class Switch {
             .check();
   }
 
-  /** Takes all ports of {@code node} down: from now on nobody hears it. */
+  /** Takes all ports of {@code node} down, so that it is unreachable. */
   public void portsDown(LabNode node) {
     Namespaces.ip(
         LabPlan.SWITCH_NAMESPACE,
@@ -119,10 +119,10 @@ public final class Switch {
             .toList());
   }
 
-  /** Removes the cables and the namespace of {@code node}, as far as they exist. */
+  /** Removes the links and the namespace of {@code node}, as far as they exist. */
   public void disconnect(LabNode node) {
     for (Network network : Network.values()) {
-      // Deleted by name first: a namespace's own end removes its cables only some time later.
+      // Deleted by name first, because deleting a namespace removes its links only after a delay.
       var unused =
           Command.of(
                   "ip", "-n", LabPlan.SWITCH_NAMESPACE, "link", "delete", node.switchPort(network))

@@ -1,4 +1,4 @@
-/** The lab's switch: namespaces, bridges, cables, and cutting them. */
+/** The lab's switch: namespaces, bridges, links and link failures. */
 @NullMarked
 package org.quorate.lab.network;
 

@@ -14,7 +14,7 @@ import org.quorate.lab.power.PowerSwitch;
 import org.quorate.lab.report.Events;
 import org.quorate.lab.report.LabFailure;
 
-/** One PDU on the management network; its outlets really feed the nodes. */
+/** One PDU on the management network; its outlets control the nodes' power. */
 public final class PduServer {
   private static final int SNMP_PORT = 161;
 
@@ -51,7 +51,7 @@ public final class PduServer {
             () -> new DatagramSocket(new InetSocketAddress(pdu.address(), SNMP_PORT)));
   }
 
-  /** Serves for ever, one request at a time. */
+  /** Serves one request at a time; never returns. */
   public void run() throws IOException {
     while (true) {
       DatagramPacket packet = new DatagramPacket(new byte[DATAGRAM_MAX], DATAGRAM_MAX);

@@ -33,7 +33,7 @@ public record LabNode(int index) {
     return Network.MANAGEMENT.address(BMC_HOSTS_START + index);
   }
 
-  /** The host's port on 127.0.0.1 that leads to this node's API. */
+  /** The host's port on 127.0.0.1 that is forwarded to this node's API. */
   public int hostPort() {
     return API_PORT_FIRST + index - 1;
   }

@@ -3,7 +3,8 @@ package org.quorate.lab.plan;
 import java.nio.file.Path;
 
 /**
- * Where a lab keeps what. Everything is under the state directory; nothing is written elsewhere.
+ * The paths of a lab's files. Everything is under the state directory; nothing is written
+ * elsewhere.
  *
  * @param home the repository's root, which holds the built product
  * @param state the state directory, normally {@code .lab} in it
@@ -21,7 +22,7 @@ public record LabPaths(Path home, Path state) {
     state = state.toAbsolutePath().normalize();
   }
 
-  /** As the launcher's system properties say; the working directory without them. */
+  /** Reads the launcher's system properties; the default is the working directory. */
   public static LabPaths fromProperties() {
     Path home = Path.of(System.getProperty(HOME_PROPERTY, "."));
     String state = System.getProperty(STATE_PROPERTY, home.resolve(".lab").toString());
@@ -33,7 +34,7 @@ public record LabPaths(Path home, Path state) {
     return home.resolve("dist/target/quorate");
   }
 
-  /** What costs time to fetch or build and survives {@code --fresh}. */
+  /** The cache of downloads and build results, which survives {@code --fresh}. */
   public Path cache() {
     return state.resolve("cache");
   }
@@ -63,7 +64,7 @@ public record LabPaths(Path home, Path state) {
     return state.resolve("bmc-password");
   }
 
-  /** The cables that are cut, one a line. */
+  /** The cut links, one per line. */
   public Path cutsFile() {
     return state.resolve("cuts");
   }
@@ -78,12 +79,12 @@ public record LabPaths(Path home, Path state) {
     return state.resolve("supervisor.sock");
   }
 
-  /** What the supervisor says. */
+  /** The supervisor's log. */
   public Path supervisorLog() {
     return state.resolve("supervisor.log");
   }
 
-  /** Present when /run/netns did not exist before this lab made it. */
+  /** Present when this lab created /run/netns. */
   public Path madeNamespaceDirectory() {
     return state.resolve("made-run-netns");
   }
@@ -93,7 +94,7 @@ public record LabPaths(Path home, Path state) {
     return state.resolve("nodes");
   }
 
-  /** Everything of one node. */
+  /** The directory of one node. */
   public Path node(LabNode node) {
     return nodes().resolve(node.name());
   }
@@ -118,7 +119,7 @@ public record LabPaths(Path home, Path state) {
     return node(node).resolve("bmc");
   }
 
-  /** What the node's first process printed. */
+  /** The output of the node's init process. */
   public Path console(LabNode node) {
     return node(node).resolve("console.log");
   }

@@ -11,7 +11,7 @@ import org.quorate.lab.report.LabFailure;
  * @param size how many nodes, 1 to {@link #NODES_MAX}
  */
 public record LabPlan(int size) {
-  /** One digit of node number is enough for a machine that runs all of them. */
+  /** Single-digit node numbers suffice, since one machine runs all nodes. */
   public static final int NODES_MAX = 9;
 
   /** The smallest cluster that survives the loss of a node. */
@@ -29,7 +29,7 @@ public record LabPlan(int size) {
   /** The switch's own address in the management network, where guests send their heartbeats. */
   public static final String SWITCH_ADDRESS = Network.MANAGEMENT.address(254);
 
-  /** The port at {@link #SWITCH_ADDRESS} that takes heartbeats. */
+  /** The port at {@link #SWITCH_ADDRESS} that receives heartbeats. */
   public static final int HEARTBEAT_PORT = 9999;
 
   /** Name of the cluster that the lab forms. */

@@ -1,6 +1,6 @@
 /**
- * What a lab looks like on paper: its nodes, networks, addresses, ports and files. No process, no
- * socket.
+ * The specification of a lab: its nodes, networks, addresses, ports and files. It uses no processes
+ * or sockets.
  */
 @NullMarked
 package org.quorate.lab.plan;

@@ -15,9 +15,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One thread's way to the kernel: each call is exactly one system call, and its result is what the
- * kernel says, with {@code -errno} for a failure. Names and content are copied to buffers of its
- * own, so a call allocates nothing. Not for two threads at once.
+ * Raw file system calls for one thread: each call is exactly one system call and returns the
+ * kernel's result, with {@code -errno} for a failure. Names and content are copied to preallocated
+ * buffers, so a call allocates nothing. Not thread-safe.
  */
 public final class FileCalls implements AutoCloseable {
   public static final int O_RDONLY = 0;

@@ -8,10 +8,9 @@ import java.util.Arrays;
 import org.quorate.lab.plan.Pdu;
 
 /**
- * What is wrong with one node's power: an empty file for each fault, so that it outlasts the
- * supervisor.
+ * The power faults of one node, stored as one empty file each, so that they outlive the supervisor.
  *
- * @param directory the node's
+ * @param directory the node's directory
  */
 record PowerState(Path directory) {
   private static final String CRASHED = "crashed";
@@ -38,7 +37,7 @@ record PowerState(Path directory) {
     set(pdu.deviceName() + "-off", !on);
   }
 
-  /** Whether a power supply is fed; the BMC runs exactly then. */
+  /** Whether a power supply has mains power; the BMC runs exactly then. */
   boolean hasMains() {
     return !has(UNPLUGGED) && Arrays.stream(Pdu.values()).anyMatch(this::outletIsOn);
   }

@@ -23,12 +23,12 @@ import org.quorate.lab.process.Waiting;
 import org.quorate.lab.report.LabFailure;
 
 /**
- * The power of the lab's nodes. Each has two power supplies, one on each PDU, which also feed its
- * BMC. A node stops at once: the switch's ports go down and the first process of its PID namespace
- * gets SIGKILL, which ends all others with it.
+ * Controls the power of the lab's nodes. Each has two power supplies, one on each PDU, which also
+ * feed its BMC. A node stops immediately: the switch's ports go down and the init process of its
+ * PID namespace gets SIGKILL, which kills all others.
  */
 public final class PowerSwitch {
-  /** Six nodes with Ceph keep two processors so busy that what is killed ends late. */
+  /** Six nodes with Ceph keep two CPUs so busy that killed processes exit late. */
   private static final Duration END_LIMIT = Duration.ofSeconds(60);
 
   private static final Duration BOOT_LIMIT = Duration.ofSeconds(60);
@@ -54,7 +54,7 @@ public final class PowerSwitch {
     return running(node).isPresent() || state(node).crashed();
   }
 
-  /** Whether one of the node's power supplies is fed, and with it the BMC. */
+  /** Whether one of the node's power supplies, and so its BMC, has mains power. */
   public boolean hasMains(LabNode node) {
     return state(node).hasMains();
   }
@@ -64,7 +64,7 @@ public final class PowerSwitch {
     return state(node).outletIsOn(pdu);
   }
 
-  /** As the BMC does: boots a node that is off. Returns once its first process runs. */
+  /** Powers a node on, as the BMC does. Returns once its init process runs. */
   public void on(LabNode node) {
     change(
         node,
@@ -75,7 +75,7 @@ public final class PowerSwitch {
         });
   }
 
-  /** As the BMC does: switches the node off. Returns once nothing of it runs. */
+  /** Powers a node off, as the BMC does. Returns once all its processes have exited. */
   public void off(LabNode node) {
     change(
         node,
@@ -85,7 +85,7 @@ public final class PowerSwitch {
         });
   }
 
-  /** Off and on again. A node that was off stays off: returns whether it was on. */
+  /** Power-cycles a node and returns whether it was on. A node that was off stays off. */
   public boolean reset(LabNode node) {
     return alone(
         node,
@@ -124,7 +124,10 @@ public final class PowerSwitch {
         });
   }
 
-  /** Switches an outlet. A node boots when its power returns, as its firmware can be set to. */
+  /**
+   * Switches an outlet. A node boots when its power returns, as with the corresponding firmware
+   * setting.
+   */
   public void setOutlet(Pdu pdu, LabNode node, boolean on) {
     change(
         node,
@@ -140,7 +143,7 @@ public final class PowerSwitch {
         });
   }
 
-  /** Undoes every fault of the node's power, and boots it unless it runs. */
+  /** Clears all power faults of the node, and boots it unless it is running. */
   public void restore(LabNode node) {
     change(
         node,
@@ -190,8 +193,8 @@ public final class PowerSwitch {
     if (first.isEmpty()) {
       return;
     }
-    // Ports first: else the dying node's kernel tells its peers "port unreachable", which no dead
-    // machine does.
+    // Ports first: otherwise the dying node's kernel sends "port unreachable" to its peers, which a
+    // dead machine does not.
     cables.portsDown(node);
     first.get().kill();
     new Waiting(node.name() + " to exit", "/proc/" + first.get().pid(), END_LIMIT)

@@ -1,4 +1,4 @@
-/** Nodes switched on and off. */
+/** Power control of the nodes. */
 @NullMarked
 package org.quorate.lab.power;
 

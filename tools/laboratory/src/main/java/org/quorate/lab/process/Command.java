@@ -13,19 +13,19 @@ import java.util.concurrent.TimeUnit;
 import org.quorate.lab.report.LabFailure;
 
 /**
- * A command, run to its end within a time limit.
+ * A command that runs to completion within a time limit.
  *
- * @param entry what starts it somewhere else than in the host; empty for the host
- * @param place where that is, for messages: empty or, for example, {@code " on node1"}
+ * @param entry the prefix that runs it outside the host; empty for the host
+ * @param place where it runs, for messages: empty or, for example, {@code " on node1"}
  * @param argv program and arguments; no shell is involved
- * @param input what it reads
+ * @param input its standard input
  * @param limit after this it is killed and counts as failed
  */
 public record Command(
     List<String> entry, String place, List<String> argv, String input, Duration limit) {
   private static final Duration LIMIT_DEFAULT = Duration.ofSeconds(20);
 
-  /** The exit code of a command that was killed because its time was over. */
+  /** The exit code of a command that timed out. */
   public static final int TIMED_OUT = 124;
 
   /** The exit code of a command that could not be started. */
@@ -62,7 +62,7 @@ public record Command(
     return new Command(otherEntry, otherPlace, argv, input, limit);
   }
 
-  /** Runs it to its end. */
+  /** Runs it to completion. */
   public Finished run() {
     try {
       List<String> words = new ArrayList<>(entry);
@@ -89,7 +89,7 @@ public record Command(
     try (OutputStream in = process.getOutputStream()) {
       in.write(input.getBytes(StandardCharsets.UTF_8));
     } catch (IOException ended) {
-      // It ended without reading its input; its exit code tells.
+      // It exited without reading its input; its exit code reports any error.
     }
   }
 
@@ -104,11 +104,11 @@ public record Command(
                 text.completeExceptionally(new UncheckedIOException(e));
               }
             });
-    // A program that it left behind may hold the stream open for ever.
+    // An orphaned child may hold the stream open indefinitely.
     return text.completeOnTimeout("", limit.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Runs it and gives its output; a {@link LabFailure} when it fails. */
+  /** Runs it and returns its output; throws a {@link LabFailure} when it fails. */
   public String check() {
     Finished finished = run();
     if (finished.code() != 0) {
@@ -126,7 +126,7 @@ public record Command(
    * @param err its standard error
    */
   public record Finished(Command command, int code, String out, String err) {
-    /** Whether it ended well. */
+    /** Whether it succeeded. */
     public boolean ok() {
       return code == 0;
     }

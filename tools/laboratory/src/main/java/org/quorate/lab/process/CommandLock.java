@@ -10,8 +10,8 @@ import java.nio.file.Path;
 /** An exclusive lock between lab commands. The kernel releases it when its process ends. */
 public final class CommandLock implements AutoCloseable {
   /**
-   * Lies in /run like the names of the network namespaces, so that exactly those labs share it that
-   * share these names.
+   * Stored in /run like the names of network namespaces, so that exactly the labs that share those
+   * names share the lock.
    */
   private static final Path NAMESPACES = Path.of("/run/quorate-lab.lock");
 

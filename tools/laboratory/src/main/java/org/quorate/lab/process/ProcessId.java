@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A process that can be told from a later one with the same number.
+ * Identifies a process even if its PID is later reused.
  *
- * @param pid the number
+ * @param pid the PID
  * @param startTicks when it started, in clock ticks since the host booted (field 22 of
  *     /proc/PID/stat)
  */
@@ -26,7 +26,7 @@ public record ProcessId(long pid, long startTicks) {
     }
   }
 
-  /** Reads the text of /proc/PID/stat; empty when it is a zombie's or no such text. */
+  /** Parses /proc/PID/stat; empty for a zombie or invalid text. */
   static Optional<ProcessId> fromStat(long pid, String stat) {
     // The second field is the command in parentheses and may hold anything.
     String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ");
@@ -69,7 +69,7 @@ public record ProcessId(long pid, long startTicks) {
     Files.writeString(file, pid + " " + startTicks + "\n", StandardCharsets.US_ASCII);
   }
 
-  /** Whether this very process still runs. */
+  /** Whether this same process still runs. */
   public boolean alive() {
     return running(pid).equals(Optional.of(this));
   }

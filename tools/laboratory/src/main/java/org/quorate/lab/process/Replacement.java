@@ -10,8 +10,8 @@ import java.util.List;
 import org.quorate.lab.report.LabFailure;
 
 /**
- * Replaces this very process by another program: the terminal, its signals and the exit code are
- * then that program's, without a Java process in between.
+ * Replaces this process with another program, which then owns the terminal, its signals and the
+ * exit code, without a Java process in between.
  */
 public final class Replacement {
   private static final int SIG_SETMASK = 2;
@@ -28,7 +28,7 @@ public final class Replacement {
     FunctionDescriptor twoAddresses =
         FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.ADDRESS);
     try (Arena arena = Arena.ofConfined()) {
-      // The virtual machine blocks signals for itself; the next program shall see all of them.
+      // The JVM blocks some signals; the new program must receive all of them.
       MethodHandle mask = function(linker, "pthread_sigmask", intAndTwoAddresses);
       int masked =
           (int) mask.invokeExact(SIG_SETMASK, arena.allocate(SIGNAL_SET_BYTES), MemorySegment.NULL);

@@ -7,19 +7,19 @@ import java.util.function.Supplier;
 import org.quorate.lab.report.LabFailure;
 
 /**
- * A wait with a limit.
+ * A wait with a timeout.
  *
- * @param subject what is waited for, as it follows "waited for"
- * @param lookAt where to look when it does not come
- * @param limit how long at most
+ * @param subject what is awaited, worded to follow "waited for"
+ * @param lookAt where to look after a timeout
+ * @param limit the timeout
  */
 public record Waiting(String subject, String lookAt, Duration limit) {
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  /** A long wait's end may be seen later by this part of its time. */
+  /** The end of a long wait may be noticed late by this fraction of its duration. */
   private static final int LATE_PART = 10;
 
-  /** The longest pause, in times that a question takes. */
+  /** The longest pause, as a multiple of the duration of one poll. */
   private static final int RESTS_MAX = 6;
 
   /** Returns when {@code condition} holds; a {@link LabFailure} when the limit has passed. */
@@ -28,7 +28,7 @@ public record Waiting(String subject, String lookAt, Duration limit) {
         forValue(() -> condition.getAsBoolean() ? Optional.of(Boolean.TRUE) : Optional.empty());
   }
 
-  /** Returns the first value there is; a {@link LabFailure} when the limit has passed. */
+  /** Returns the first available value; throws a {@link LabFailure} at the timeout. */
   public <T> T forValue(Supplier<Optional<T>> source) {
     long began = System.nanoTime();
     long deadline = began + limit.toNanos();
@@ -43,7 +43,7 @@ public record Waiting(String subject, String lookAt, Duration limit) {
             "Timed out after %d s waiting for %s; see %s."
                 .formatted(limit.toSeconds(), subject, lookAt));
       }
-      // A command in a node costs what the nodes need to get on: long waits ask less often.
+      // Commands in a node compete with the nodes for resources, so long waits poll less often.
       long took = System.nanoTime() - asked;
       long rest = Math.clamp((asked - began) / LATE_PART, took, took * RESTS_MAX);
       pause(max(PAUSE, Duration.ofNanos(rest)));

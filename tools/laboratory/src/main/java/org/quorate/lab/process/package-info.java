@@ -1,4 +1,4 @@
-/** Processes of the host: running commands within a time limit, and knowing a process again. */
+/** Host processes: running commands with a timeout, and identifying processes despite PID reuse. */
 @NullMarked
 package org.quorate.lab.process;
 

@@ -3,7 +3,7 @@ package org.quorate.lab.report;
 import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
 
-/** The supervisor's log: one line an event, on standard output. */
+/** The supervisor's log: one line per event, on standard output. */
 public final class Events {
   private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
 

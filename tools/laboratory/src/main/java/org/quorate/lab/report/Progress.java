@@ -4,7 +4,7 @@ import java.io.PrintStream;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
-/** Tells the user each step and how long it took. */
+/** Reports each step and its duration to the user. */
 public final class Progress {
   private static final double NS_PER_S = 1e9;
 
@@ -22,13 +22,13 @@ public final class Progress {
     this.lines = lines;
   }
 
-  /** Something to do that may fail. */
+  /** A step that may fail. */
   public interface Step {
-    /** Does it. */
+    /** Runs the step. */
     void run() throws Exception;
   }
 
-  /** Says {@code what}, does it, and says how long it took. */
+  /** Prints {@code what}, runs the step, and prints its duration. */
   public void step(String what, Step work) {
     var unused =
         step(
@@ -39,7 +39,7 @@ public final class Progress {
             });
   }
 
-  /** Says {@code what}, does it, says how long it took, and gives the result. */
+  /** Prints {@code what}, runs the step, prints its duration, and returns the result. */
   public <T> T step(String what, Callable<T> work) {
     long startNs = System.nanoTime();
     out.printf("%-58s ", what);

@@ -36,7 +36,7 @@ public final class BringUp {
   private final Progress progress;
   private final SupervisorClient supervisor;
 
-  /** Brings up the lab under {@code paths} and tells {@code progress}. */
+  /** Brings up the lab under {@code paths} and reports to {@code progress}. */
   public BringUp(LabPaths paths, Progress progress) {
     this.paths = paths;
     this.progress = progress;
@@ -46,8 +46,8 @@ public final class BringUp {
   /**
    * Brings the lab up.
    *
-   * @param nodes how many; empty for as many as there are, or three
-   * @param fresh whether to forget an existing lab first
+   * @param nodes how many; empty for the existing number, or three
+   * @param fresh whether to discard an existing lab first
    */
   public LabPlan up(Optional<Integer> nodes, boolean fresh) throws IOException {
     return up(nodes, fresh, true);

@@ -10,7 +10,7 @@ import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.CommandLock;
 
-/** What the first lab fetched serves all others, too. */
+/** Shares the first lab's downloads with all other labs. */
 final class Downloads {
   private static final Duration COPY_LIMIT = Duration.ofMinutes(2);
 
@@ -18,7 +18,7 @@ final class Downloads {
 
   /**
    * Copies the guests' kernel and initramfs into that lab, unless it has them. Both appear under
-   * their names only when they are complete, so a fetch that is under way does no harm.
+   * their names only when they are complete, so a download in progress does no harm.
    */
   static void share(LabPaths paths) throws IOException {
     Path fetched = paths.home().resolve(".lab/cache");

@@ -9,7 +9,7 @@ import org.quorate.lab.report.LabFailure;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Remembers the plan that the disks in the state directory were made for. */
+/** Stores the plan for which the disks in the state directory were created. */
 public final class LabState {
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -34,7 +34,7 @@ public final class LabState {
         .orElseThrow(() -> new LabFailure("There is no lab yet: create one with './lab up'."));
   }
 
-  /** Remembers {@code plan}. */
+  /** Stores {@code plan}. */
   public static void save(LabPaths paths, LabPlan plan) throws IOException {
     Files.writeString(paths.planFile(), JSON.writeValueAsString(plan) + "\n");
   }

@@ -15,8 +15,8 @@ import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Programs;
 
 /**
- * A node's disk: what survives its power cycles. Its /etc starts with what programs need from the
- * host's, and with nothing of the host's that is secret.
+ * A node's disk, which survives its power cycles. Its /etc starts as a copy of what programs need
+ * from the host's, without any of the host's secrets.
  */
 public final class NodeDisk {
   private static final List<String> ETC_OF_THE_HOST =
@@ -64,7 +64,7 @@ public final class NodeDisk {
     this.plan = plan;
   }
 
-  /** Makes the disk of {@code node} unless it is there. */
+  /** Creates the disk of {@code node} unless it exists. */
   public void create(LabNode node, String passwordHash) throws IOException {
     Path disk = paths.disk(node);
     if (Files.exists(disk)) {
@@ -105,7 +105,7 @@ public final class NodeDisk {
     }
   }
 
-  /** Every node's name leads to its management address: the name must not resolve to loopback. */
+  /** Every node's name resolves to its management address; it must not resolve to loopback. */
   private String hosts() {
     return plan.nodes().stream()
         .map(node -> node.address(Network.MANAGEMENT) + " " + node.name() + "\n")

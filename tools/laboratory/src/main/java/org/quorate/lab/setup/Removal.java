@@ -33,8 +33,8 @@ public final class Removal {
   }
 
   /**
-   * Ends all processes of this lab and removes its namespaces; works whatever still lives. Returns
-   * whether there was anything.
+   * Kills all processes of this lab and removes its namespaces, whatever state it is in. Returns
+   * whether there was anything to remove.
    */
   public boolean down() throws IOException {
     try (var unused = CommandLock.onNamespaces()) {
@@ -54,7 +54,8 @@ public final class Removal {
       }
     }
     found |= killAll();
-    if (Requirements.otherLab(paths).isEmpty()) { // else the namespaces are that one's
+    if (Requirements.otherLab(paths)
+        .isEmpty()) { // otherwise the namespaces belong to the other lab
       found |= !Namespaces.existing().isEmpty();
       new Switch().delete();
       removeNamespaceDirectory();
@@ -82,7 +83,7 @@ public final class Removal {
     return Processes.of(paths.state());
   }
 
-  /** {@code ip netns} makes its directory a mount; it goes with the lab that caused it. */
+  /** {@code ip netns} makes its directory a mount, which is removed with the lab that caused it. */
   private void removeNamespaceDirectory() throws IOException {
     if (!Files.exists(paths.madeNamespaceDirectory())) {
       return;
@@ -100,7 +101,7 @@ public final class Removal {
     Files.delete(paths.madeNamespaceDirectory());
   }
 
-  /** Forgets the nodes, their disks and the shared storage; what is costly to fetch stays. */
+  /** Deletes the nodes, their disks and the shared storage; cached downloads are kept. */
   public void wipe() throws IOException {
     for (Path path :
         List.of(
@@ -140,7 +141,7 @@ public final class Removal {
             });
   }
 
-  /** Refuses another size than the existing disks were made for. */
+  /** Refuses a size other than the one for which the existing disks were created. */
   static void checkSize(LabPlan existing, LabPlan wanted) {
     if (existing.size() != wanted.size()) {
       throw new LabFailure(

@@ -16,7 +16,8 @@ import org.quorate.lab.process.Processes;
 import org.quorate.lab.report.LabFailure;
 
 /**
- * What a machine must offer; each miss is one sentence with the remedy, before anything is made.
+ * Checks the host's prerequisites before anything is created; each failure is one sentence with the
+ * remedy.
  */
 public final class Requirements {
   private Requirements() {}

@@ -7,7 +7,7 @@ import java.security.SecureRandom;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Programs;
 
-/** Passwords that the lab makes up. */
+/** Passwords that the lab generates. */
 public final class Secrets {
   private static final String LETTERS = "abcdefghjkmnpqrstuvwxyz23456789";
 
@@ -18,7 +18,7 @@ public final class Secrets {
 
   private Secrets() {}
 
-  /** The password in {@code file}, made up if there is none. */
+  /** The password in {@code file}; generated if there is none. */
   public static String password(Path file) throws IOException {
     if (!Files.exists(file)) {
       Programs.writeSecret(file, random() + "\n");
@@ -26,7 +26,7 @@ public final class Secrets {
     return Files.readString(file).strip();
   }
 
-  /** The text that stands for {@code password} in /etc/shadow (SHA-512, crypt(5)). */
+  /** The hash of {@code password} for /etc/shadow (SHA-512, crypt(5)). */
   public static String shadowHash(String password) {
     // perl-base is on every Debian system, and reads the password from its input, not its
     // arguments.

@@ -14,13 +14,13 @@ import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.plan.Network;
 import org.quorate.lab.report.LabFailure;
 
-/** Leads a port of the host's 127.0.0.1 to the API of a node. */
+/** Forwards a port on the host's 127.0.0.1 to the API of a node. */
 final class Forwarder {
   private static final int API_PORT = 8006;
   private static final int CONNECT_LIMIT_MS = 3000;
   private static final int BACKLOG = 64;
 
-  /** Connections of one node at a time; a browser opens some dozen. */
+  /** The limit of concurrent connections per node; a browser opens a few dozen. */
   private static final int CONNECTIONS_MAX = 64;
 
   private final LabNode node;
@@ -33,7 +33,7 @@ final class Forwarder {
     this.server = new ServerSocket(node.hostPort(), BACKLOG, InetAddress.getByName("127.0.0.1"));
   }
 
-  /** Forwards for ever. */
+  /** Forwards connections; never returns. */
   void run() throws IOException {
     while (true) {
       Socket client = server.accept();

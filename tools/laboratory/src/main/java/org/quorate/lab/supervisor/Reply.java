@@ -6,20 +6,20 @@ import org.quorate.lab.heartbeat.BootBeats;
 import org.quorate.lab.plan.Pdu;
 
 /**
- * The supervisor's answer.
+ * The supervisor's response.
  *
- * @param error why not, one sentence; null when it was done
- * @param atMs the host's clock when it was done, milliseconds since 1970
- * @param nodes how the nodes stand
- * @param beats the heartbeats that arrived
+ * @param error the reason for a failure, one sentence; null on success
+ * @param atMs the host's clock at completion, milliseconds since 1970
+ * @param nodes the status of the nodes
+ * @param beats the heartbeats received
  */
 public record Reply(
     @Nullable String error, long atMs, List<NodeStatus> nodes, List<BootBeats> beats) {
   /**
-   * How a node stands.
+   * The status of a node.
    *
    * @param name its name
-   * @param pid the host's process id of its first process; 0 when it is off
+   * @param pid the host's PID of its init process; 0 when it is off
    * @param watchdogArmed whether it will be reset when it stops feeding
    * @param bmc whether its BMC runs
    * @param crashed whether it has power although nothing runs

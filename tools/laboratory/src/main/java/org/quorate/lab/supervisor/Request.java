@@ -3,29 +3,29 @@ package org.quorate.lab.supervisor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command of the lab asks of the supervisor.
+ * A lab command's request to the supervisor.
  *
  * @param operation what to do
- * @param node to which node; null where it is about all
+ * @param node the target node; null when it applies to all
  */
 public record Request(Operation operation, @Nullable String node) {
   /** What the supervisor can do. */
   public enum Operation {
-    /** Tell how every node stands. */
+    /** Report the status of every node. */
     STATUS,
-    /** Tell what heartbeats arrived. */
+    /** Report the heartbeats received. */
     HEARTBEATS,
-    /** Undo every fault of a node's power, and boot it. */
+    /** Clear all power faults of a node, and boot it. */
     ON,
     /** Switch a node off; its BMC keeps running. */
     OFF,
     /** Stop a node, which keeps its power. */
     CRASH,
-    /** Take the power of a node and its BMC. */
+    /** Cut the power of a node and its BMC. */
     UNPLUG,
     /** Switch a node off and on. */
     CYCLE,
-    /** Switch all nodes off and end. */
+    /** Power all nodes off and exit. */
     STOP
   }
 }

@@ -34,7 +34,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The process that stays while the lab is up: it owns the power of the nodes, runs their BMCs, PDUs
+ * The process that runs while the lab is up. It controls the nodes' power, runs their BMCs, PDUs
  * and watchdogs, forwards the host's ports and counts the guests' heartbeats. Nodes outlive it.
  */
 public final class Supervisor {
@@ -58,7 +58,7 @@ public final class Supervisor {
     this.collector = new Collector();
   }
 
-  /** Runs for ever; the argument is the number of nodes. */
+  /** Runs indefinitely; the argument is the number of nodes. */
   public static void main(String[] arguments) throws IOException {
     LabPlan plan = new LabPlan(Integer.parseInt(arguments[0]));
     LabPaths paths = LabPaths.fromProperties();
@@ -101,7 +101,7 @@ public final class Supervisor {
     return null;
   }
 
-  /** A part that fails takes the supervisor with it: half a lab would mislead. */
+  /** A failing component terminates the supervisor, because a partly working lab would mislead. */
   private static void background(String name, Callable<Void> work) {
     Thread.ofPlatform()
         .name(name)

@@ -34,17 +34,17 @@ public final class SupervisorClient {
     return ProcessId.read(paths.supervisorPid()).filter(ProcessId::alive).isPresent();
   }
 
-  /** How the nodes stand. */
+  /** The status of the nodes. */
   public Reply status() {
     return ask(Operation.STATUS, null);
   }
 
-  /** What heartbeats arrived. */
+  /** The heartbeats received. */
   public Reply heartbeats() {
     return ask(Operation.HEARTBEATS, null);
   }
 
-  /** Moves the power of {@code node}; returns when it is done. */
+  /** Changes the power state of {@code node}; returns when that is done. */
   public Reply power(Operation operation, LabNode node) {
     return ask(operation, node.name());
   }
@@ -81,7 +81,10 @@ public final class SupervisorClient {
     }
   }
 
-  /** A Unix socket's path may have 108 bytes: where the absolute one has more, the relative. */
+  /**
+   * A Unix socket's path is limited to 108 bytes, so the relative path is used if the absolute one
+   * is longer.
+   */
   static UnixDomainSocketAddress address(Path socket) {
     Path relative = Path.of("").toAbsolutePath().relativize(socket);
     return UnixDomainSocketAddress.of(

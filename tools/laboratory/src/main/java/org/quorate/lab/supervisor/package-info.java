@@ -1,4 +1,4 @@
-/** The process that stays: BMCs, watchdogs, port forwarding and heartbeats of a lab. */
+/** The lab's supervisor process: BMCs, watchdogs, port forwarding and heartbeats. */
 @NullMarked
 package org.quorate.lab.supervisor;
 

@@ -23,7 +23,7 @@ import org.quorate.lab.watchdog.WatchdogTimer.Expired;
 import org.quorate.lab.watchdog.WatchdogTimer.Sample;
 import org.quorate.lab.watchdog.WatchdogTimer.State;
 
-/** Looks at every running node's watchdog file and resets the node whose time is over. */
+/** Polls every running node's watchdog file and resets a node whose watchdog has expired. */
 public final class WatchdogFiles {
   private static final Duration PERIOD = Duration.ofMillis(100);
   private static final Sample EMPTY = new Sample(0, 0, -1);
@@ -43,12 +43,12 @@ public final class WatchdogFiles {
     this.timeout = timeout;
   }
 
-  /** Whether somebody relies on the watchdog of {@code node}. */
+  /** Whether the watchdog of {@code node} is armed. */
   public boolean armed(LabNode node) {
     return states.get(node) instanceof Armed;
   }
 
-  /** Looks for ever. */
+  /** Polls indefinitely. */
   public void run() throws InterruptedException {
     while (true) {
       for (LabNode node : plan.nodes()) {

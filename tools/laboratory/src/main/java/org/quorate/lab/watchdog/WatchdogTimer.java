@@ -3,7 +3,7 @@ package org.quorate.lab.watchdog;
 import java.time.Duration;
 
 /**
- * A hardware watchdog, decided from what is seen of its file. Pure: samples and time come in.
+ * Models a hardware watchdog from samples of its file. Pure: samples and time are arguments.
  *
  * <table>
  * <caption>Transitions</caption>
@@ -17,7 +17,7 @@ import java.time.Duration;
  * </table>
  */
 public final class WatchdogTimer {
-  /** What /dev/watchdog of a Proxmox VE node is set to by its multiplexer. */
+  /** The timeout that a Proxmox VE node's multiplexer sets on /dev/watchdog. */
   public static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);
 
   private static final int MAGIC_CLOSE = 'V';
@@ -33,17 +33,17 @@ public final class WatchdogTimer {
    */
   public record Sample(long size, long modifiedNs, int lastByte) {}
 
-  /** Where the watchdog stands. */
+  /** The state of the watchdog. */
   public sealed interface State {
     /** The file as last seen. */
     Sample seen();
   }
 
-  /** Nobody relies on it. */
+  /** The timer is not running. */
   public record Disarmed(Sample seen) implements State {}
 
   /**
-   * It counts.
+   * The timer is running.
    *
    * @param fedNs when it was last fed, on the caller's monotonic clock
    */

@@ -20,17 +20,17 @@ import org.quorate.simulator.clusterfs.fault.WitnessMoves;
 import org.quorate.simulator.clusterfs.world.World;
 
 /**
- * One run: a cluster and what befalls it when.
+ * The plan of one run: a cluster and its fault schedule.
  *
- * @param troubleMs from the beginning of the workload until everything is healed
- * @param quietPercent how often a user rests
- * @param patient users begin when all daemons have found together for the first time
+ * @param troubleMs from the start of the workload until all faults are healed
+ * @param quietPercent how often a user pauses
+ * @param patient users start only after all daemons have first formed a cluster
  */
 public record Plan(
     World.Shape shape, List<Trouble> troubles, long troubleMs, int quietPercent, boolean patient) {
   private static final int SHORT_MS = 12_000;
 
-  /** Long enough for locks to run out. */
+  /** Long enough for locks to expire. */
   private static final int LONG_MS = 200_000;
 
   private static final int LONG_PERCENT = 4;
@@ -43,19 +43,19 @@ public record Plan(
   /** A fault with its time, counted from the beginning of the workload. */
   public record Trouble(long atMs, long untilMs, Fault fault) {}
 
-  /** Whether an operator says that fewer are a majority. */
+  /** Whether an operator lowers the expected votes. */
   boolean lowersVotes() {
     return troubles.stream().anyMatch(trouble -> trouble.fault() instanceof LowerExpectedVotes);
   }
 
-  /** Whether a host forgets what it promised while others are hurt, too. */
+  /** Whether a host loses its promises while other hosts also have faults. */
   boolean forgetsPromises() {
     boolean forgets = troubles.stream().anyMatch(trouble -> trouble.fault() instanceof OldDatabase);
     return forgets
         && !troubles.stream().allMatch(trouble -> trouble.fault() instanceof OldDatabase);
   }
 
-  /** Draws a run; each draws which kinds of faults are on (swarm testing). */
+  /** Generates a random plan; each plan enables a random subset of fault types (swarm testing). */
   static Plan random(SplittableRandom random) {
     int hosts =
         switch (random.nextInt(10)) {

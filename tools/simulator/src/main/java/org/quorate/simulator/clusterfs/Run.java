@@ -25,12 +25,18 @@ import org.quorate.simulator.clusterfs.world.Request;
 import org.quorate.simulator.clusterfs.world.Witnesses;
 import org.quorate.simulator.clusterfs.world.World;
 
-/** One run from one seed: a cluster forms, trouble, healing, then it must come to rest. */
+/**
+ * One run from one seed: a cluster forms, faults are injected and healed, and it must then
+ * converge.
+ */
 public final class Run {
-  /** Hosts and daemons start, rings merge, a witness votes, daemons join again every 5 s. */
+  /**
+   * Time for hosts and daemons to start, rings to merge and a witness to vote; daemons rejoin every
+   * 5 s.
+   */
   static final long FORMED_WITHIN_MS = 60_000;
 
-  /** The same after trouble, and a disk may still be busy. */
+  /** The same after faults, when a disk may still be busy. */
   static final long SETTLED_WITHIN_MS = 90_000;
 
   private static final long LOOK_EVERY_MS = 500;
@@ -39,11 +45,11 @@ public final class Run {
   private static final long UNEQUAL_MS = 12_000;
 
   /**
-   * How a run ended.
+   * The result of a run.
    *
-   * @param violation what was broken, and how; empty = all well
-   * @param checks how often each invariant had something to look at
-   * @param settledMs from healing until all hosts had the same and could change it
+   * @param violation the violated invariant and the details; empty if none
+   * @param checks how often each invariant was exercised
+   * @param settledMs from healing until all hosts had the same tree and could write
    */
   public record Report(
       long seed,
@@ -64,13 +70,13 @@ public final class Run {
   }
 
   /**
-   * How to run.
+   * The options of a run.
    *
-   * @param invariants to be checked; each counts for one run only
+   * @param invariants to be checked; an instance serves one run only
    */
   public record Terms(
       BrokenRules brokenRules, List<Invariant> invariants, @Nullable Consumer<String> tracer) {
-    /** An honest world, everything checked, without a trace. */
+    /** The defaults: no broken rules, all invariants, no trace. */
     public static Terms usual() {
       return new Terms(
           BrokenRules.NONE,
@@ -86,17 +92,17 @@ public final class Run {
           null);
     }
 
-    /** The same with these rules broken. */
+    /** A copy with these rules broken. */
     public Terms breaking(BrokenRules other) {
       return new Terms(other, invariants, tracer);
     }
 
-    /** The same with only this checked. */
+    /** A copy that checks only this invariant. */
     public Terms checkingOnly(Invariant invariant) {
       return new Terms(brokenRules, List.of(invariant), tracer);
     }
 
-    /** The same, telling what happens. */
+    /** A copy with tracing enabled. */
     public Terms traced(@Nullable Consumer<String> other) {
       return new Terms(brokenRules, invariants, other);
     }
@@ -124,17 +130,17 @@ public final class Run {
     this.workload = new Workload(world, plan.quietPercent());
   }
 
-  /** The seed's run, on the usual terms. */
+  /** Runs a seed with the default options. */
   public static Report of(long seed) {
     return of(seed, Terms.usual());
   }
 
-  /** The seed's run. */
+  /** Runs a seed. */
   public static Report of(long seed, Terms terms) {
     return of(seed, Plan.random(new SplittableRandom(seed)), terms);
   }
 
-  /** A run of that plan; the seed decides the chances of the world. */
+  /** Runs a given plan; the seed drives the world's randomness. */
   public static Report of(long seed, Plan plan, Terms terms) {
     return new Run(seed, plan, terms).run();
   }
@@ -266,7 +272,7 @@ public final class Run {
                     .isPresent());
   }
 
-  /** All can change something, nothing is under way, and the disks are equal, or stay unequal. */
+  /** All hosts can write, nothing is in progress, and the disks are equal or stay unequal. */
   private boolean isSettled() {
     boolean calm =
         workload.isFinished()

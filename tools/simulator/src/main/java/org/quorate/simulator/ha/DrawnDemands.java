@@ -24,10 +24,10 @@ import org.quorate.simulator.ha.world.Demands;
 import org.quorate.simulator.ha.world.ProbeResponse;
 
 /**
- * Draws what a run asks of its guests beyond running, and what befalls that.
+ * Generates a run's additional requirements on its guests, and the faults that affect them.
  *
- * @param foreign managers that do not know the start order take part at some time, so nothing may
- *     wait for ever
+ * @param foreign managers without start order support take part at some time, so no wait may be
+ *     unlimited
  */
 record DrawnDemands(
     SplittableRandom random, List<ServiceId> guests, List<NodeName> nodes, boolean foreign) {
@@ -51,7 +51,7 @@ record DrawnDemands(
     return new Demands(order, probes, responses);
   }
 
-  /** Later ones after earlier ones, so that there is no circle. */
+  /** Later guests depend only on earlier ones, so that there is no cycle. */
   private OrderFile order() {
     OrderFile order = OrderFile.empty();
     int rules = random.nextInt(1, 3);
@@ -107,7 +107,7 @@ record DrawnDemands(
         null);
   }
 
-  /** What befalls them. */
+  /** The faults that affect them. */
   List<Plan.Trouble> troubles(Demands demands) {
     List<Plan.Trouble> troubles = new ArrayList<>();
     if (!demands.order().rules().isEmpty() && chance(30)) {
@@ -121,7 +121,7 @@ record DrawnDemands(
     return troubles;
   }
 
-  /** What is done with the guests when their storage is away. */
+  /** The guests' policies for unreachable storage. */
   Map<ServiceId, StoragePolicy> policies() {
     Map<ServiceId, StoragePolicy> policies = new TreeMap<>();
     guests.forEach(
@@ -134,7 +134,7 @@ record DrawnDemands(
     return policies;
   }
 
-  /** Long enough for guests to be relocated, and short ones. */
+  /** Both short outages and ones long enough for guests to be relocated. */
   List<Plan.Trouble> storageTroubles() {
     List<Plan.Trouble> troubles = new ArrayList<>();
     for (int i = random.nextInt(1, 3); i > 0; i--) {

@@ -14,7 +14,7 @@ import org.quorate.simulator.ha.fault.FullStorage;
 import org.quorate.simulator.ha.fault.LateStorage;
 import org.quorate.simulator.ha.world.World;
 
-/** Draws long faults under which guests must run all the same, or as soon as they can. */
+/** Generates long faults during which guests must keep running, or restart as soon as they can. */
 record DrawnOutages(SplittableRandom random, List<NodeName> nodes) {
   private static final int LOCAL_DISKS_PERCENT = 25;
   private static final int OUTAGE_PERCENT = 50;
@@ -22,7 +22,7 @@ record DrawnOutages(SplittableRandom random, List<NodeName> nodes) {
   /** Early and long enough for a guest that is left down to be noticed. */
   private static final int BEGINS_UNTIL_MS = 180_000;
 
-  /** At most one guest, which no rule is about. */
+  /** At most one guest, to which no rule applies. */
   Map<ServiceId, NodeName> localDisks(World.Shape shape) {
     if (random.nextInt(100) >= LOCAL_DISKS_PERCENT) {
       return Map.of();

@@ -14,7 +14,7 @@ import org.quorate.simulator.ha.fault.SiteLoss;
 import org.quorate.simulator.ha.fault.WitnessLoss;
 import org.quorate.simulator.ha.world.Surroundings;
 
-/** Draws where the nodes of a run stand, and what befalls their sites. */
+/** Generates the sites of a run's nodes, and their faults. */
 record DrawnSites(SplittableRandom random, List<NodeName> nodes, List<ServiceId> guests) {
   private static final int APART_PERCENT = 35;
   private static final int WITNESS_PERCENT = 75;

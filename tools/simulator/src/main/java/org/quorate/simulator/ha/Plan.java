@@ -54,13 +54,13 @@ import org.quorate.simulator.ha.world.Surroundings;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * One run: a cluster and what befalls it when.
+ * The plan of one run: a cluster and its fault schedule.
  *
  * @param shape nodes, guests, rules, fence devices
  * @param troubles by time
  */
 public record Plan(World.Shape shape, List<Trouble> troubles) {
-  /** Faults strike within this time, after the cluster had the chance to start its guests. */
+  /** Faults are injected within this period, after the cluster has had time to start its guests. */
   static final int TROUBLE_FROM_MS = 60_000;
 
   static final int TROUBLE_UNTIL_MS = 330_000;
@@ -76,10 +76,16 @@ public record Plan(World.Shape shape, List<Trouble> troubles) {
   private static final int QUICK_HANDS_PERCENT = 40;
   private static final int STORAGE_PERCENT = 20;
 
-  /** Of the runs that such hosts can have: with a witness they follow a rule of their own. */
+  /**
+   * Among eligible runs, the share with Proxmox VE hosts; with a witness such hosts follow their
+   * own rule.
+   */
   private static final int BESIDE_PROXMOX_VE_PERCENT = 25;
 
-  /** Of the runs with a fence device that fails; they do not check the promises about guests. */
+  /**
+   * Among runs with a failing fence device, the share in which it lies; these do not check the
+   * guarantees about guests.
+   */
   private static final int LIAR_PERCENT = 10;
 
   /** A fault with its time. */
@@ -111,12 +117,12 @@ public record Plan(World.Shape shape, List<Trouble> troubles) {
     MOVED_GUEST
   }
 
-  /** Whether a fence device lies, so that nobody can keep the promises about guests. */
+  /** Whether a fence device reports falsely, so that the guarantees about guests cannot hold. */
   boolean lies() {
     return troubles.stream().anyMatch(trouble -> trouble.fault() instanceof LyingBmc);
   }
 
-  /** Draws a run; each draws which kinds of faults are on (swarm testing). */
+  /** Generates a random plan; each plan enables a random subset of fault types (swarm testing). */
   static Plan random(SplittableRandom random) {
     int nodes = random.nextInt(10) < 7 ? 3 : random.nextInt(4, 6);
     int guests = random.nextInt(2, 6);

@@ -39,34 +39,34 @@ import org.quorate.simulator.ha.world.Watchdog;
 import org.quorate.simulator.ha.world.Witnesses;
 import org.quorate.simulator.ha.world.World;
 
-/** One run from one seed: trouble, then healing, then everything must come to rest. */
+/** One run from one seed: faults are injected and healed, and the cluster must then converge. */
 public final class Run {
-  /** Healed at this time, whatever was left broken. */
+  /** All remaining faults are healed at this time. */
   static final long HEALED_AT_MS = 400_000;
 
   /**
-   * How long a healed cluster may take: a lost lock runs out (120 s), a held one after it (120 s),
-   * a watchdog fires and its host boots (95 s), a guest is tried on a second node, and one that
-   * could not be started anywhere is taken out of state error by its administrator.
+   * How long a healed cluster may take to converge: a lost lock expires (120 s), then a held one
+   * (120 s), a watchdog fires and its host boots (95 s), a guest is tried on a second node, and the
+   * administrator clears the error state of one that could not start anywhere.
    */
   static final long SETTLES_WITHIN_MS = 600_000;
 
   private static final long LOOK_EVERY_MS = 5_000;
 
-  /** It must have been at rest for so long before the run counts as settled. */
+  /** The cluster must be stable for this long before the run counts as settled. */
   private static final long SETTLED_MS = 45_000;
 
-  /** The end of a story is what a reader needs. */
+  /** A reader needs only the end of the event log. */
   private static final int STORY_LINES_MAX = 60;
 
   /**
-   * How a run ended.
+   * The result of a run.
    *
-   * @param violation name of what was broken, and how; empty = all well
-   * @param checks how often each invariant had something to look at
-   * @param faults how often each kind struck
-   * @param recoveries guests given to another node after a failure
-   * @param settledMs from healing until everything was at rest
+   * @param violation the violated invariant and the details; empty if none
+   * @param checks how often each invariant was exercised
+   * @param faults how often each fault type was injected
+   * @param recoveries the number of guest failovers
+   * @param settledMs from healing until the cluster had converged
    */
   public record Report(
       long seed,
@@ -93,11 +93,11 @@ public final class Run {
   private long events;
 
   /**
-   * How to run.
+   * The options of a run.
    *
-   * @param invariants to be checked; each counts for one run only
-   * @param tracer is told everything
-   * @param storyteller is told what matters
+   * @param invariants to be checked; an instance serves one run only
+   * @param tracer receives all events
+   * @param storyteller receives the important events
    */
   public record Terms(
       BrokenRules brokenRules,
@@ -105,7 +105,7 @@ public final class Run {
       @Nullable Consumer<String> tracer,
       @Nullable Consumer<String> storyteller) {
 
-    /** An honest world, everything checked, without a trace. */
+    /** The defaults: no broken rules, all invariants, no trace. */
     public static Terms usual() {
       return new Terms(
           BrokenRules.NONE,
@@ -128,17 +128,17 @@ public final class Run {
           null);
     }
 
-    /** The same behind other brokenRules. */
+    /** A copy with these rules broken. */
     public Terms breaking(BrokenRules other) {
       return new Terms(other, invariants, tracer, storyteller);
     }
 
-    /** The same with only this checked. */
+    /** A copy that checks only this invariant. */
     public Terms checkingOnly(Invariant invariant) {
       return new Terms(brokenRules, List.of(invariant), tracer, storyteller);
     }
 
-    /** The same without what nobody can promise then. */
+    /** A copy without the invariants that cannot hold with a lying fence device. */
     Terms withALyingDevice() {
       return new Terms(
           brokenRules,
@@ -147,12 +147,12 @@ public final class Run {
           storyteller);
     }
 
-    /** The same, telling everything. */
+    /** A copy that traces all events. */
     public Terms traced(Consumer<String> other) {
       return new Terms(brokenRules, invariants, other, storyteller);
     }
 
-    /** The same, telling what matters. */
+    /** A copy that reports the important events. */
     public Terms told(Consumer<String> other) {
       return new Terms(brokenRules, invariants, tracer, other);
     }
@@ -173,23 +173,23 @@ public final class Run {
     this.administrator = new Administrator(world);
   }
 
-  /** The seed's run, on the usual terms. */
+  /** Runs a seed with the default options. */
   public static Report of(long seed) {
     return of(seed, Terms.usual());
   }
 
-  /** The seed's run. */
+  /** Runs a seed. */
   public static Report of(long seed, Terms terms) {
     Plan plan = Plan.random(new SplittableRandom(seed));
     return of(seed, plan, plan.lies() ? terms.withALyingDevice() : terms);
   }
 
-  /** A run of that plan; the seed decides the chances of the world. */
+  /** Runs a given plan; the seed drives the world's randomness. */
   public static Report of(long seed, Plan plan, Terms terms) {
     return new Run(seed, plan, terms).run();
   }
 
-  /** What happened in the seed's run, for a reader: its cluster, and the end of its story. */
+  /** A readable account of the seed's run: its cluster, and the end of its event log. */
   public static List<String> story(long seed) {
     Deque<String> lines = new ArrayDeque<>();
     of(
@@ -343,7 +343,7 @@ public final class Run {
     }
   }
 
-  /** What is not at rest, in words. */
+  /** Describes what has not converged. */
   private List<String> unsettled() {
     List<String> wrong = new ArrayList<>();
     ManagerStatus status = world.managerStatus();

@@ -14,7 +14,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads the parts of recorded cases, and says what is missing. */
+/** Reads the parts of recorded cases, and reports missing ones. */
 final class Json {
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 

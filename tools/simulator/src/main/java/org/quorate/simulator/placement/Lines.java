@@ -3,7 +3,7 @@ package org.quorate.simulator.placement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Two lists of lines beside each other. */
+/** Compares two lists of lines. */
 final class Lines {
   private Lines() {}
 

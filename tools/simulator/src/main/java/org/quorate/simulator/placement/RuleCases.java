@@ -11,8 +11,8 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * A folder of recorded rule sets: each file holds one case or a list of cases, each with {@code
- * input} and {@code expected}. A case with {@code input.rules} is about what is dropped, inferred
- * and compiled; one with {@code input.service_status} is about bundles.
+ * input} and {@code expected}. A case with {@code input.rules} tests which rules are dropped,
+ * inferred and compiled; one with {@code input.service_status} tests bundles.
  */
 public final class RuleCases {
   private RuleCases() {}

@@ -19,7 +19,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.ServiceId;
 import tools.jackson.databind.JsonNode;
 
-/** One case about a set of rules: what is dropped, what follows, what it means per service. */
+/** One case for a rule set: the dropped rules, the inferred ones, and the result per service. */
 final class RuleSetCase {
   private RuleSetCase() {}
 

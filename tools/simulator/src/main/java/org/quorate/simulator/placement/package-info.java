@@ -1,3 +1,3 @@
-/** The rules and the scheduling arithmetic beside recorded decisions of the original. */
+/** Compares the rules and the scheduling arithmetic with recorded decisions of the original. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.simulator.placement;

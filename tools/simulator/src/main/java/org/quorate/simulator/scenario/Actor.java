@@ -2,7 +2,7 @@ package org.quorate.simulator.scenario;
 
 import java.util.Locale;
 
-/** Who tells an event. */
+/** The source of an event. */
 enum Actor {
   CRM,
   LRM,

@@ -10,7 +10,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * What a scenario may order; a word it does not know ends the run.
+ * The commands that a scenario may use; an unknown word ends the run.
  *
  * <pre>
  * power NODE on|off                  network NODE on|off
@@ -32,7 +32,7 @@ import org.quorate.model.ServiceId;
  * </pre>
  */
 final class Commands {
-  /** Why a command is executed. */
+  /** The origin of a command. */
   enum Source {
     CMDLIST,
     WATCHDOG,

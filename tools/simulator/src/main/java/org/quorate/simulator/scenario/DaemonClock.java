@@ -1,8 +1,8 @@
 package org.quorate.simulator.scenario;
 
 /**
- * The clock one daemon of a node sees. It stands still while the daemon works, and a round takes
- * one second, which pushes the scenario's own clock.
+ * The clock of one daemon on a node. It does not advance while the daemon works; a round takes one
+ * second, which advances the scenario's clock.
  */
 final class DaemonClock {
   private long seconds;

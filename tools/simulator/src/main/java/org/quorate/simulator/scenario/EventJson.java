@@ -60,7 +60,7 @@ public final class EventJson {
     }
   }
 
-  /** How a run has left its cluster; uids are left out, since they mean nothing outside it. */
+  /** The cluster's final state; uids are omitted, since they are meaningless outside the run. */
   public static ObjectNode finalRecord(Outcome outcome) {
     Store store = outcome.store();
     ObjectNode json = object();
@@ -90,7 +90,8 @@ public final class EventJson {
           .put("node", lock.getValue().node().value())
           .put("time", lock.getValue().seconds());
     }
-    if (store.rules != null && !store.groupsMigrated) { // else their order is any, in the original
+    if (store.rules != null
+        && !store.groupsMigrated) { // otherwise their order is arbitrary in the original
       RulesText.write(json.putArray("rules"), RulesFile.parse(store.rules));
     }
     json.put("groups_file_present", store.groups != null);

@@ -6,7 +6,7 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.NodeName;
 import tools.jackson.databind.JsonNode;
 
-/** Events, and the cluster at the end, as lines for people; only the fields that count. */
+/** Formats events and the final cluster state as readable lines, with only the compared fields. */
 final class EventText {
   private EventText() {}
 

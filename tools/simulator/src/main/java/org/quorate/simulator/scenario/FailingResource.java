@@ -6,10 +6,10 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * Resources of type {@code fa} fail as the digits of their name say, {@code abcdef}, a missing
- * digit counting as 0: the first b starts in a row fail, the first c motions in a row fail, d not 0
- * = it never stops, f not 0 = b and c count only on node f. Tries are counted on all nodes
- * together.
+ * Resources of type {@code fa} fail according to the digits {@code abcdef} of their name, a missing
+ * digit counting as 0. The first b consecutive starts and the first c consecutive migrations fail.
+ * If d is not 0, it never stops. If f is not 0, b and c apply only on node f. Attempts are counted
+ * across all nodes.
  */
 final class FailingResource {
   private static final int STARTS = 1;

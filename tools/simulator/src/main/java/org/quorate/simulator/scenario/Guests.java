@@ -50,7 +50,7 @@ final class Guests {
     return true;
   }
 
-  /** Where a guest arrives it does not run, however it was moved; its new LRM starts it. */
+  /** A guest always arrives stopped, however it was moved; its new LRM starts it. */
   private boolean move(Job job, NodeName node, List<HaEvent> story) {
     ServiceId sid = job.service();
     NodeName target = job.target();
@@ -71,7 +71,7 @@ final class Guests {
     if (!live && runs) {
       story.add(
           HaEvent.of("action_begin", "service", sid, "action", "stop", "part_of", "relocate"));
-      stop(sid, node, story); // the outcome is not looked at: the guest goes anyway
+      stop(sid, node, story); // the outcome is ignored, and the guest moves anyway
       story.add(HaEvent.of("action_end", "service", sid, "action", "stop", "ok", true));
     }
     store.change(sid, entry -> entry.withNode(target));

@@ -9,19 +9,19 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ha.HaEvent;
 import org.quorate.model.NodeName;
 
-/** A run as bars: what each node was, and where each service was in which state, from when on. */
+/** A run as timeline bars: the state of each node, and the node and state of each service. */
 final class Lanes {
   /**
-   * One thing being one way for a while.
+   * An interval in one state.
    *
    * @param what the node itself, or a service on it
    */
   record Bar(String node, String what, String state, long from, long to) {}
 
-  /** A service's way from one node to another. */
+  /** A service's move from one node to another. */
   record Move(String service, String from, String to, long at) {}
 
-  /** Something that happened to a node at a moment. */
+  /** A point event on a node. */
   record Mark(String node, String text, long at) {}
 
   private record Now(String node, String state, long since) {}

@@ -48,7 +48,7 @@ final class LrmHost {
     return exit;
   }
 
-  /** The first status of all counts for every LRM, in the original one process. */
+  /** The very first status applies to every LRM, since they share one process in the original. */
   private LrmMemory known() {
     return world.anyLrmStatusWritten() ? memory.withStatusWritten() : memory;
   }

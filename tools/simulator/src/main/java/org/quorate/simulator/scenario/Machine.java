@@ -8,7 +8,7 @@ final class Machine {
   boolean power;
   boolean network;
 
-  /** What it is about to do; null = nothing. */
+  /** The pending shutdown; null if there is none. */
   ShutdownRequest.@Nullable Kind shutdown;
 
   /** In the cluster's list of nodes. */

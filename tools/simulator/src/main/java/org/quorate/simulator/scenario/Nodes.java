@@ -7,7 +7,7 @@ import org.quorate.ha.HaEvent;
 import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.model.NodeName;
 
-/** The daemons of all nodes, and what becomes of them when hardware is switched. */
+/** The daemons of all nodes, and how hardware changes affect them. */
 final class Nodes {
   private final World world;
   private final Map<NodeName, Daemons> nodes = new TreeMap<>();
@@ -17,10 +17,10 @@ final class Nodes {
     @Nullable CrmHost crm;
     @Nullable LrmHost lrm;
 
-    /** The CRM was told to stop by itself. */
+    /** Only the CRM was asked to stop. */
     boolean crmStop;
 
-    /** The LRM is to come back when it ended. */
+    /** The LRM restarts after it has exited. */
     boolean lrmRestart;
   }
 

@@ -2,7 +2,7 @@ package org.quorate.simulator.scenario;
 
 import java.util.List;
 
-/** What a scenario's run has told, and how it left its cluster. */
+/** The events of a scenario's run, and the cluster's final state. */
 public final class Outcome {
   private final List<ScenarioEvent> events;
   private final Store store;

@@ -10,14 +10,14 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * A cluster and what happens to it.
+ * A cluster and its script of commands.
  *
  * @param commands lists of commands, one list at a time, a hundred seconds apart
  * @param running services that run at the start, by node
- * @param maxima what each service may take; null = the same for all at the start
- * @param measured what each service takes; null = the same for all
- * @param rules as text of {@code rules.cfg}; null = no such file
- * @param groups as text of {@code groups.cfg}; null = no such file
+ * @param maxima each service's resource limits; null for the same for all at the start
+ * @param measured each service's resource usage; null for the same for all
+ * @param rules the text of {@code rules.cfg}; null without that file
+ * @param groups the text of {@code groups.cfg}; null without that file
  * @param crs the line {@code crs} of {@code datacenter.cfg}
  */
 public record Scenario(

@@ -5,9 +5,9 @@ import org.quorate.ha.HaEvent;
 import org.quorate.model.NodeName;
 
 /**
- * Something that happened in a scenario.
+ * An event in a scenario.
  *
- * @param seconds by the clock of who tells it
+ * @param seconds by the actor's clock
  * @param node where the actor runs; null for the simulator itself
  */
 public record ScenarioEvent(long seconds, String actor, @Nullable NodeName node, HaEvent what) {}

@@ -53,9 +53,9 @@ public record ScenarioFile(Scenario scenario, @Nullable Expectation expected) {
   }
 
   /**
-   * The file's text with what happened as its expectation.
+   * The file's text with the actual outcome as its expectation.
    *
-   * @throws InvalidInput when it is a recording, which says what another program did
+   * @throws InvalidInput when it is a recording of another program
    */
   public static String withExpectation(String text, Outcome outcome) {
     if (isRecording(text)) {

@@ -9,18 +9,18 @@ import org.quorate.model.NodeName;
 import org.quorate.simulator.scenario.Nodes.Daemons;
 
 /**
- * Runs a scenario: again and again each node's CRM and LRM, in the nodes' order, one second after
- * the other, and every fifth time the next list of commands.
+ * Runs a scenario. Each loop runs every node's CRM and LRM in node order, one second apart, and
+ * every fifth loop runs the next list of commands.
  */
 public final class ScenarioRun {
   private static final long LOOP_SECONDS_MIN = 20;
 
-  /** The loop of more nodes would take longer than a watchdog waits. */
+  /** With more nodes a loop would exceed the watchdog timeout. */
   private static final long LOOP_SECONDS_LIMIT = 60;
 
   private static final int LOOPS_BETWEEN_LISTS = 5;
 
-  /** How long a scenario goes on after its last command. */
+  /** How long a scenario continues after its last command. */
   private static final long AFTERMATH_SECONDS = 500;
 
   private static final long SECONDS_MAX = 10_000;
@@ -44,7 +44,7 @@ public final class ScenarioRun {
   /**
    * Runs to the end.
    *
-   * @throws ScenarioError when the scenario orders what cannot be
+   * @throws ScenarioError when the scenario contains an impossible command
    */
   public static Outcome of(Scenario scenario) {
     ScenarioRun run = new ScenarioRun(scenario);

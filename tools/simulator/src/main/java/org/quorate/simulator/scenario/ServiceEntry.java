@@ -6,9 +6,9 @@ import org.quorate.ha.status.ServiceConfig;
 import org.quorate.model.NodeName;
 
 /**
- * A service's entry in the scenario's resources file, which also says where its guest is.
+ * A service's entry in the scenario's resources file, which also names its guest's node.
  *
- * @param lock what has locked the guest's configuration; null = nothing
+ * @param lock the lock on the guest's configuration; null if there is none
  */
 public record ServiceEntry(
     NodeName node,

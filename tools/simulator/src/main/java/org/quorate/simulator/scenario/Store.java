@@ -52,7 +52,7 @@ final class Store {
             });
   }
 
-  /** Services take the same where the scenario does not say what they take. */
+  /** Services get equal loads unless the scenario specifies them. */
   private void loads(Scenario scenario) {
     Map<ServiceId, Scenario.Load> sizes = scenario.maxima();
     if (sizes != null) {

@@ -22,7 +22,7 @@ public final class TimelinePage {
   private static final int TOP = 30;
   private static final int TICKS_MAX = 14;
 
-  /** Seconds between two ticks that people can add up. */
+  /** Round intervals between axis ticks, in seconds. */
   private static final List<Long> STEPS = List.of(10L, 30L, 60L, 120L, 300L, 600L, 1800L, 3600L);
 
   private static final String MASTER = "#205080";
@@ -54,7 +54,7 @@ public final class TimelinePage {
     this.lanes = lanes;
   }
 
-  /** The page as HTML, complete in itself. */
+  /** Renders the page as self-contained HTML. */
   public static String of(Scenario scenario, Outcome outcome) {
     TimelinePage page = new TimelinePage(new Lanes(scenario, outcome.events()));
     page.draw();
@@ -62,7 +62,7 @@ public final class TimelinePage {
     return PAGE.formatted(name, name, page.legend(), page.svg, story(outcome.events()));
   }
 
-  /** Each time stands once, above what else happened then. */
+  /** Each time is shown once, above its events. */
   private static String story(List<ScenarioEvent> events) {
     StringBuilder rows = new StringBuilder();
     long said = -1;

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import org.quorate.ha.HaEvent;
 
-/** The kinds of events, and the fields of each that count when two runs are compared. */
+/** The event types, and the fields of each that are compared between runs. */
 final class Vocabulary {
   private static final Map<String, List<String>> FIELDS =
       Map.ofEntries(
@@ -104,7 +104,7 @@ final class Vocabulary {
     return Map.entry(event, List.of(fields));
   }
 
-  /** The fields that count; none for an event nobody knows. */
+  /** The compared fields; none for an unknown event type. */
   static List<String> fields(String event) {
     return FIELDS.getOrDefault(event, List.of());
   }

@@ -25,7 +25,7 @@ final class Watchdogs {
     fedAt.put(new Handle(node, daemon), now);
   }
 
-  /** Too late is too late: an expired watchdog is not fed any more. */
+  /** An expired watchdog can no longer be fed. */
   void feed(NodeName node, Actor daemon, long now) {
     fedAt.computeIfPresent(
         new Handle(node, daemon), (same, fed) -> now - fed > TIMEOUT_SECONDS ? fed : now);

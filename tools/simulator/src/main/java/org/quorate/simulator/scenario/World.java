@@ -10,7 +10,7 @@ import org.quorate.ha.LockAnswer;
 import org.quorate.ha.LockName;
 import org.quorate.model.NodeName;
 
-/** The scenario's time, files, guests and clocks, and what was told so far. */
+/** The scenario's time, files, guests and clocks, and the events so far. */
 final class World {
   private record ClockOf(NodeName node, Actor daemon) {}
 
@@ -63,7 +63,7 @@ final class World {
     return clock;
   }
 
-  /** Different each time, and the same in each run. */
+  /** Differs with each call, but repeats in each run. */
   long entropy() {
     return ++entropy;
   }

@@ -5,7 +5,10 @@ import java.util.SplittableRandom;
 
 /** The source of all decisions that generators make for one try. */
 public final class Choices {
-  /** One random try in so many combines edge cases only; in the others, one value in so many. */
+  /**
+   * One in this many random tries combines edge cases only; in the others, one in this many values
+   * is an edge case.
+   */
   private static final int EDGE_CASE_ODDS = 20;
 
   private static final int NO_SWEEP = -1;

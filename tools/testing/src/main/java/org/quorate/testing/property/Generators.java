@@ -15,7 +15,7 @@ public final class Generators {
   /** The largest string, array or collection, unless a test says otherwise. */
   public static final int DEFAULT_MAX_SIZE = 255;
 
-  /** A filter that rejects so many values in a row is taken to accept none. */
+  /** A filter that rejects this many values in a row is assumed to accept none. */
   static final int MAX_ATTEMPTS = 10_000;
 
   /** The sweep tries every value of a range up to this size. */

@@ -3,8 +3,8 @@ package org.quorate.simulator.clusterfs.fault;
 import org.quorate.simulator.clusterfs.world.World;
 
 /**
- * One direction of one link is lost. Corosync makes a broken membership of it, and with more than
- * two hosts one that forms again and again, with this or that host.
+ * One direction of one link fails. Corosync treats this as a broken membership; with more than two
+ * hosts it re-forms repeatedly, with one host or the other.
  */
 public record AsymmetricLinkLoss(int from, int to) implements Fault {
   private static final int REFORMATIONS = 6;

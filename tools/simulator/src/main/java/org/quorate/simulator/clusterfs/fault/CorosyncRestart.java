@@ -2,7 +2,7 @@ package org.quorate.simulator.clusterfs.fault;
 
 import org.quorate.simulator.clusterfs.world.World;
 
-/** Corosync is killed and started again; the daemon lives on. */
+/** Corosync is killed and restarted; the daemon keeps running. */
 public record CorosyncRestart(int host) implements Fault {
   @Override
   public void strike(World world) {

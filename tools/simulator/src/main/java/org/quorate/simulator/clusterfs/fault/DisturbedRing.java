@@ -2,7 +2,7 @@ package org.quorate.simulator.clusterfs.fault;
 
 import org.quorate.simulator.clusterfs.world.World;
 
-/** The host's ring loses its token for a moment and forms again with the same hosts. */
+/** The host's ring briefly loses its token and re-forms with the same hosts. */
 public record DisturbedRing(int host) implements Fault {
   @Override
   public void strike(World world) {

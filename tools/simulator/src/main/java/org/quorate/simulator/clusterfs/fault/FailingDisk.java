@@ -2,7 +2,7 @@ package org.quorate.simulator.clusterfs.fault;
 
 import org.quorate.simulator.clusterfs.world.World;
 
-/** Every transaction fails; the daemon gives up, and is started again when the disk works. */
+/** Every transaction fails; the daemon exits, and is restarted when the disk works. */
 public record FailingDisk(int host) implements Fault {
   @Override
   public void strike(World world) {

@@ -2,7 +2,7 @@ package org.quorate.simulator.clusterfs.fault;
 
 import org.quorate.simulator.clusterfs.world.World;
 
-/** Something that goes wrong and later is put right; its text tells what. */
+/** A fault that is injected and later healed; its text describes it. */
 public interface Fault {
   void strike(World world);
 

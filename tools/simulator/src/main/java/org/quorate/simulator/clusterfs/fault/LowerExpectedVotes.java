@@ -2,9 +2,7 @@ package org.quorate.simulator.clusterfs.fault;
 
 import org.quorate.simulator.clusterfs.world.World;
 
-/**
- * An operator says {@code pvecm expected}: from here promises hold no longer that need a majority.
- */
+/** An operator runs {@code pvecm expected}; guarantees that depend on a majority no longer hold. */
 public record LowerExpectedVotes(int host, int votes) implements Fault {
   @Override
   public void strike(World world) {

@@ -3,8 +3,8 @@ package org.quorate.simulator.clusterfs.fault;
 import org.quorate.simulator.clusterfs.world.World;
 
 /**
- * The database is copied, and at the end of the fault an operator puts that copy back and starts
- * the host with it: it has forgotten what it stored and promised since.
+ * The database is copied, and when the fault ends an operator restores that copy and starts the
+ * host. The host has lost what it stored and promised since.
  */
 public record OldDatabase(int host) implements Fault {
   @Override

@@ -5,7 +5,7 @@ import java.util.TreeSet;
 import org.quorate.simulator.clusterfs.world.Host;
 import org.quorate.simulator.clusterfs.world.World;
 
-/** These hosts hear each other but nobody else, and nobody else hears them. */
+/** A network partition: these hosts reach each other but are isolated from all others. */
 public record Partition(Set<Integer> apart) implements Fault {
   public Partition {
     apart = Set.copyOf(apart);

@@ -2,7 +2,7 @@ package org.quorate.simulator.clusterfs.fault;
 
 import org.quorate.simulator.clusterfs.world.World;
 
-/** The daemon stands still (SIGSTOP, a hung disk of its swap); Corosync on the host goes on. */
+/** The daemon is paused (SIGSTOP, a hung swap disk), while Corosync on the host keeps running. */
 public record PausedProcess(int host) implements Fault {
   @Override
   public void strike(World world) {

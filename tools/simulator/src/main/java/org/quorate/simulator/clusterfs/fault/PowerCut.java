@@ -2,7 +2,7 @@ package org.quorate.simulator.clusterfs.fault;
 
 import org.quorate.simulator.clusterfs.world.World;
 
-/** The host is off at once: memory and everything not synchronised to its disk are gone. */
+/** The host loses power, with its memory and everything not synced to disk. */
 public record PowerCut(int host) implements Fault {
   @Override
   public void strike(World world) {

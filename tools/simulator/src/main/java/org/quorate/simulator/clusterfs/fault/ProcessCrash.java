@@ -2,7 +2,7 @@ package org.quorate.simulator.clusterfs.fault;
 
 import org.quorate.simulator.clusterfs.world.World;
 
-/** SIGKILL of the daemon: what it wrote survives, what it knew does not; it is started again. */
+/** The daemon gets SIGKILL and is restarted; its writes survive, its memory does not. */
 public record ProcessCrash(int host) implements Fault {
   @Override
   public void strike(World world) {

@@ -2,7 +2,7 @@ package org.quorate.simulator.clusterfs.fault;
 
 import org.quorate.simulator.clusterfs.world.World;
 
-/** Each transaction takes up to so much longer to be synchronised. */
+/** Syncing each transaction takes up to this much longer. */
 public record SlowDisk(int host, int upToMs) implements Fault {
   @Override
   public void strike(World world) {

@@ -2,7 +2,9 @@ package org.quorate.simulator.clusterfs.fault;
 
 import org.quorate.simulator.clusterfs.world.World;
 
-/** The host loses its way to the witness: the vote goes to another side, or to nobody. */
+/**
+ * The host loses its connection to the witness, whose vote goes to another partition or to none.
+ */
 public record WitnessMoves(int host) implements Fault {
   @Override
   public void strike(World world) {

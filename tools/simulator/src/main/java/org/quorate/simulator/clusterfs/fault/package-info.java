@@ -1,3 +1,3 @@
-/** Faults of a cluster of cluster file systems, one small object each. */
+/** Faults for the cluster file system simulation, one small class each. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.simulator.clusterfs.fault;

@@ -5,8 +5,7 @@ import org.quorate.simulator.clusterfs.world.Host;
 import org.quorate.simulator.clusterfs.world.World;
 
 /**
- * Nobody waits for a cluster that may never come back: where quorum is lost, every request ends at
- * once.
+ * When quorum is lost, every request ends immediately instead of waiting for the cluster to return.
  */
 public final class AnswersWithoutQuorum extends Invariant {
   @Override

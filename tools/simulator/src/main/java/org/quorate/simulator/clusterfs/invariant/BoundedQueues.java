@@ -4,15 +4,17 @@ import org.quorate.simulator.clusterfs.world.Engine;
 import org.quorate.simulator.clusterfs.world.Host;
 import org.quorate.simulator.clusterfs.world.World;
 
-/** With users who wait for their answers, nothing grows without end. */
+/** No queue grows without bound while users wait for their responses. */
 public final class BoundedQueues extends Invariant {
   /**
-   * Of a process that stands still while others work: in three minutes they send it some 4,000
-   * messages, for each change is ordered by one more. The engine's queue holds 8,192.
+   * For a paused process: in three minutes the others send it about 4,000 messages, since each
+   * change needs an additional ordering message. The engine's queue holds 8,192.
    */
   static final int INBOX_MAX = 6000;
 
-  /** Of a host whose ring is broken: its users wait, so only a sync round's messages add up. */
+  /**
+   * For a host whose ring is broken: its users wait, so only a sync round's messages accumulate.
+   */
   static final int OUTBOX_MAX = 1000;
 
   /** The users of one host, and the workload's own requests. */

@@ -7,7 +7,7 @@ import org.quorate.simulator.clusterfs.world.Engine;
 import org.quorate.simulator.clusterfs.world.Request;
 import org.quorate.simulator.clusterfs.world.World;
 
-/** Something that must hold in one run; each method is told of a moment to look. */
+/** A property that must hold in one run; each method is a hook at which it is checked. */
 public abstract class Invariant {
   private long checks;
   private Optional<String> violation = Optional.empty();
@@ -16,22 +16,22 @@ public abstract class Invariant {
     return getClass().getSimpleName();
   }
 
-  /** How often there was something to look at. */
+  /** How often the invariant was exercised. */
   public final long checks() {
     return checks;
   }
 
-  /** The first thing that was wrong. */
+  /** The first violation. */
   public final Optional<String> violation() {
     return violation;
   }
 
-  /** Whether it can be promised although an operator lowered the expected votes. */
+  /** Whether it holds even if an operator lowered the expected votes. */
   public boolean holdsWithLoweredVotes() {
     return true;
   }
 
-  /** Whether it can be promised although a host forgot what it promised, and others are hurt. */
+  /** Whether it holds even if a host lost its promises while others had faults. */
   public boolean holdsWithOldDatabases() {
     return true;
   }
@@ -50,9 +50,9 @@ public abstract class Invariant {
   public void answered(
       World world, Workload workload, Engine process, Request request, Request.Answer answer) {}
 
-  /** Now and then. */
+  /** Called periodically. */
   public void passing(World world) {}
 
-  /** Everything was healed and has come to rest. */
+  /** All faults were healed and the cluster has converged. */
   public void settled(World world, Workload workload) {}
 }

@@ -6,7 +6,9 @@ import org.quorate.simulator.clusterfs.world.Engine;
 import org.quorate.simulator.clusterfs.world.Request;
 import org.quorate.simulator.clusterfs.world.World;
 
-/** A lock acknowledged to one holder is given to another only when it was released or ran out. */
+/**
+ * A lock acknowledged to one holder is granted to another only after it was released or expired.
+ */
 public final class LockExclusion extends Invariant {
   @Override
   public boolean holdsWithLoweredVotes() {

@@ -8,8 +8,8 @@ import org.quorate.simulator.clusterfs.world.Request;
 import org.quorate.simulator.clusterfs.world.World;
 
 /**
- * What was acknowledged is in the tree of every process that acknowledges something asked for
- * later, and at the end on every disk; and what was refused is not.
+ * An acknowledged write is in the tree of every process that acknowledges a later request, and
+ * finally on every disk. A refused write is not.
  */
 public final class NoLostAcknowledgedWrite extends Invariant {
   @Override

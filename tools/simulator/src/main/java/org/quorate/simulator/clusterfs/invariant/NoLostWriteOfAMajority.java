@@ -10,8 +10,8 @@ import org.quorate.simulator.clusterfs.world.Request;
 import org.quorate.simulator.clusterfs.world.World;
 
 /**
- * What hosts acknowledged on which no operator lowered the expected votes is on every disk at the
- * end, though elsewhere an operator did.
+ * Writes acknowledged by hosts with unchanged expected votes are finally on every disk, even if an
+ * operator lowered the expected votes on other hosts.
  */
 public final class NoLostWriteOfAMajority extends Invariant {
   private final Set<Integer> lowered = new TreeSet<>();

@@ -12,8 +12,8 @@ import org.quorate.simulator.clusterfs.world.Phase;
 import org.quorate.simulator.clusterfs.world.World;
 
 /**
- * An epoch has one history: whoever was in it, and whichever part of a broken ring it survived in,
- * has the same tree at the same version. Without epochs that is promised only to processes that are
+ * An epoch has one history: all its members have the same tree at the same version, whichever part
+ * of a broken ring they survived in. Without epochs this is guaranteed only for processes that are
  * members together and survive together.
  */
 public final class PrefixAgreement extends Invariant {

@@ -8,8 +8,8 @@ import org.quorate.simulator.clusterfs.world.Engine;
 import org.quorate.simulator.clusterfs.world.World;
 
 /**
- * A change is applied only in a ring that had quorum. (Taking over the tree of another member is no
- * change.)
+ * A change is applied only in a ring that had quorum. Adopting another member's tree does not count
+ * as a change.
  */
 public final class ReadOnlyWithoutQuorum extends Invariant {
   @Override
@@ -28,8 +28,8 @@ public final class ReadOnlyWithoutQuorum extends Invariant {
   }
 
   /**
-   * What waited is applied when quorum is told. And a ring that forms again with the same members
-   * does not interrupt the groups: until the loss of quorum is told, nobody can know of it.
+   * Queued changes are applied when quorum is reported. Also, a ring that re-forms with the same
+   * members does not interrupt the groups, so the loss of quorum is unknown until it is reported.
    */
   private static boolean hadQuorum(World world, Engine process, Input cause) {
     if (cause instanceof Input.QuorumChanged told) {

@@ -6,7 +6,10 @@ import org.quorate.simulator.clusterfs.world.Host;
 import org.quorate.simulator.clusterfs.world.Rows;
 import org.quorate.simulator.clusterfs.world.World;
 
-/** Healed, all members have the same tree: in the machine, in what it wanted stored, on disk. */
+/**
+ * After healing, all members have the same tree: in the machine, in its store commands, and on
+ * disk.
+ */
 public final class SameTreeAfterHeal extends Invariant {
   @Override
   public void settled(World world, Workload workload) {

@@ -36,7 +36,7 @@ final class Journal {
     records++;
   }
 
-  /** How the rows contradict what the user was told up to then. */
+  /** How the rows contradict the responses that the user had received by then. */
   Optional<String> contradiction(Rows rows, long horizonMs) {
     String text = new String(rows.file(name).orElse(new byte[0]), UTF_8);
     for (Map.Entry<Integer, Long> done : doneMs.entrySet()) {

@@ -4,9 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The locks that hosts were told they hold, and until when each may rely on it. */
+/** The locks that were granted to hosts, and until when each host may rely on them. */
 public final class Locks {
-  /** A lock that nobody refreshed for this long may be given to another. */
+  /** A lock that was not refreshed for this long may be granted to another host. */
   public static final long LIFETIME_MS = 120_000;
 
   private final Map<String, Hold> holds = new HashMap<>();
@@ -15,7 +15,7 @@ public final class Locks {
 
   private record Hold(int host, long surelyFromMs) {}
 
-  /** A mkdir asked for at {@code invokedMs} was acknowledged now. */
+  /** A mkdir requested at {@code invokedMs} was acknowledged now. */
   void taken(String lock, int host, long invokedMs, long nowMs) {
     taken++;
     Hold held = holds.get(lock);
@@ -28,13 +28,13 @@ public final class Locks {
     holds.put(lock, new Hold(host, invokedMs));
   }
 
-  /** A refresh asked for at that time was acknowledged. */
+  /** A refresh requested at that time was acknowledged. */
   void refreshed(String lock, int host, long invokedMs) {
     holds.computeIfPresent(
         lock, (l, hold) -> hold.host() == host ? new Hold(host, invokedMs) : hold);
   }
 
-  /** The holder relies on it no more. */
+  /** The holder no longer relies on the lock. */
   void released(String lock, int host) {
     Hold hold = holds.get(lock);
     if (hold != null && hold.host() == host) {
@@ -42,12 +42,12 @@ public final class Locks {
     }
   }
 
-  /** Two holders at once, if there ever were. */
+  /** Describes two simultaneous holders, if there were any. */
   public Optional<String> conflict() {
     return conflict;
   }
 
-  /** How often a lock was given. */
+  /** How often a lock was granted. */
   public long taken() {
     return taken;
   }

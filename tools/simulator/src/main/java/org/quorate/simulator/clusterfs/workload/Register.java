@@ -38,7 +38,7 @@ final class Register {
   }
 
   /**
-   * How the rows contradict what users were told.
+   * How the rows contradict the responses to users.
    *
    * @param horizonMs only acknowledgements up to then count
    */

@@ -43,7 +43,7 @@ final class SharedLog {
     }
   }
 
-  /** How the rows contradict what users were told up to then. */
+  /** How the rows contradict the responses that users had received by then. */
   Optional<String> contradiction(Rows rows, long horizonMs) {
     String text = new String(rows.file(name).orElse(new byte[0]), UTF_8);
     List<String> lines = new ArrayList<>(text.lines().toList());

@@ -10,8 +10,8 @@ import org.quorate.simulator.clusterfs.world.Request.Answer;
 import org.quorate.simulator.clusterfs.world.Rows;
 
 /**
- * A file with a name of its own, changed by one request at a time. What it may be now follows from
- * the answers; after an answer that tells nothing it is left alone.
+ * A uniquely named file that is changed by one request at a time. Its possible states follow from
+ * the responses; after an unknown outcome it is not changed again.
  */
 final class TrackedFile {
   private final String first;
@@ -22,12 +22,12 @@ final class TrackedFile {
   private long since;
   private int changes;
 
-  /** Under which name it is there, and its content. */
+  /** The file's name and content. */
   private record State(String name, String content) {
     static final State ABSENT = new State("", "");
   }
 
-  /** A request and what it makes of the file. */
+  /** A request and the resulting state of the file. */
   private record Step(Operation operation, State next) {}
 
   TrackedFile(String name) {
@@ -39,7 +39,7 @@ final class TrackedFile {
     return !busy && !unknown && changes < 5;
   }
 
-  /** The next change in its life: made, written, renamed, written, deleted. */
+  /** The next change in its life cycle: create, write, rename, write, delete. */
   Operation next() {
     busy = true;
     return step().operation();
@@ -79,17 +79,17 @@ final class TrackedFile {
     }
   }
 
-  /** Whether what it is was settled before that time. */
+  /** Whether its state was determined before that time. */
   boolean isSettledBefore(long horizonMs) {
     return !busy && !unknown && since <= horizonMs;
   }
 
-  /** Whether anything was ever acknowledged or refused of it. */
+  /** Whether any request for it was acknowledged or refused. */
   boolean isKnown() {
     return since > 0;
   }
 
-  /** How these rows contradict what users were told; empty when they do not. */
+  /** How these rows contradict the responses to users; empty when they do not. */
   Optional<String> contradiction(Rows rows) {
     Optional<State> here = rows.file(first).map(data -> new State(first, new String(data, UTF_8)));
     Optional<State> there =

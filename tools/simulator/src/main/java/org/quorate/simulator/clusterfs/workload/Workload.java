@@ -17,8 +17,8 @@ import org.quorate.simulator.clusterfs.world.Rows;
 import org.quorate.simulator.clusterfs.world.World;
 
 /**
- * Users on every host who make, write, append, rename and delete files and take locks, each one
- * thing at a time. Everything they were told is kept, to be compared with the trees.
+ * Users on every host who create, write, append, rename and delete files and take locks, one
+ * request at a time each. All responses are recorded for comparison with the trees.
  */
 public final class Workload {
   private static final int USERS = 1;
@@ -48,9 +48,9 @@ public final class Workload {
   private int values;
 
   /**
-   * Users of this world.
+   * Creates the users of a world.
    *
-   * @param quietPercent how often a user rests for some seconds
+   * @param quietPercent how often a user pauses for some seconds
    */
   public Workload(World world, int quietPercent) {
     this.world = world;
@@ -61,7 +61,7 @@ public final class Workload {
     world.hosts().forEach(host -> journals.put(host.id, new Journal("journal-" + host.id)));
   }
 
-  /** Makes what the users share, then calls back. */
+  /** Creates the users' shared files, then calls back. */
   public void prepare(Runnable then) {
     List<Operation> wanted = new ArrayList<>();
     wanted.add(new Operation.Mkdir("priv"));
@@ -258,7 +258,7 @@ public final class Workload {
   // ---- the end
 
   /**
-   * When the last locks are released, every host makes one more file, again and again until that is
+   * Once the last locks are released, every host creates one more file, retrying until that is
    * acknowledged.
    */
   public void finish() {
@@ -288,9 +288,9 @@ public final class Workload {
     return finals.size() == world.hosts().size();
   }
 
-  // ---- what they were told
+  // ---- checking the responses
 
-  /** How these rows contradict what was told up to that time, looking at what is settled. */
+  /** How these rows contradict the responses up to that time, for settled files only. */
   public Optional<String> contradiction(Rows rows, long horizonMs) {
     if (!started) {
       return Optional.empty();
@@ -307,7 +307,7 @@ public final class Workload {
         .findFirst();
   }
 
-  /** The same when nothing is under way any more: the unsettled are looked at too. */
+  /** The same check once nothing is in progress; it includes unsettled files. */
   public Optional<String> contradictionAtRest(Rows rows) {
     return files.stream()
         .map(file -> file.contradiction(rows))
@@ -316,7 +316,7 @@ public final class Workload {
         .or(() -> contradiction(rows, Long.MAX_VALUE - 1));
   }
 
-  /** How these rows contradict what the users of one host were told of the file they append to. */
+  /** How these rows contradict the responses to one host's users about the file they append to. */
   public Optional<String> contradictionOf(int host, Rows rows) {
     return journals.getOrDefault(host, new Journal("none")).contradiction(rows, Long.MAX_VALUE);
   }
@@ -330,7 +330,7 @@ public final class Workload {
     return done;
   }
 
-  /** Requests of which nobody could say what became of them. */
+  /** Requests with an unknown outcome. */
   public long unknown() {
     return unknown;
   }

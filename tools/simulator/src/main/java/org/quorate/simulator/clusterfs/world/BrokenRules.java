@@ -6,14 +6,14 @@ import org.quorate.clusterfs.RowChange;
 import org.quorate.clusterfs.epoch.Rules;
 
 /**
- * Rules that the world keeps around the machines, each kept here: {@link #NONE} is broken. A test
- * breaks one by overriding its method, to show that an invariant notices.
+ * The rules that the world follows around the machines; {@link #NONE} breaks none of them. A test
+ * breaks one by overriding its method, to show that an invariant detects it.
  */
 public interface BrokenRules {
-  /** A world that keeps its promises. */
+  /** A world that follows all rules. */
   BrokenRules NONE = new BrokenRules() {};
 
-  /** Whether a transaction is synchronised before the engine goes on. */
+  /** Whether a transaction is synced before the engine continues. */
   default boolean syncs() {
     return true;
   }
@@ -23,22 +23,22 @@ public interface BrokenRules {
     return false;
   }
 
-  /** Whether a request's end reaches who asked. */
+  /** Whether a request's result reaches the caller. */
   default boolean answers(Outcome outcome) {
     return true;
   }
 
-  /** The rules the machines keep. */
+  /** The rules that the machines follow. */
   default Rules rules() {
     return Rules.ALL;
   }
 
-  /** Whether a host's process is given this message of its ring. */
+  /** Whether this message of its ring is delivered to a host's process. */
   default boolean carries(int host, Group group, byte[] message) {
     return true;
   }
 
-  /** Whether a process says again what it was told in that group. */
+  /** Whether a process resends what it received in that group. */
   default boolean repeats(Group group) {
     return false;
   }
@@ -48,7 +48,7 @@ public interface BrokenRules {
     return true;
   }
 
-  /** What a node's monotonic clock says. */
+  /** The reading of a node's monotonic clock. */
   default long clockMs(long reallyMs) {
     return reallyMs;
   }

@@ -16,11 +16,11 @@ import org.quorate.clusterfs.Input;
 import org.quorate.clusterfs.Member;
 
 /**
- * Corosync on one host: what it received of its ring, which processes are in which group as far as
- * it has delivered, and the local process it tells.
+ * Corosync on one host: the messages received in its ring, the group memberships as far as
+ * delivered, and the local process that it notifies.
  */
 final class Corosync {
-  /** The local process's connection to a group; it hears nothing before its own joining. */
+  /** The local process's connection to a group; it receives nothing from before its own join. */
   private record Client(long connection, boolean joined) {}
 
   final int host;
@@ -56,7 +56,7 @@ final class Corosync {
     enter(new Ring(0, new TreeSet<>()));
   }
 
-  /** It ends at once; its clients lose their connections. */
+  /** Stops immediately; its clients lose their connections. */
   void stop() {
     up = false;
     List<Group> lost = List.copyOf(clients.keySet());
@@ -71,7 +71,7 @@ final class Corosync {
     send(new Item.Join(group, member, connection));
   }
 
-  /** The process leaves a group or is gone. */
+  /** The process leaves a group or exits. */
   void leave(Group group, Member member) {
     if (clients.remove(group) != null) {
       send(new Item.Leave(group, member));
@@ -114,7 +114,7 @@ final class Corosync {
     return received;
   }
 
-  /** The ring is over: what its survivors have together, everything up to the first gap. */
+  /** The ring has ended: delivers what its survivors jointly have, up to the first gap. */
   void deliverTail(BitSet together, SortedSet<Integer> survivors) {
     phase = new Phase(ring.number, survivors.toString());
     int gap = together.nextClearBit(0);
@@ -142,7 +142,7 @@ final class Corosync {
     return Objects.requireNonNull(groups.get(group));
   }
 
-  /** Only members on these hosts are left. */
+  /** Removes all members except those on these hosts. */
   void keepOnly(Group group, SortedSet<Integer> hosts) {
     SortedSet<Member> members = members(group);
     List<Member> left = members.stream().filter(m -> !hosts.contains(m.nodeid())).toList();
@@ -152,7 +152,7 @@ final class Corosync {
     }
   }
 
-  /** These come with the hosts of other rings; in one change or one by one, as chance has it. */
+  /** Adds the members from merging rings, randomly in one change or one by one. */
   void add(Group group, SortedSet<Member> all, boolean together) {
     SortedSet<Member> members = members(group);
     List<Member> joined = new ArrayList<>(all);

@@ -5,8 +5,8 @@ import java.util.List;
 import org.quorate.clusterfs.RowChange;
 
 /**
- * One node's database. A transaction is first written (it survives the process, not the power) and
- * then synchronised (it survives the power).
+ * One node's database. A transaction is first written, which survives a process crash, and then
+ * synced, which survives a power loss.
  */
 public final class Disk {
   private final Rows synced;
@@ -38,7 +38,7 @@ public final class Disk {
     unsynced.clear();
   }
 
-  /** The power is cut: what was not synchronised is gone. */
+  /** The disk after a power loss, without unsynced transactions. */
   Disk afterPowerCut() {
     Disk disk = new Disk(synced);
     disk.slowMs = slowMs;
@@ -56,7 +56,7 @@ public final class Disk {
     return written;
   }
 
-  /** Each synchronisation takes up to this much longer. */
+  /** Each sync takes up to this much longer. */
   public void setSlow(int milliseconds) {
     slowMs = milliseconds;
   }

@@ -23,9 +23,9 @@ import org.quorate.clusterfs.machine.ClusterFs;
 import org.quorate.model.NodeName;
 
 /**
- * The process around the machine, as {@code org.quorate.clusterfs.daemon.Engine} is one: inputs
- * that wait together are stepped together, a batch's changes are one transaction, and the batch is
- * stored before the machine hears that it is, and before anyone is answered.
+ * The process around the machine, modelled on {@code org.quorate.clusterfs.daemon.Engine}. Queued
+ * inputs are stepped as one batch, whose changes form one transaction. The batch is stored before
+ * the machine is notified and before any request is answered.
  */
 public final class Engine {
   private static final int BATCH_MAX = 64;
@@ -37,13 +37,13 @@ public final class Engine {
   private static final int BULK_WINDOW = 8;
   private static final int BULK_MAX_MS = 6;
 
-  /** Votequorum's thread is another than the groups': now and then it is late. */
+  /** Votequorum uses a different thread than the groups, so it is occasionally late. */
   private static final int LATE_QUORUM_MAX_MS = 2500;
 
   private static final int LATE_QUORUM_PERCENT = 8;
   private static final int VOTES_PERIOD_MS = 2000;
 
-  /** Where inputs come from: each keeps its own order, there is none between them. */
+  /** The sources of inputs. Each is ordered, but there is no order between them. */
   private sealed interface Source {
     record Connection(Group group, long number) implements Source {}
 
@@ -70,7 +70,7 @@ public final class Engine {
   private final Map<Group, Long> connections = new EnumMap<>(Group.class);
   private final Map<Long, Request> waiting = new TreeMap<>();
 
-  // the batch under way
+  // the batch in progress
   private final Deque<Command> commands = new ArrayDeque<>();
   private final PendingRows unstored = new PendingRows();
   private final Deque<Bulk> bulk = new ArrayDeque<>();
@@ -105,7 +105,7 @@ public final class Engine {
     tick();
   }
 
-  // ---- looking in
+  // ---- inspection
 
   public Host host() {
     return host;
@@ -115,7 +115,7 @@ public final class Engine {
     return identity.member();
   }
 
-  /** What the machine has by its own word: every change it wanted stored. */
+  /** The rows according to the machine: every change that it requested to store. */
   public Rows rows() {
     return rows;
   }
@@ -124,12 +124,12 @@ public final class Engine {
     return machine;
   }
 
-  /** What it was last told. */
+  /** The quorum state last reported to it. */
   public boolean isQuorate() {
     return quorate;
   }
 
-  /** Nothing waits and nothing is under way. */
+  /** Nothing is queued or in progress. */
   public boolean isIdle() {
     return !running && inbox.isEmpty() && waiting.isEmpty();
   }
@@ -142,32 +142,32 @@ public final class Engine {
     return waiting.size();
   }
 
-  /** It has handled all it was told, and somebody waits for an answer all the same. */
+  /** It has handled all inputs, but a request is still unanswered. */
   public boolean leavesSomebodyWaiting() {
     return !running
         && inbox.isEmpty()
         && waiting.values().stream().anyMatch(asked -> asked.invokedMs < world.schedule.nowMs());
   }
 
-  /** The machine said that only a restart helps. */
+  /** The machine reported that it needs a restart. */
   public boolean gaveUp() {
     return gaveUp;
   }
 
-  /** The membership of the configuration group it last heard of. */
+  /** The last membership of the configuration group that it received. */
   public Configuration configuration() {
     return configuration;
   }
 
-  /** When what it handles now was delivered. */
+  /** The phase in which the current input was delivered. */
   public Phase phase() {
     return phase;
   }
 
-  /** A membership of the configuration group; equal on all that are in it together. */
+  /** A membership of the configuration group; equal on all its members. */
   public record Configuration(Phase phase, List<Member> members) {}
 
-  // ---- what arrives
+  // ---- inputs
 
   void arrive(Group group, long connection, Input input, Phase phase) {
     arrive(
@@ -181,7 +181,7 @@ public final class Engine {
     world.schedule.after(late + lateness(), this::readVotes);
   }
 
-  /** Only the votes have changed: found out when they are next looked at. */
+  /** Only the votes have changed, which is noticed at the next poll. */
   void votesChanged() {
     world.schedule.after(world.between(0, VOTES_PERIOD_MS), this::readVotes);
   }
@@ -192,7 +192,7 @@ public final class Engine {
         : world.between(0, ARRIVAL_MAX_MS);
   }
 
-  /** Another thread asks for the votes; what it hears may be old when it arrives. */
+  /** Another thread polls the votes, so the result may be stale when it arrives. */
   private void readVotes() {
     Votes.Standing heard = host.standing();
     if (alive && heard.expected() > 0) {
@@ -231,7 +231,7 @@ public final class Engine {
     }
   }
 
-  // ---- life
+  // ---- life cycle
 
   void pause(boolean stopped) {
     paused = stopped;
@@ -244,7 +244,9 @@ public final class Engine {
     }
   }
 
-  /** SIGKILL or worse: who waits is told nothing good, and a transaction may be there or not. */
+  /**
+   * SIGKILL or worse: pending requests do not succeed, and a transaction may or may not be stored.
+   */
   void die() {
     alive = false;
     for (Group group : Group.values()) {
@@ -405,7 +407,7 @@ public final class Engine {
     }
   }
 
-  /** What a joining member lacks goes out behind everything else, a window at a time. */
+  /** The data that a joining member lacks is sent after everything else, one window at a time. */
   private void sendBulk() {
     for (int i = 0; i < BULK_WINDOW && !bulk.isEmpty(); i++) {
       Bulk next = bulk.remove();

@@ -55,7 +55,7 @@ public final class Host {
     }
   }
 
-  /** Everything in memory and everything not synchronised to the disk is gone. */
+  /** Loses everything in memory and everything not synced to disk. */
   public void powerCut() {
     if (!powered) {
       return;
@@ -69,7 +69,7 @@ public final class Host {
       world.totem.stopped(corosync);
     }
     if (world.chance(50)) {
-      disk.sync(); // what was under way came through
+      disk.sync(); // the transaction in progress reached the disk
     }
     disk = disk.afterPowerCut();
     standing = NONE;
@@ -80,7 +80,7 @@ public final class Host {
     backup = Optional.of(disk.copy());
   }
 
-  /** An operator puts the copy back and starts the host with it. */
+  /** An operator restores the copy and starts the host with it. */
   public void restore() {
     powerCut();
     backup.ifPresent(copy -> disk = copy.afterPowerCut());
@@ -89,7 +89,7 @@ public final class Host {
 
   // ---- Corosync
 
-  /** It is killed; its service manager starts it again. */
+  /** Corosync is killed, and its service manager restarts it. */
   public void restartCorosync() {
     if (powered && corosync.up) {
       corosync.stop();
@@ -111,7 +111,7 @@ public final class Host {
         });
   }
 
-  /** Votequorum's word, as the process hears it sooner or later. */
+  /** Votequorum's notification, which reaches the process after a delay. */
   void quorum(Votes.Standing now) {
     if (now.equals(standing)) {
       return;
@@ -137,7 +137,7 @@ public final class Host {
 
   // ---- the process
 
-  /** SIGKILL; its service manager starts it again. */
+  /** SIGKILL; the service manager restarts the process. */
   public void killProcess() {
     if (process != null) {
       end();

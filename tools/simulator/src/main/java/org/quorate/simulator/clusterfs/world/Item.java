@@ -9,7 +9,7 @@ sealed interface Item {
 
   Member member();
 
-  /** A process becomes a member; {@code connection} tells its attempts apart. */
+  /** A process becomes a member; {@code connection} distinguishes its attempts. */
   record Join(Group group, Member member, long connection) implements Item {}
 
   record Leave(Group group, Member member) implements Item {}

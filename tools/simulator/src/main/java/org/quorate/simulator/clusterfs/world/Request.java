@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import org.quorate.clusterfs.Operation;
 import org.quorate.clusterfs.Outcome;
 
-/** Something a user of one host wanted, and what they were told. */
+/** A request from a user of one host, and its response. */
 public final class Request {
   public final long number;
   public final int host;
@@ -16,11 +16,11 @@ public final class Request {
 
   /** What a user knows of the outcome. */
   public enum Answer {
-    /** It happened and it will last. */
+    /** Done and durable. */
     DONE,
-    /** Surely not done. */
+    /** Definitely not done. */
     REFUSED,
-    /** It may have happened, and may still. */
+    /** It may have happened, or may still happen. */
     UNKNOWN
   }
 
@@ -33,8 +33,8 @@ public final class Request {
   }
 
   /**
-   * EIO says that nobody can know; among members without epochs EBUSY and EPERM say it too.
-   * Everything else says that it was not done.
+   * EIO means that the outcome is unknown; among members without epochs, so do EBUSY and EPERM.
+   * Every other error means not done.
    */
   static Answer of(Outcome outcome, boolean epochs) {
     return switch (outcome) {
@@ -69,7 +69,7 @@ public final class Request {
     }
   }
 
-  /** Empty while it is under way. */
+  /** Empty while the request is in progress. */
   public Optional<Answer> answer() {
     return answer;
   }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** One configuration: its hosts and everything they put in order, until it breaks. */
+/** One ring configuration: its hosts and the messages that they order, until it breaks. */
 final class Ring {
   static final int NOBODY = 0;
 
@@ -16,10 +16,10 @@ final class Ring {
   final SortedSet<Integer> hosts;
   final List<Entry> order = new ArrayList<>();
 
-  /** The token is lost: nothing is put in order any more. */
+  /** The token is lost, so no more messages are ordered. */
   boolean broken;
 
-  /** Who may put things in order once more though the token is lost. */
+  /** The host that may order messages once more although the token is lost. */
   int lastHolder = NOBODY;
 
   Ring(int number, SortedSet<Integer> hosts) {

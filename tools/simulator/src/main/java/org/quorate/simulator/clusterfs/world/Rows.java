@@ -11,7 +11,7 @@ import org.quorate.clusterfs.Row;
 import org.quorate.clusterfs.RowChange;
 import org.quorate.clusterfs.epoch.EpochRecord;
 
-/** A database's rows with a hash of all of them that costs little to keep. */
+/** A database's rows, with a hash over all of them that is cheap to maintain. */
 public final class Rows {
   private static final long ROOT = 0;
 
@@ -53,7 +53,7 @@ public final class Rows {
     }
   }
 
-  /** The root's type says only who wrote it last, an operation or a synchronisation. */
+  /** The root's type shows only whether an operation or a synchronisation wrote it last. */
   private static long hash(Row row) {
     int type = row.inode() == ROOT ? 0 : row.type();
     long fields =

@@ -13,15 +13,15 @@ import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.Member;
 
 /**
- * The rings of the cluster: extended virtual synchrony with agreed delivery, as Corosync gives it.
+ * The rings of the cluster: extended virtual synchrony with agreed delivery, as in Corosync.
  *
- * <p>While a ring is whole, what its hosts send is put in one order and each host delivers it in
- * that order at its own pace. When a host or a link is lost the ring is broken: nothing more is put
- * in order until the loss is detected. Then the hosts that still hear each other move together to a
- * new ring. Before, they deliver what they have together of the old one: everything up to the first
- * message that none of them has, and after that what they sent themselves; each group of survivors
- * may so end with another tail. Then they learn who is gone, and then who is new. What was not put
- * in order yet is sent in the new ring.
+ * <p>While a ring is intact, its messages are totally ordered, and each host delivers them in that
+ * order at its own pace. When a host or a link fails, the ring is broken: nothing is ordered until
+ * the failure is detected. The hosts that still reach each other then form a new ring. First they
+ * deliver what they jointly have of the old one: everything up to the first message that none of
+ * them has, and after that their own messages. Each group of survivors may therefore end with a
+ * different tail. Then they learn who has left, and then who has joined. Messages not yet ordered
+ * are sent in the new ring.
  */
 public final class Totem {
   private static final int TOKEN_MS = 2;
@@ -34,7 +34,7 @@ public final class Totem {
 
   private static final int DETECT_MAX_MS = 3500;
 
-  /** From the end of a loss to a common ring. */
+  /** From the end of a failure to a merged ring. */
   private static final int MERGE_MIN_MS = 200;
 
   private static final int MERGE_MAX_MS = 2500;
@@ -52,7 +52,7 @@ public final class Totem {
 
   // ---- links
 
-  /** What {@code from} sends does not come to {@code to} any more. */
+  /** Drops all messages from {@code from} to {@code to}. */
   public void cut(int from, int to) {
     if (cut.add(new Way(from, to))) {
       lost(from, to);
@@ -65,7 +65,7 @@ public final class Totem {
     }
   }
 
-  /** Every link works. */
+  /** Restores all links. */
   public void joinAll() {
     cut.clear();
     reform(world.between(MERGE_MIN_MS, MERGE_MAX_MS));
@@ -83,7 +83,7 @@ public final class Totem {
     }
   }
 
-  /** The token is lost, often behind a host that still had it: what that one sends goes out. */
+  /** The token is lost, often just after a host held it; that host's messages are still sent. */
   private void lose(Ring ring) {
     if (!ring.broken) {
       ring.broken = true;
@@ -110,7 +110,7 @@ public final class Totem {
     reform(world.between(DETECT_MIN_MS, DETECT_MAX_MS));
   }
 
-  /** The ring loses its token and forms again, with the same hosts if they hear each other. */
+  /** The ring loses its token and re-forms, with the same hosts if they reach each other. */
   public void disturb(int host) {
     lose(world.corosync(host).ring);
     reform(world.between(DETECT_MIN_MS, DETECT_MAX_MS));
@@ -174,7 +174,9 @@ public final class Totem {
     }
   }
 
-  /** Hosts that all hear each other; where that is not transitive, chance decides. */
+  /**
+   * Sets of hosts that all reach each other; chosen randomly where reachability is not transitive.
+   */
   private List<SortedSet<Integer>> cliques() {
     List<SortedSet<Integer>> cliques = new ArrayList<>();
     for (int host : world.shuffledHosts()) {

@@ -10,9 +10,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Votequorum: each host has one vote, a witness (qdevice) gives its own to at most one ring: the
- * one with most hosts that reach it, then the one with the lowest host. It has one vote beside an
- * even number of hosts (ffsplit), else as many as let a single host go on (lms).
+ * Votequorum. Each host has one vote, and a witness (qdevice) votes for at most one ring: the one
+ * with the most hosts that reach it, then the one with the lowest host. It has one vote with an
+ * even number of hosts (ffsplit), otherwise enough to keep a single host quorate (lms).
  */
 public final class Votes {
   /** The witness waits for heartbeats before it gives its vote to others. */
@@ -21,7 +21,7 @@ public final class Votes {
   private static final int WITNESS_MAX_MS = 2500;
 
   /**
-   * What quorum says to a host.
+   * The quorum state reported to a host.
    *
    * @param witness votes that the witness casts for its ring
    */
@@ -64,7 +64,7 @@ public final class Votes {
     decide();
   }
 
-  /** {@code pvecm expected}: an operator says how many votes there are. */
+  /** {@code pvecm expected}: an operator sets the expected votes. */
   public void expect(int host, int votes) {
     Ring ring = world.corosync(host).ring;
     ring.hosts.forEach(other -> expected.put(other, Math.max(votes, ring.hosts.size())));
@@ -76,7 +76,7 @@ public final class Votes {
     return expected.getOrDefault(host, usual) < usual;
   }
 
-  /** As configured again. */
+  /** Restores the configured expected votes. */
   public void expectAll() {
     expected.clear();
     world.rings().forEach(this::tell);

@@ -14,7 +14,9 @@ import org.quorate.clusterfs.Input;
 import org.quorate.clusterfs.Operation;
 import org.quorate.simulator.ha.world.Schedule;
 
-/** Everything there is in one run. All chance comes from one seed, so a run repeats exactly. */
+/**
+ * The whole state of one run. All randomness comes from one seed, so a run is exactly reproducible.
+ */
 public final class World {
   private static final long BIRTH_SECONDS = 1_800_000_000;
 
@@ -59,7 +61,7 @@ public final class World {
     hosts.forEach(Host::powerOn);
   }
 
-  // ---- what there is
+  // ---- state
 
   public List<Host> hosts() {
     return hosts;
@@ -78,7 +80,7 @@ public final class World {
     return nodes;
   }
 
-  /** The rings that are whole or not yet known to be broken, each once. */
+  /** The distinct rings that are intact or not yet known to be broken. */
   Set<Ring> rings() {
     Set<Ring> rings = new LinkedHashSet<>();
     for (Host host : hosts) {
@@ -89,7 +91,7 @@ public final class World {
     return rings;
   }
 
-  /** Messages put in order so far. */
+  /** Messages ordered so far. */
   public long ordered() {
     return ordered;
   }
@@ -111,12 +113,12 @@ public final class World {
     return ++pids;
   }
 
-  /** What a host's wall clock says; each is wrong in its own way. */
+  /** A host's wall clock; each has its own error. */
   long wallSeconds(Host host) {
     return BIRTH_SECONDS + schedule.nowMs() / 1000 + host.wallOffsetSeconds;
   }
 
-  // ---- chance
+  // ---- randomness
 
   /** A number from the range, both ends included. */
   public int between(int min, int max) {
@@ -136,7 +138,9 @@ public final class World {
 
   // ---- users
 
-  /** A user of the host wants something; who finds no process there is refused at once. */
+  /**
+   * Submits a request from a user of the host; it is refused immediately if no process runs there.
+   */
   public Request request(int host, Operation operation, Consumer<Request.Answer> then) {
     Request request = new Request(++requests, host, operation, schedule.nowMs(), then);
     host(host)
@@ -155,7 +159,7 @@ public final class World {
     return wallSeconds(host(host));
   }
 
-  // ---- who watches
+  // ---- observers
 
   void changed(Engine process, Input cause) {
     witnesses.changed(process, cause);
@@ -167,7 +171,7 @@ public final class World {
     witnesses.answered(process, request, answer);
   }
 
-  /** Tells what happens, if anyone listens. */
+  /** Traces an event if tracing is enabled. */
   public void trace(Supplier<String> what) {
     if (tracer != null) {
       long now = schedule.nowMs();

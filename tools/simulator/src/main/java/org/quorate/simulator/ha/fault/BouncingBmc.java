@@ -4,7 +4,7 @@ import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.Bmc;
 import org.quorate.simulator.ha.world.World;
 
-/** A BMC switches the power off, and the host comes back by itself. */
+/** A BMC powers the host off, and the host powers on again by itself. */
 public record BouncingBmc(NodeName node) implements Fault {
   @Override
   public void strike(World world) {

@@ -2,7 +2,7 @@ package org.quorate.simulator.ha.fault;
 
 import org.quorate.simulator.ha.world.World;
 
-/** The disks' reservation is gone, with which a lost node could be refused. */
+/** The disks' reservation, which storage fencing needs, is cleared. */
 public record ClearedReservation() implements Fault {
   @Override
   public void strike(World world) {

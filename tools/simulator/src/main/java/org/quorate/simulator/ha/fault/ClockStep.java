@@ -3,7 +3,7 @@ package org.quorate.simulator.ha.fault;
 import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.World;
 
-/** Somebody sets a node's wall clock, and later sets it right. */
+/** A node's wall clock is stepped, and later corrected. */
 public record ClockStep(NodeName node, long ms) implements Fault {
   @Override
   public void strike(World world) {

@@ -5,7 +5,7 @@ import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * The power of the whole site fails and comes back: all nodes start, in this order.
+ * The whole site loses power and regains it; all nodes start in this order.
  *
  * @param gapMs between two nodes
  */

@@ -4,9 +4,9 @@ import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * The HA daemon dies in the middle of something; its supervisor starts it again.
+ * The HA daemon crashes in mid-operation, and its supervisor restarts it.
  *
- * @param steps it still takes: a step is one file access, one answer or one command carried out
+ * @param steps before the crash; a step is one file access, one answer or one executed command
  */
 public record DaemonCrash(NodeName node, int steps) implements Fault {
   @Override
@@ -16,6 +16,6 @@ public record DaemonCrash(NodeName node, int steps) implements Fault {
 
   @Override
   public void heal(World world) {
-    // the supervisor does
+    // the supervisor restarts it
   }
 }

@@ -4,7 +4,7 @@ import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.Bmc;
 import org.quorate.simulator.ha.world.World;
 
-/** A BMC answers nothing. */
+/** A BMC does not respond. */
 public record DeadBmc(NodeName node) implements Fault {
   @Override
   public void strike(World world) {

@@ -5,8 +5,8 @@ import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * No fault: an administrator disarms the HA manager, so that services freeze or are left alone, and
- * arms it.
+ * Not a fault: an administrator disarms the HA manager, so that services are frozen or ignored, and
+ * then arms it.
  */
 public record Disarmed(NodeName by, Disarm.Mode mode) implements Fault {
   @Override

@@ -4,7 +4,7 @@ import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.World;
 
-/** The ends of a node's jobs are lost, told twice or told late. */
+/** The results of a node's jobs are lost, duplicated or delayed. */
 public record DisturbedResults(NodeName node, SimNode.Results results) implements Fault {
   @Override
   public void strike(World world) {

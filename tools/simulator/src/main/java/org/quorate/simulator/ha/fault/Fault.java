@@ -2,7 +2,7 @@ package org.quorate.simulator.ha.fault;
 
 import org.quorate.simulator.ha.world.World;
 
-/** Something that goes wrong and later is put right; its text tells what. */
+/** A fault that is injected and later healed; its text describes it. */
 public interface Fault {
   void strike(World world);
 

@@ -4,7 +4,7 @@ import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.Bmc;
 import org.quorate.simulator.ha.world.World;
 
-/** A BMC says that it switched the power off and did not; read back, it tells the truth. */
+/** A BMC falsely acknowledges a power-off, but reports the true power state when read back. */
 public record FickleBmc(NodeName node) implements Fault {
   @Override
   public void strike(World world) {

@@ -3,7 +3,7 @@ package org.quorate.simulator.ha.fault;
 import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.World;
 
-/** After a power failure the nodes boot at once, and their storage comes later. */
+/** After a power failure the nodes boot immediately, but their storage becomes available later. */
 public record LateStorage() implements Fault {
   @Override
   public void strike(World world) {

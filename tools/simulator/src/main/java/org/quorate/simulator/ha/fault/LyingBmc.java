@@ -5,8 +5,8 @@ import org.quorate.simulator.ha.world.Bmc;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * A BMC that says off and does nothing, also when it is read back. Until its next check it rightly
- * breaks the promises about guests, so runs with it do not check those.
+ * A BMC reports off without acting, also when read back. Until its next check it inevitably breaks
+ * the guarantees about guests, so runs with it do not check those.
  */
 public record LyingBmc(NodeName node) implements Fault {
   @Override

@@ -3,7 +3,7 @@ package org.quorate.simulator.ha.fault;
 import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.World;
 
-/** No fault: an administrator takes a node into maintenance and out of it. */
+/** Not a fault: an administrator enables and disables maintenance mode on a node. */
 public record Maintenance(NodeName by, NodeName node) implements Fault {
   @Override
   public void strike(World world) {

@@ -4,8 +4,8 @@ import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * fence.cfg is changed to name a switch that is not the node's and always says off, such as an
- * outlet that does not exist. It never passes a check, so every promise holds.
+ * fence.cfg is changed to name a switch that is not the node's and always reports off, such as a
+ * nonexistent outlet. It never passes a check, so every guarantee holds.
  */
 public record MisconfiguredBmc(NodeName node) implements Fault {
   @Override

@@ -4,7 +4,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.simulator.ha.world.World;
 
-/** No fault: an administrator orders a live migration. */
+/** Not a fault: an administrator requests a live migration. */
 public record MovedGuest(NodeName by, ServiceId guest, NodeName to) implements Fault {
   @Override
   public void strike(World world) {
@@ -13,6 +13,6 @@ public record MovedGuest(NodeName by, ServiceId guest, NodeName to) implements F
 
   @Override
   public void heal(World world) {
-    // nothing to put right
+    // nothing to heal
   }
 }

@@ -4,7 +4,7 @@ import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.World;
 
-/** No fault: a daemon is restarted, or a node rebooted or switched off, in order. */
+/** Not a fault: a graceful daemon restart, node reboot or node shutdown. */
 public record OrderlyEnd(NodeName node, ShutdownRequest request) implements Fault {
   @Override
   public void strike(World world) {

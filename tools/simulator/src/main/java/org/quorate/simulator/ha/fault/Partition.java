@@ -7,7 +7,7 @@ import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.World;
 
-/** These nodes hear each other but nobody else, and nobody else hears them. */
+/** A network partition: these nodes reach each other but are isolated from all others. */
 public record Partition(Set<NodeName> apart) implements Fault {
   public Partition {
     apart = Set.copyOf(apart);

@@ -4,9 +4,9 @@ import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * The HA daemon gets no processor for a while.
+ * The HA daemon gets no CPU time for a while.
  *
- * @param steps it still takes before
+ * @param steps that it takes before the pause
  */
 public record PausedProcess(NodeName node, int steps, long ms) implements Fault {
   @Override

@@ -3,7 +3,7 @@ package org.quorate.simulator.ha.fault;
 import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.World;
 
-/** A node loses power; later somebody switches it on. */
+/** A node loses power and is later powered on. */
 public record PowerCut(NodeName node) implements Fault {
   @Override
   public void strike(World world) {

@@ -7,7 +7,7 @@ import org.quorate.simulator.ha.world.Profile;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * No fault: one node after the other gets the daemon of the other profile, in order.
+ * Not a fault: the nodes switch gracefully to the daemon of the other profile, one after another.
  *
  * @param gapMs between two nodes
  */
@@ -34,6 +34,6 @@ public record RollingUpgrade(List<NodeName> order, long gapMs, Profile to) imple
 
   @Override
   public void heal(World world) {
-    // an upgrade is not taken back
+    // an upgrade is not reverted
   }
 }

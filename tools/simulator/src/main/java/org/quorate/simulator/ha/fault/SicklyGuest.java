@@ -3,7 +3,7 @@ package org.quorate.simulator.ha.fault;
 import org.quorate.model.ServiceId;
 import org.quorate.simulator.ha.world.World;
 
-/** A guest that answers only for so long after each start. */
+/** A guest responds only for a limited time after each start. */
 public record SicklyGuest(ServiceId guest, long afterMs) implements Fault {
   @Override
   public void strike(World world) {

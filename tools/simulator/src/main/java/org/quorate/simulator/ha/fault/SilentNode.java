@@ -3,7 +3,7 @@ package org.quorate.simulator.ha.fault;
 import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.World;
 
-/** Whoever looks from this node reaches no guest: not they are ill, but the node's network. */
+/** Probes from this node reach no guest, because the node's network has failed, not the guests. */
 public record SilentNode(NodeName node) implements Fault {
   @Override
   public void strike(World world) {

@@ -3,7 +3,7 @@ package org.quorate.simulator.ha.fault;
 import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.World;
 
-/** The cluster file system of a node is slow; too slow, and accesses are given up. */
+/** The cluster file system of a node is slow; accesses time out if it is too slow. */
 public record SlowFiles(NodeName node, long ms) implements Fault {
   @Override
   public void strike(World world) {

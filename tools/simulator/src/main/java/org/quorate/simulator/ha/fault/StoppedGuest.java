@@ -5,7 +5,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.simulator.ha.world.World;
 
-/** No fault: an administrator stops a guest and starts it again. */
+/** Not a fault: an administrator stops a guest and starts it again. */
 public record StoppedGuest(NodeName by, ServiceId guest) implements Fault {
   @Override
   public void strike(World world) {

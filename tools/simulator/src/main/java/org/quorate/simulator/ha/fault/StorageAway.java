@@ -4,8 +4,8 @@ import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * A node does not reach the storage of the guests' disks: nothing starts there, and processes that
- * wait for a write cannot be ended.
+ * A node cannot reach the storage of the guests' disks: nothing starts there, and processes blocked
+ * on a write cannot be killed.
  */
 public record StorageAway(NodeName node) implements Fault {
   @Override

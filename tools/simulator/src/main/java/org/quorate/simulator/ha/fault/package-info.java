@@ -1,3 +1,3 @@
-/** What goes wrong, one small object each. */
+/** Faults for the HA simulation, one small class each. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.simulator.ha.fault;

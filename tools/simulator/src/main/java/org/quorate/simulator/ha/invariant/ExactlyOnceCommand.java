@@ -8,8 +8,8 @@ import org.quorate.simulator.ha.world.Witnesses;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * An administrator's order that was queued is carried out by exactly one master's round that took
- * effect, whoever dies in between; one of which nobody knows whether it was queued, at most once.
+ * A queued administrator command is executed by exactly one effective master round, regardless of
+ * crashes. If it is unknown whether the command was queued, it is executed at most once.
  */
 public final class ExactlyOnceCommand extends Invariant {
   private final Map<Long, Integer> done = new HashMap<>();

@@ -10,7 +10,7 @@ import org.quorate.simulator.ha.world.Watchdog;
 import org.quorate.simulator.ha.world.Witnesses;
 import org.quorate.simulator.ha.world.World;
 
-/** Something that must hold throughout one run. It counts how often it had something to look at. */
+/** A property that must hold throughout one run. It counts how often it was exercised. */
 public abstract class Invariant {
   private long checks;
   private @Nullable String violation;
@@ -19,17 +19,17 @@ public abstract class Invariant {
     return getClass().getSimpleName();
   }
 
-  /** How often there was something to look at. */
+  /** How often the invariant was exercised. */
   public final long checks() {
     return checks;
   }
 
-  /** The first thing that was wrong. */
+  /** The first violation. */
   public final Optional<String> violation() {
     return Optional.ofNullable(violation);
   }
 
-  /** Whether it can be promised although a fence device says off and does nothing. */
+  /** Whether it holds even if a fence device reports off without acting. */
   public boolean holdsWithALyingDevice() {
     return true;
   }
@@ -41,16 +41,16 @@ public abstract class Invariant {
     }
   }
 
-  /** Something happened, whatever it was. */
+  /** Called after every event. */
   public void after(World world) {}
 
   /** A master's round took effect. */
   public void managed(World world, Witnesses.Management round) {}
 
-  /** A guest's configuration was given to another node after a failure. */
+  /** A guest's configuration was moved to another node after a failure. */
   public void recovered(World.Recovery recovery) {}
 
-  /** A watchdog client showed life; see {@link Witnesses#shown}. */
+  /** A watchdog client sent a keepalive; see {@link Witnesses#shown}. */
   public void shown(SimNode node, Watchdog.Client client, long diesMs, long leaseMs) {}
 
   /** An LRM started a guest; see {@link Witnesses#started}. */
@@ -59,19 +59,19 @@ public abstract class Invariant {
   /** A node's ledger proves the other one off. */
   public void provenOff(SimNode by, SimNode lost) {}
 
-  /** A node has the other one's power cut. */
+  /** A node powers the other one off. */
   public void switchedOff(World world, SimNode by, SimNode lost) {}
 
-  /** An LRM stops a guest that does not answer. */
+  /** An LRM stops an unresponsive guest. */
   public void stoppedUnhealthy(World world, SimNode node, ServiceId guest) {}
 
-  /** Something changed from outside, so that guests may have to move. */
+  /** An external change occurred that may require guests to move. */
   public void stirred() {}
 
   /**
-   * The time to settle after healing is over.
+   * The time allowed for convergence after healing has ended.
    *
-   * @param unsettled what has not come to rest
+   * @param unsettled what has not converged
    */
   public void settled(World world, List<String> unsettled) {}
 }

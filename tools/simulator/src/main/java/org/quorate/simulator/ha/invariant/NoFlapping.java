@@ -8,9 +8,9 @@ import org.quorate.simulator.ha.world.Witnesses;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * Without a new reason (a fault, a membership, a node's state, an order, a failed start) the
- * manager moves a guest at most {@value #MOVES_MAX} times: away, and on to where a rule's partner
- * went meanwhile.
+ * Without a new cause (a fault, a membership, a node's state, a command, a failed start) the
+ * manager moves a guest at most {@value #MOVES_MAX} times: off its node, and then to the node to
+ * which a rule's partner has moved meanwhile.
  */
 public final class NoFlapping extends Invariant {
   static final int MOVES_MAX = 2;

@@ -17,15 +17,18 @@ import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * A guest that is to run, and that a node with quorum could start, runs without a person's help.
+ * A guest that should run, and that a quorate node could start, runs without manual intervention.
  *
- * <p>It is judged by the world, not by what the managers believe: when nothing has changed from
- * outside for the patience, such a guest must be running. Guests are exempt for which a person has
- * decided otherwise (frozen, disarmed, a start order, a probe), and those whose starts have failed
- * for a reason that no check can find. So are clusters with foreign managers.
+ * <p>This is judged by the world's true state, not by the managers' view: such a guest must be
+ * running once nothing has changed externally for the grace period. Exempt are guests for which an
+ * administrator has decided otherwise (frozen, disarmed, a start order, a probe), guests whose
+ * starts have failed for a reason that no check can detect, and clusters with foreign managers.
  */
 public final class NoGuestLeftDown extends Invariant {
-  /** A lock runs out (120 s), the new master takes the agent lock, and the guest starts. */
+  /**
+   * Time for a lock to expire (120 s), the new master to take the agent lock, and the guest to
+   * start.
+   */
   public static final long PATIENCE_MS = 150_000;
 
   private static final long LOOK_EVERY_MS = 1_000;
@@ -90,7 +93,9 @@ public final class NoGuestLeftDown extends Invariant {
             });
   }
 
-  /** No start can be blamed on an obstacle where its result is lost, or a stop may hang. */
+  /**
+   * A failed start cannot be attributed to an obstacle if its result is lost, or a stop may hang.
+   */
   private void noteSuspect(World world, ServiceId sid) {
     for (SimNode node : world.nodes()) {
       if (!node.isStartable(sid) && !node.hasObstacle(sid)
@@ -121,7 +126,7 @@ public final class NoGuestLeftDown extends Invariant {
         || mayRunUnprotected(world, record);
   }
 
-  /** Nobody may take a guest from a node that could be running it without a lease. */
+  /** A guest must not be recovered from a node that could be running it without a lease. */
   private static boolean mayRunUnprotected(World world, ServiceRecord record) {
     SimNode node = world.node(record.node());
     LrmStatus lrm = node.knows().lrmStatuses().get(node.name);

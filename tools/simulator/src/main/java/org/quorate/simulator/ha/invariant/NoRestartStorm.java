@@ -8,14 +8,14 @@ import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * A guest that does not answer is restarted or relocated at most {@link
- * RemedyInhibitor#GUEST_ACTIONS_MAX} times within an hour, all guests of a cluster together {@link
- * RemedyInhibitor#CLUSTER_ACTIONS_MAX} times; a run is shorter than that hour. Counted is what the
- * acting node may know: what it did itself, and what members did a moment ago or earlier; what a
- * node did before it lost power is forgotten.
+ * An unresponsive guest is restarted or relocated at most {@link RemedyInhibitor#GUEST_ACTIONS_MAX}
+ * times within an hour, and all guests of a cluster together {@link
+ * RemedyInhibitor#CLUSTER_ACTIONS_MAX} times; a run is shorter than that hour. Only actions that
+ * the acting node can know of count: its own, and those of members that have had time to propagate.
+ * A node's actions before a power loss are forgotten.
  */
 public final class NoRestartStorm extends Invariant {
-  /** Until the members know what a node did, also when the membership is new. */
+  /** The time until members learn of a node's action, even in a new membership. */
   private static final long SHOWN_WITHIN_MS = 5_000;
 
   private record PastAction(SimNode by, long boot, ServiceId guest, long atMs) {}

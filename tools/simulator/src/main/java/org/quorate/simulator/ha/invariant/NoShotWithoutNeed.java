@@ -12,15 +12,15 @@ import org.quorate.simulator.ha.world.Tree;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * A node's power is cut only when guests have to run elsewhere because of it: its own, or those
- * that wait for a manager while it holds the manager's lock. What else runs there would die for
- * nothing.
+ * A node is powered off only when it blocks a failover: of its own guests, or of guests that wait
+ * for a manager while it holds the manager lock. Otherwise its other workloads would be killed
+ * needlessly.
  */
 public final class NoShotWithoutNeed extends Invariant {
   @Override
   public void switchedOff(World world, SimNode by, SimNode lost) {
     if (!lost.powered()) {
-      return; // another node was faster, and nothing dies of it
+      return; // another node was faster, so this kills nothing
     }
     Tree known = by.knows();
     Tree.Lock manager = known.locks().get(LockName.MANAGER);
@@ -38,7 +38,7 @@ public final class NoShotWithoutNeed extends Invariant {
     check(needed, () -> by.name + " powered off " + lost.name + " although no guest required it");
   }
 
-  /** Guests that are to run and that no error keeps from it. */
+  /** Guests that should run and are not in an error state. */
   private static Stream<ServiceRecord> waiting(Tree known) {
     return known.managerStatus().services().entrySet().stream()
         .filter(

@@ -3,8 +3,8 @@ package org.quorate.simulator.ha.invariant;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * When a guest is given to another node after a failure, its old instance has ended. Stricter than
- * one owner: it looks at the decision, before anything is started.
+ * When a guest fails over to another node, its old instance has ended. This is stricter than single
+ * ownership, because it checks the decision, before anything is started.
  */
 public final class NoStartBeforeProof extends Invariant {
   @Override

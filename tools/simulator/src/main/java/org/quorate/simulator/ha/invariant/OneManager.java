@@ -6,7 +6,7 @@ import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.World;
 
-/** At most one node acts as master, cut off and paused ones included. */
+/** At most one node acts as master, including partitioned and paused nodes. */
 public final class OneManager extends Invariant {
   @Override
   public void after(World world) {

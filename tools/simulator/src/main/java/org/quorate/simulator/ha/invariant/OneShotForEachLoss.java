@@ -7,23 +7,23 @@ import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * A node that was proven off is not switched off again until it has taken part in the cluster:
- * until then it boots. Who proved it knows that at once, the others as soon as they can read it, or
- * should have been able to. Of a node without locks only those can know that were there, with
- * quorum, when the proof came.
+ * A node that was proven off is not powered off again until it has rejoined the cluster, since it
+ * is booting until then. The node that proved it knows immediately, the others as soon as they can
+ * read the proof, or should have been able to. For a node without locks, only nodes that were
+ * quorate members at the time of the proof can know.
  */
 public final class OneShotForEachLoss extends Invariant {
-  /** Within this time a node has read what its file system was told. */
+  /** Within this time a node has read what its file system received. */
   private static final long READ_WITHIN_MS = 200;
 
   /** Within this time what one healthy node knows has reached the others. */
   private static final long TOLD_WITHIN_MS = 5_000;
 
   /**
-   * A proof of the present loss.
+   * A proof of the current node loss.
    *
-   * @param daemonSinceMs tells the life of the daemon that knows it
-   * @param ring the last quorate one of the lost node
+   * @param daemonSinceMs identifies the daemon instance that knows it
+   * @param ring the lost node's last quorate ring
    */
   private record Proof(SimNode by, long daemonSinceMs, long atMs, long ring) {
     boolean isReadBy(SimNode other, SimNode lost) {

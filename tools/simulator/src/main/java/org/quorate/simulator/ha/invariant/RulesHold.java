@@ -20,9 +20,9 @@ import org.quorate.simulator.ha.world.Witnesses;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * The manager itself sends no guest where a strict rule forbids it, not even after a failure; an
- * administrator may. Where one round sends a guest twice, the second time counts: nothing was
- * started in between. When everything has come to rest, all rules hold.
+ * The manager never places a guest where a strict rule forbids it, even after a failure; an
+ * administrator may. If one round places a guest twice, the second placement counts, since nothing
+ * was started in between. Once the cluster has converged, all rules hold.
  */
 public final class RulesHold extends Invariant {
   private final Set<ServiceId> ordered = new TreeSet<>();
@@ -52,8 +52,8 @@ public final class RulesHold extends Invariant {
   }
 
   /**
-   * @param begun guests whose start was ordered in the same round: they take up no place before, as
-   *     in Proxmox VE, and the next round parts what met
+   * @param begun guests whose start was ordered in the same round; as in Proxmox VE they occupy no
+   *     node before that, and the next round separates guests that ended up together
    */
   private void sent(
       World world, ManagerStatus status, ServiceId guest, NodeName to, Set<ServiceId> begun) {

@@ -4,11 +4,11 @@ import java.util.List;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * Healed, the cluster comes to rest in time: all guests run once, nothing is under way, nobody is
- * fenced, orders are carried out.
+ * After healing, the cluster converges in time: each guest runs once, nothing is in progress, no
+ * node is fenced, and all commands are executed.
  */
 public final class SettlesWithin extends Invariant {
-  /** A guest that runs twice by then is not stopped by anybody. */
+  /** Nothing stops a guest that already runs twice by then. */
   @Override
   public boolean holdsWithALyingDevice() {
     return false;

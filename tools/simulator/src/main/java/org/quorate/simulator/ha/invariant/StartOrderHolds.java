@@ -19,17 +19,18 @@ import org.quorate.simulator.ha.world.Witnesses;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * No guest is started before what it comes after is ready, as far as that is wanted started, unless
- * it has waited for its rule's timeout. Ready means that what runs, or ran until a moment ago, has
- * answered; a power cut in between makes that void. It holds where no foreign manager is.
+ * A guest is not started before its dependencies are ready, as far as they are requested to run,
+ * unless it has waited for its rule's timeout. Ready means that the running, or just ended,
+ * instance has responded; a power loss in between invalidates that. This holds only without foreign
+ * managers.
  */
 public final class StartOrderHolds extends Invariant {
-  /** A word counts for so long; and a write may take a while. */
+  /** A readiness report is valid for this long, and a write may be delayed. */
   private static final long TELLS_WITHIN_MS = StartOrder.WORD_MAX_MS + 15_000;
 
   /**
-   * An LRM that looks between two rounds misses what the master took back sooner, and a guest that
-   * ran for so short a time.
+   * An LRM that checks once per round misses requests that the master withdrew sooner, and guests
+   * that ran for less time.
    */
   private static final long UNSEEN_MAX_MS = 20_000;
 
@@ -37,16 +38,19 @@ public final class StartOrderHolds extends Invariant {
   private static final long LOSS_MAX_MS = 3_000;
 
   /**
-   * From when until when a node was to start a guest.
+   * The period in which a node was requested to start a guest.
    *
-   * @param untilMs {@link Life#OPEN} = still
+   * @param untilMs {@link Life#OPEN} while it lasts
    */
   private record Wanted(NodeName node, long sinceMs, long untilMs) {
     boolean is(ServiceRecord service) {
       return untilMs == Life.OPEN && node.equals(service.node());
     }
 
-    /** The wait goes on if the LRM may have missed the break: it was short, or the LRM stalled. */
+    /**
+     * The wait continues if the LRM may have missed the gap, because it was short or the LRM
+     * stalled.
+     */
     Wanted again(SimNode there, long nowMs) {
       boolean unseen =
           node.equals(there.name)
@@ -113,7 +117,7 @@ public final class StartOrderHolds extends Invariant {
         : life.answeredMs();
   }
 
-  /** Its node lost power since, and the starting one could know. */
+  /** Its node has lost power since, and the starting node could know that. */
   private static boolean isVoid(World world, SimNode node, Life life, long atMs) {
     long lostMs = world.node(life.node()).lostPowerMs();
     return lostMs >= life.hereSinceMs()

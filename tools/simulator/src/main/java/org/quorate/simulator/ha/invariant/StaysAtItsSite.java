@@ -14,8 +14,8 @@ import org.quorate.simulator.ha.world.Witnesses;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * A guest that no rule is about and that loses its node goes to another site only when no node of
- * its own is left that has the guests' storage. One that was away for maintenance may go home.
+ * A guest without rules whose node fails moves to another site only when no node of its own site is
+ * left that has the guests' storage. A guest that was migrated for maintenance may return.
  */
 public final class StaysAtItsSite extends Invariant {
   @Override

@@ -10,8 +10,8 @@ import org.quorate.simulator.ha.world.Witnesses;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * An active LRM and a master have the watchdog armed (or its guests were stopped instead), nothing
- * is started without it, and it fires before others may take the lock, whatever the clocks' drift.
+ * An active LRM and a master have the watchdog armed (or the guests were stopped instead), nothing
+ * starts without it, and it fires before others may take the lock, regardless of clock drift.
  */
 public final class WatchdogArmedWhileActive extends Invariant {
   @Override

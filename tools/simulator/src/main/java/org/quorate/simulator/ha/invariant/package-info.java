@@ -1,3 +1,3 @@
-/** What must hold after every event, one small object each. */
+/** Invariants that are checked after every event, one small class each. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.simulator.ha.invariant;

@@ -5,9 +5,12 @@ import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceState;
 
-/** Puts right, after the trouble, what only an administrator may: wants all guests to run again. */
+/**
+ * Performs the repairs that only an administrator may, after the faults, so that all guests run
+ * again.
+ */
 public final class Administrator {
-  /** An order may take two rounds, and a second one in between would only confuse. */
+  /** A command may take two rounds, and a second one in between would interfere. */
   private static final long PATIENCE_MS = 25_000;
 
   private final World world;
@@ -17,7 +20,7 @@ public final class Administrator {
     this.world = world;
   }
 
-  /** Looks, and gives orders if any are needed and the last ones had their time. */
+  /** Issues commands if any are needed and the previous ones have had time to take effect. */
   public void tidyUp() {
     world.nodes().forEach(SimNode::powerOn);
     Optional<SimNode> at = world.nodes().stream().filter(n -> n.on() && n.quorate()).findFirst();

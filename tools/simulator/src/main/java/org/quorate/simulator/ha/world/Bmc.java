@@ -5,7 +5,7 @@ import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.DeviceCheck;
 import org.quorate.fencing.ledger.FenceAction;
 
-/** A host's management controller: switches the power and tells its state, if it answers. */
+/** A host's management controller, which switches the power and reports its state. */
 public final class Bmc {
   private static final int ANSWER_MIN_MS = 100;
   private static final int ANSWER_MAX_MS = 600;
@@ -15,15 +15,15 @@ public final class Bmc {
     WELL,
     /** Answers after its delay. */
     SLOW,
-    /** Answers nothing. */
+    /** Does not respond. */
     DEAD,
     /** Answers every command with a failure. */
     FAILING,
-    /** Says that it switched the power off and did not, but tells the power's state rightly. */
+    /** Falsely acknowledges a power-off, but reports the power state correctly. */
     FICKLE,
-    /** Switches the power off, and the host comes back by itself. */
+    /** Powers the host off, but the host powers on again by itself. */
     BOUNCING,
-    /** Says off, and does nothing. Only the next check finds it out. */
+    /** Reports off without acting. Only the next check detects this. */
     LYING
   }
 
@@ -34,7 +34,7 @@ public final class Bmc {
   private long slowMs;
   private long backAfterMs = -1;
 
-  /** Whether fence.cfg names this BMC; otherwise a switch answers that always says off. */
+  /** Whether fence.cfg names this BMC; otherwise it names a switch that always reports off. */
   private boolean configuredRightly = true;
 
   /** The cluster's record of the configured switch; reset when fence.cfg changes. */
@@ -71,7 +71,7 @@ public final class Bmc {
     check = next;
   }
 
-  /** What a check hears. */
+  /** The response to a device check. */
   AgentOutcome query() {
     return switch (behavior()) {
       case DEAD, FAILING -> AgentOutcome.UNKNOWN;
@@ -89,7 +89,7 @@ public final class Bmc {
     slowMs = ms;
   }
 
-  /** Somebody, or the host's own setting, switches the power on so long after it was cut. */
+  /** An operator, or the host's power policy, powers the host on this long after a power-off. */
   public void switchOnAfter(long ms) {
     backAfterMs = ms;
   }

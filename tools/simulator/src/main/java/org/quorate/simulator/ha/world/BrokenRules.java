@@ -16,8 +16,8 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.config.Sites;
 
 /**
- * Rules that a daemon's adapters keep when they answer the machines, each kept here: {@link #NONE}
- * is broken. A test breaks one by overriding its method, to show that the invariants notice.
+ * The rules that a daemon's adapters follow when they answer the machines; {@link #NONE} breaks
+ * none of them. A test breaks one by overriding its method, to show that the invariants detect it.
  */
 public interface BrokenRules {
   BrokenRules NONE = new BrokenRules() {};
@@ -27,7 +27,7 @@ public interface BrokenRules {
     return holderProvenOff || expired;
   }
 
-  /** The nodes the machines are told to be proven off. */
+  /** The nodes reported to the machines as proven off. */
   default Set<NodeName> provenOff(Set<NodeName> byLedger, Set<NodeName> notMembers) {
     return byLedger;
   }
@@ -37,72 +37,72 @@ public interface BrokenRules {
     return really;
   }
 
-  /** What the ledgers say of lost nodes. */
+  /** The ledgers' proofs about lost nodes. */
   default Map<NodeName, Set<String>> proofs(Map<NodeName, Set<String>> really) {
     return really;
   }
 
-  /** Where services are, for whoever decides whether a lost node's power is cut. */
+  /** The service placement used to decide whether to power off a lost node. */
   default ManagerStatus placesOfServices(ManagerStatus really, Set<NodeName> notMembers) {
     return really;
   }
 
-  /** Whether an LRM is told that its node has quorum. */
+  /** Whether an LRM sees its node as quorate. */
   default boolean lrmSeesQuorum(boolean really) {
     return really;
   }
 
-  /** Whether an LRM is told that it holds its agent lock. */
+  /** Whether an LRM sees itself as the holder of its agent lock. */
   default boolean holdsAgentLock(boolean really) {
     return really;
   }
 
-  /** Whether a daemon goes on although the watchdog could not be armed. */
+  /** Whether a daemon continues although the watchdog could not be armed. */
   default boolean ignoresTheWatchdog() {
     return false;
   }
 
-  /** Whether guests count as gone although a start is under way. */
+  /** Whether guests count as stopped although a start is in progress. */
   default boolean forgetsStarts() {
     return false;
   }
 
-  /** Whether a guest's configuration moves although its process could not be ended. */
+  /** Whether a guest's configuration moves although its process could not be killed. */
   default boolean movesWhatStillRuns() {
     return false;
   }
 
-  /** How long others wait for a lost node that promised so much. */
+  /** How long others wait for a lost node that published this lease time. */
   default long promise(long reallyMs) {
     return reallyMs;
   }
 
-  /** Whether an LRM arms lock and watchdog before services frozen there go on. */
+  /** Whether an LRM takes its lock and arms the watchdog before its frozen services resume. */
   default boolean armsFirst() {
     return true;
   }
 
-  /** Whether a node tells that it runs guests without lock and watchdog. */
+  /** Whether a node reports that it runs guests without lock and watchdog. */
   default boolean tellsUnguarded(boolean really) {
     return really;
   }
 
-  /** How long ago a lock was touched, by what a daemon remembers. */
+  /** The time since a lock was refreshed, as a daemon remembers it. */
   default long leaseAge(long reallyMs) {
     return reallyMs;
   }
 
-  /** The starts an LRM lets wait for others. */
+  /** The starts that an LRM delays for their dependencies. */
   default Set<ServiceId> waiting(Set<ServiceId> really) {
     return really;
   }
 
-  /** When another node last said which of its guests are ready. */
+  /** When another node last reported which of its guests are ready. */
   default long saidSeconds(long really) {
     return really;
   }
 
-  /** What a node remembers of its restarts and relocations of silent guests. */
+  /** A node's record of its restarts and relocations of unresponsive guests. */
   default List<HealthAction> ownActions(List<HealthAction> really) {
     return really;
   }
@@ -117,12 +117,12 @@ public interface BrokenRules {
     return really;
   }
 
-  /** Where the nodes stand, as the manager reads it. */
+  /** The nodes' sites, as the manager reads them. */
   default Sites sites(Sites really) {
     return really;
   }
 
-  /** Whether the witness has a vote for a part of the cluster while another one has it. */
+  /** Whether the witness votes for several partitions at once. */
   default boolean witnessSidesWithAll() {
     return false;
   }
@@ -132,17 +132,17 @@ public interface BrokenRules {
     return really;
   }
 
-  /** Whether all disks of a lost node's guest are in the storage that may refuse the node. */
+  /** Whether all disks of a lost node's guest are on the storage that can fence the node. */
   default boolean isInStorage(boolean really) {
     return really;
   }
 
-  /** Who may write to the guests' disks, as their server tells it. */
+  /** Who may write to the guests' disks, as their server reports it. */
   default Reservation reservation(Reservation really) {
     return really;
   }
 
-  /** Whether a node ends its guests before the storage takes it again. */
+  /** Whether a node stops its guests before the storage readmits it. */
   default boolean endsGuestsBeforeReadmission() {
     return true;
   }
@@ -152,7 +152,7 @@ public interface BrokenRules {
     return really;
   }
 
-  /** How long a member that promised so much may go without a refresh. */
+  /** How long a member that published this lease time may go without a refresh. */
   default LrmStatus promiseOfAMember(LrmStatus really) {
     return really;
   }
@@ -172,7 +172,7 @@ public interface BrokenRules {
     return really;
   }
 
-  /** Whether nodes that are a majority without the witness have quorum while it is away. */
+  /** Whether nodes that are a majority without the witness stay quorate while it is unreachable. */
   default boolean goesOnWithoutWitness() {
     return true;
   }

@@ -14,17 +14,20 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
 
 /**
- * Corosync and the replicated tree: links, memberships, and writes in one order for all members of
- * a membership. Only a quorate membership writes. When memberships meet, everyone takes the tree of
- * the latest quorate one.
+ * Corosync and the replicated tree: links, memberships, and writes that are totally ordered within
+ * a membership. Only a quorate membership writes. When memberships merge, all nodes adopt the tree
+ * of the latest quorate one.
  */
 public final class Cluster {
-  /** Token 1000 ms with its coefficient, then consensus: when a loss becomes a new membership. */
+  /**
+   * The time from a failure to a new membership: the token timeout of 1000 ms with its coefficient,
+   * then consensus.
+   */
   private static final int LOSS_MIN_MS = 1900;
 
   private static final int LOSS_MAX_MS = 2600;
 
-  /** A writer that hears nothing for so long gives up; what became of its write is not known. */
+  /** A write times out after this long, with an unknown outcome. */
   private static final long WRITE_TIMEOUT_MS = HaProcess.FILE_LIMIT_MS;
 
   private static final int DELIVERY_MAX_MS = 15;
@@ -63,7 +66,7 @@ public final class Cluster {
     changed();
   }
 
-  /** The node and the witness do not hear each other any more. */
+  /** Disconnects the node from the witness. */
   public void cutFromWitness(NodeName node) {
     device.cut(node);
     changed();
@@ -85,7 +88,7 @@ public final class Cluster {
     world.schedule.after(world.between(LOSS_MIN_MS, LOSS_MAX_MS), this::form);
   }
 
-  /** The nodes that have quorum by the links and votes as they are, if they have formed a ring. */
+  /** The nodes that are quorate with the current links and votes, if they have formed a ring. */
   public List<SimNode> majority() {
     for (SimNode node : world.nodes()) {
       Ring ring = node.ring;
@@ -139,14 +142,14 @@ public final class Cluster {
     return !held && isMajority(group.size() + (sides ? device.votes() : 0));
   }
 
-  /** Of the nodes' votes and the witness's. */
+  /** Counts the votes of the nodes and the witness. */
   private boolean isMajority(int votes) {
     return 2 * votes > world.nodes().size() + device.votes();
   }
 
   /**
-   * The witness keeps no data: nodes that are no majority of all votes without it go on when they
-   * were in the last quorate membership all the time, or with everybody who was in it
+   * The witness stores no data. Nodes that need its vote for a majority continue only if they
+   * stayed in the last quorate membership throughout, or together with all its members
    * (docs/internals/design/0006).
    */
   private boolean mayHaveMissed(Set<SimNode> group) {
@@ -204,7 +207,7 @@ public final class Cluster {
     group.forEach(SimNode::membershipChanged);
   }
 
-  /** Members that go on together deliver the same messages of the old membership. */
+  /** Members that survive together deliver the same messages of the old membership. */
   private void flush(SimNode node, Set<SimNode> group) {
     Ring old = node.ring;
     if (old != null) {
@@ -214,7 +217,7 @@ public final class Cluster {
     }
   }
 
-  /** Writes; the answer is false also when it is not known what became of the write. */
+  /** Writes; the result is also false when the outcome is unknown. */
   void write(SimNode sender, Tree.Write write, Consumer<Boolean> answer) {
     long number = ++messageNumber;
     waiting.put(number, new Waiting(sender.name, answer));
@@ -237,7 +240,7 @@ public final class Cluster {
         members.stream()
             .allMatch(a -> members.stream().allMatch(b -> a == b || hear(a, b) && b.ring == ring));
     if (!whole) {
-      held.add(message); // the token does not come round: it waits for the next membership
+      held.add(message); // the token is lost, so the write waits for the next membership
       return;
     }
     ring.row().add(message);

@@ -30,7 +30,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Runs the CRM machine: a round every 10 s, and in the fast profile whenever there is a reason. */
+/** Runs the CRM machine: a round every 10 s, and in the fast profile also on every event. */
 final class CrmLoop {
   private static final int REPEAT_MS = 1_000;
   private static final int THINKING_MAX_MS = 20;
@@ -60,7 +60,7 @@ final class CrmLoop {
     this.watch = new WatchLoop(process, this::wake);
   }
 
-  /** Whether it is master and, by its own watch, may have the lock. */
+  /** Whether it is master and, by its own clock, may still hold the lock. */
   boolean actsAsMaster() {
     return (memory.state() == CrmState.MASTER || acting)
         && !released
@@ -68,7 +68,7 @@ final class CrmLoop {
         && (hasYoungLease() || !hasOutlivedItsPromise());
   }
 
-  /** Others may then break the lock; a round that was paused so long changes nothing any more. */
+  /** Others may then break the lock, so a round that was paused this long changes nothing. */
   private boolean hasOutlivedItsPromise() {
     long ageMs = process.leaseAge(LockName.MANAGER);
     return process.terms().filter(terms -> ageMs > terms.lease().victimEndMs()).isPresent();
@@ -241,7 +241,7 @@ final class CrmLoop {
       case CrmCommand.MoveConfig(ServiceId sid, NodeName from, NodeName to) -> {
         var config = self.tree.services().get(sid);
         if (config != null && config.home().equals(to)) {
-          later(true, round, index); // done already counts as done
+          later(true, round, index); // a repeated action counts as done
         } else {
           write(new Tree.Write.MoveConfig(sid, from, to, true), round, index);
         }
@@ -261,7 +261,7 @@ final class CrmLoop {
     }
   }
 
-  /** The orders that this round carried out. */
+  /** The commands that this round executed. */
   private List<Line> orders() {
     Object doneBefore = self.tree.managerStatus().extra().get(CommandBatch.DONE);
     return batch.lines().isEmpty() || batch.id().equals(doneBefore)
@@ -296,7 +296,10 @@ final class CrmLoop {
     process.later(REPEAT_MS, this::wake);
   }
 
-  /** After a complete round: what it did is forgotten, what it took from others is given back. */
+  /**
+   * After a complete round: discards the executed commands, and releases what it took from other
+   * nodes.
+   */
   private void finish() {
     List<LockName> back = locks.complete(memory.state());
     if (batchTaken.isEmpty()) {

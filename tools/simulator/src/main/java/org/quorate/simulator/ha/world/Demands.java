@@ -9,13 +9,13 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * What is asked of guests beyond running, and how they are.
+ * The additional requirements on guests, and their behaviour.
  *
- * @param order in which they start
- * @param probes that look at their health
- * @param responses of those that are not {@link ProbeResponse#GOOD}
- * @param storage what is done with each when the storage of its disks is away
- * @param localDisks the only node that has the disks, of guests whose disks are not shared
+ * @param order the start order
+ * @param probes their health probes
+ * @param responses of the guests that are not {@link ProbeResponse#GOOD}
+ * @param storage each guest's policy for unreachable storage
+ * @param localDisks for guests with local disks, the only node that has them
  */
 public record Demands(
     OrderFile order,
@@ -32,7 +32,7 @@ public record Demands(
     localDisks = Map.copyOf(localDisks);
   }
 
-  /** Nobody looks at storages. */
+  /** Without storage monitoring. */
   public Demands(
       OrderFile order,
       Map<ServiceId, HealthCheck> probes,
@@ -40,12 +40,12 @@ public record Demands(
     this(order, probes, responses, Map.of(), Map.of());
   }
 
-  /** The same with policies for storages that are away. */
+  /** A copy with policies for unreachable storage. */
   public Demands withStorage(Map<ServiceId, StoragePolicy> policies) {
     return new Demands(order, probes, responses, policies, localDisks);
   }
 
-  /** The same where only these nodes have these guests' disks. */
+  /** A copy in which these guests' disks are local to these nodes. */
   public Demands withLocalDisks(Map<ServiceId, NodeName> nodes) {
     return new Demands(order, probes, responses, storage, nodes);
   }

@@ -33,7 +33,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Decides whose duty fencing is, and runs one ledger for each other node. */
+/** Decides which node is responsible for fencing, and runs one ledger for each other node. */
 final class FencingLoop {
   private static final long ROUND_MS = 2_000;
   private static final String STORAGE = "ceph";
@@ -126,7 +126,7 @@ final class FencingLoop {
     decision.askAgainAtMs().ifPresent(this::wakeAt);
   }
 
-  /** Another one in each membership, so that nodes are waited for in some and not in others. */
+  /** Varies by membership, so that nodes are waited for in some memberships and not in others. */
   private LinkReachability reach() {
     return switch ((int) (self.lastQuorateRing() % 5)) {
       case 0 -> LinkReachability.SOME;
@@ -172,7 +172,7 @@ final class FencingLoop {
     return world.brokenRules.reservation(world.storage.reservation());
   }
 
-  /** What it promised, read after it was lost. */
+  /** The node's published lease time, read after it was lost. */
   private void promised(NodeName node) {
     Absence absence = ledgers.getOrDefault(node, Ledger.of(node)).absence();
     LrmStatus told = self.tree.lrmStatuses().get(node);
@@ -232,7 +232,7 @@ final class FencingLoop {
     return locks;
   }
 
-  /** Until the others can read of it, as the real writer does. */
+  /** Retries until the others can read it, as the real writer does. */
   private void tell(NodeName lost, Set<String> locks) {
     process.write(
         new Tree.Write.RecordProof(lost, locks),

@@ -8,7 +8,9 @@ import org.quorate.ha.status.ServiceConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** What the node's API does for the LRM; it goes on when the LRM dies, and ends with the node. */
+/**
+ * The jobs that the node's API runs for the LRM. They survive an LRM crash, and end with the node.
+ */
 final class GuestJobs {
   private final SimNode node;
   private final World world;
@@ -53,8 +55,9 @@ final class GuestJobs {
   }
 
   /**
-   * Copies, stops here, moves the configuration, runs there. The target must be in the same quorate
-   * membership with its agent lock held, and its watchdog armed: nobody would reset it otherwise.
+   * Copies the guest, stops it here, moves its configuration and runs it on the target. The target
+   * must be in the same quorate membership, with its agent lock held and its watchdog armed;
+   * otherwise nothing would reset it.
    */
   void move(ServiceId guest, @Nullable NodeName target, boolean live, Consumer<Boolean> ended) {
     exclusively(
@@ -84,7 +87,7 @@ final class GuestJobs {
         });
   }
 
-  /** A guest that runs needs its disks on the target at once; local ones are not copied. */
+  /** A running guest needs its disks on the target immediately; local disks are not copied. */
   private boolean isMovable(ServiceId guest, SimNode there) {
     return !there.refusesMigrations()
         && there.hasDisksOf(guest)

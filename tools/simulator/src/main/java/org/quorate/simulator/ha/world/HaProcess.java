@@ -19,23 +19,23 @@ import org.quorate.ha.round.LeaseRules;
 import org.quorate.model.NodeName;
 
 /**
- * The HA daemon of a node while it lives: the real machines, and adapters onto this world that do
- * what those in {@code ha.daemon}, {@code ha.locks} and {@code ha.watchdog} do.
+ * A node's running HA daemon: the real machines, with simulated counterparts of the adapters in
+ * {@code ha.daemon}, {@code ha.locks} and {@code ha.watchdog}.
  */
 final class HaProcess {
-  /** A file access is given up after so long; a write may happen all the same. */
+  /** The timeout of a file access; a write may still take effect. */
   static final long FILE_LIMIT_MS = 10_000;
 
-  /** From something having changed to the round it causes. */
+  /** The longest delay from a change to the round that it triggers. */
   private static final int WAKE_MAX_MS = 60;
 
-  /** The same where changed files are looked for at intervals. */
+  /** The same delay where files are polled for changes. */
   private static final int LOOK_MAX_MS = 560;
 
-  /** A lock touched so recently is not touched again. */
+  /** A lock that was refreshed this recently is not refreshed again. */
   private static final long FRESH_MS = 2_000;
 
-  /** An end takes no longer than this: the supervisor kills then. */
+  /** The shutdown timeout, after which the supervisor kills the daemon. */
   private static final long SHUTDOWN_MAX_MS = 80_000;
 
   private static final long SHUTDOWN_LOOK_MS = 200;
@@ -101,7 +101,9 @@ final class HaProcess {
     }
   }
 
-  /** What ran here was given to others: it must be gone before the storage takes the node again. */
+  /**
+   * This node's guests have failed over, so they must be stopped before the storage readmits it.
+   */
   private void askForReadmission() {
     if (world.brokenRules.endsGuestsBeforeReadmission() && !node.stopAllGuests()) {
       later(SHUTDOWN_LOOK_MS, this::closeOwnLoss);
@@ -112,7 +114,7 @@ final class HaProcess {
     later(READMISSION_MAX_MS + 1, this::closeOwnLoss);
   }
 
-  /** A request to refuse this node may arrive when it is back. */
+  /** A request to fence this node from the storage may arrive after it has returned. */
   private void lookAtStorage() {
     if (ownLossClosed && world.storage.refuses(node.name)) {
       closeOwnLoss();
@@ -120,7 +122,7 @@ final class HaProcess {
     later(STORAGE_LOOK_MS, this::lookAtStorage);
   }
 
-  /** What this daemon should keep to, by what it sees while it has quorum. */
+  /** The terms that this daemon should use, from what it sees while quorate. */
   private Terms wanted() {
     if (profile == Profile.COMPATIBLE) {
       return Terms.COMPATIBLE;
@@ -131,7 +133,7 @@ final class HaProcess {
     return node.seesForeigners() ? Terms.MIXED : Terms.FAST;
   }
 
-  /** Chooses anew; in force at once, or when the others can read of it. */
+  /** Chooses the terms again; they take effect immediately, or once the others can read them. */
   Terms lookAtTerms() {
     Terms wanted = wanted();
     if (LeaseRules.countsAtOnce(terms().map(Terms::lease), wanted.lease(), wanted.promiseMs())) {
@@ -146,17 +148,17 @@ final class HaProcess {
     told = true;
   }
 
-  /** Those in force; none before the others were told. */
+  /** The terms in effect; none until they are published. */
   Optional<Terms> terms() {
     return told || profile == Profile.COMPATIBLE ? Optional.of(terms) : Optional.empty();
   }
 
-  /** Shows the watchdog that the lock was refreshed. */
+  /** Reports to the watchdog that the lock was refreshed. */
   boolean show(Watchdog.Client client, LockName lock) {
     return terms().isPresent() && node.watchdog.show(client, leaseAge(lock), terms);
   }
 
-  /** Between two rounds: locks must be refreshed in time. */
+  /** The interval between rounds, short enough to refresh locks in time. */
   long period() {
     return terms.lease().renewMs();
   }
@@ -192,7 +194,7 @@ final class HaProcess {
     later(SHUTDOWN_LOOK_MS * 5, () -> awaitEnd(request, deadlineMs));
   }
 
-  /** Goes on after the delay if this process then still lives, and not before a pause is over. */
+  /** Continues after the delay and after any pause, if this process is still alive. */
   void later(long delayMs, Runnable what) {
     world.schedule.after(
         delayMs,
@@ -203,7 +205,7 @@ final class HaProcess {
             } else if (!node.isInterrupted()) {
               what.run();
             } else {
-              later(node.pausedForMs(), what); // goes nowhere when the process is dead
+              later(node.pausedForMs(), what); // dropped if the process is dead
             }
           }
         });
@@ -248,7 +250,7 @@ final class HaProcess {
     return world.brokenRules.provenOff(fencing.provenOff(), absent);
   }
 
-  /** Reads files; they are not there, or not in time, when the file system is ill. */
+  /** Reads files; the read fails or times out when the file system has a fault. */
   void read(Runnable then, Runnable failed) {
     if (node.filesFail()) {
       later(1, failed);
@@ -259,7 +261,7 @@ final class HaProcess {
     }
   }
 
-  /** Writes; the answer is false also when it is not known what became of the write. */
+  /** Writes; the result is also false when the outcome is unknown. */
   void write(Tree.Write write, Consumer<Boolean> answer) {
     long slowMs = node.filesSlowMs();
     if (node.filesFail() || node.isDiskFull()) {
@@ -274,7 +276,7 @@ final class HaProcess {
     }
   }
 
-  /** How long ago this node surely held the lock; very long when it does not. */
+  /** The time since this node last definitely held the lock; very long when it does not hold it. */
   long leaseAge(LockName lock) {
     Long touched = touchedMs.get(lock);
     return touched == null ? Integer.MAX_VALUE : node.clock.monotonicMs() - touched;
@@ -333,7 +335,7 @@ final class HaProcess {
       write(new Tree.Write.TakeLock(lock, node.name), answer);
       return;
     }
-    // The ledger is asked after the digest was read: a node that returned has touched its lock.
+    // The ledger is read after the digest, because a node that has returned has refreshed its lock.
     boolean proven = breakIfHeldBy.contains(now.holder()) && provenOff().contains(now.holder());
     if (!world.brokenRules.mayBreak(proven, node.expired(lock))) {
       answer.accept(false);

@@ -29,7 +29,7 @@ final class HealthLoop {
   private static final long SHOWN_AGAIN_MS = 30_000;
   private static final int ANSWER_MAX_MS = 500;
 
-  /** Of the looks: quorate-api is away. */
+  /** The share of probes for which quorate-api is unavailable. */
   private static final int UNKNOWN_PERCENT = 2;
 
   private final HaProcess process;
@@ -51,7 +51,7 @@ final class HealthLoop {
     this.lrm = lrm;
   }
 
-  /** A foreign daemon looks at nobody's health. */
+  /** A foreign daemon runs no health probes. */
   void start() {
     if (process.profile == Profile.FAST && !world.demands.probes().isEmpty()) {
       takeOver();
@@ -59,7 +59,7 @@ final class HealthLoop {
     }
   }
 
-  /** Orders that stand. */
+  /** The pending remedies. */
   Map<ServiceId, Remedy> remedies() {
     return open;
   }
@@ -145,7 +145,7 @@ final class HealthLoop {
     }
   }
 
-  /** Silence takes as long as the answer may. */
+  /** A probe without a response takes its full timeout. */
   private void look(HealthCheck check) {
     ServiceId sid = check.service();
     if (world.between(1, 100) <= UNKNOWN_PERCENT) {

@@ -1,8 +1,8 @@
 package org.quorate.simulator.ha.world;
 
 /**
- * A host's two clocks. The monotonic one starts anywhere and runs up to 200 ppm wrong, as quartz
- * may; the wall clock can be stepped.
+ * A host's two clocks. The monotonic one has an arbitrary origin and drifts by up to 200 ppm, like
+ * a quartz oscillator; the wall clock can be stepped.
  */
 public final class HostClock {
   public static final int DRIFT_PPM_MAX = 200;
@@ -31,7 +31,7 @@ public final class HostClock {
     return EPOCH_SECONDS + (schedule.nowMs() + wallWrongMs) / 1000;
   }
 
-  /** How long it truly takes until this clock has moved on by so much. */
+  /** The true time that passes while this clock advances by the given amount. */
   long trueMs(long ms) {
     return ms - ms * driftPpm / 1_000_000;
   }

@@ -3,6 +3,6 @@ package org.quorate.simulator.ha.world;
 /**
  * A line of {@code ha/crm_commands}.
  *
- * @param order which administrator's order it is
+ * @param order identifies the administrator's command
  */
 public record Line(long order, String text) {}

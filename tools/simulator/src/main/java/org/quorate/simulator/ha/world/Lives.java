@@ -11,11 +11,11 @@ import java.util.TreeMap;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** What goes on inside the guests: since when each has lived, and whether it answers. */
+/** The guests' internal state: since when each has run, and whether it responds. */
 public final class Lives {
-  /** One life of a guest, from its start to its end; a live migration goes on with it. */
+  /** One run of a guest, from start to stop; it continues across a live migration. */
   public static final class Life {
-    /** Still going on, or not yet. */
+    /** Marks a time that has not come yet. */
     public static final long OPEN = Long.MAX_VALUE;
 
     private NodeName node;
@@ -31,7 +31,7 @@ public final class Lives {
       this.hereSinceMs = beganMs;
     }
 
-    /** Where it is, or ended. */
+    /** The node on which it runs, or ended. */
     public NodeName node() {
       return node;
     }
@@ -64,7 +64,7 @@ public final class Lives {
     this.world = world;
   }
 
-  /** All lives of the guest, by their beginning. */
+  /** All runs of the guest, by start time. */
   public List<Life> of(ServiceId guest) {
     return all.getOrDefault(guest, List.of());
   }
@@ -82,21 +82,21 @@ public final class Lives {
     }
   }
 
-  /** What lives on that node. */
+  /** The current run on that node. */
   Optional<Life> on(ServiceId guest, NodeName node) {
     return of(guest).stream()
         .filter(life -> life.endedMs == Life.OPEN && life.node.equals(node))
         .findFirst();
   }
 
-  /** A life goes on elsewhere. */
+  /** A run continues on another node. */
   void goesOn(Life life, NodeName there) {
     life.endedMs = Life.OPEN;
     life.node = there;
     life.hereSinceMs = world.schedule.nowMs();
   }
 
-  /** Whether the guest on that node answers a look. */
+  /** Whether the guest on that node responds to a probe. */
   boolean answers(ServiceId guest, NodeName node) {
     ProbeResponse response = world.demands.response(guest);
     for (Life life : of(guest)) {
@@ -117,12 +117,12 @@ public final class Lives {
     return false;
   }
 
-  /** What lives now answers no more, until it is started anew. */
+  /** The current instance stops responding until it is restarted. */
   public void hang(ServiceId guest) {
     of(guest).forEach(life -> life.hung |= life.endedMs == Life.OPEN);
   }
 
-  /** Each life of the guest answers only for so long. */
+  /** The guest responds only for this long after each start. */
   public void sicken(ServiceId guest, long afterMs) {
     sickAfterMs.put(guest, afterMs);
   }
@@ -132,7 +132,7 @@ public final class Lives {
     of(guest).forEach(life -> life.hung = false);
   }
 
-  /** Nothing on that node can be reached by a look. */
+  /** Probes reach no guest on that node. */
   public void mute(NodeName node, boolean now) {
     if (now) {
       mute.add(node);

@@ -28,7 +28,7 @@ import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.model.ServiceId;
 
-/** Runs the LRM machine: a round every 10 s, and in the fast profile whenever there is a reason. */
+/** Runs the LRM machine: a round every 10 s, and in the fast profile also on every event. */
 final class LrmLoop {
   private static final int REPEAT_MS = 1_000;
   private static final int THINKING_MAX_MS = 20;
@@ -74,7 +74,7 @@ final class LrmLoop {
     return busy || ended ? Optional.empty() : Optional.of(memory);
   }
 
-  /** What a round read and what it left. */
+  /** A round's input and result. */
   record Round(LrmReading reading, LrmMemory after) {}
 
   Optional<Round> lastRound() {
@@ -189,7 +189,8 @@ final class LrmLoop {
         }
       }
       case Step.Done<LrmMemory, LrmCommand> done -> {
-        // What the machine decided stands, also when a command fails, and a job's end is told once.
+        // The machine's decision stands even if a command fails, and a job's result is reported
+        // once.
         memory = done.memory();
         last = new Round(reading, memory);
         finished.removeAll(reading.finished());
@@ -198,7 +199,7 @@ final class LrmLoop {
     }
   }
 
-  /** Who cannot be reset does not have the lock. */
+  /** A node that cannot be reset does not hold the lock. */
   private void arm(Answers answers, Consumer<Answers> next) {
     LockAnswer answer = answers.locks().get(lock);
     boolean held = world.brokenRules.holdsAgentLock(answer != null && answer.held());
@@ -257,7 +258,7 @@ final class LrmLoop {
     }
   }
 
-  /** Not written is no failure: the next round writes again. */
+  /** A failed write is harmless, because the next round writes again. */
   private void tell(LrmStatus decided, Consumer<Boolean> next) {
     Terms wanted = process.lookAtTerms();
     LrmStatus told = decided.unguardedIf(world.brokenRules.tellsUnguarded(decided.unguarded()));
@@ -276,7 +277,7 @@ final class LrmLoop {
     process.later(0, () -> next.accept(done));
   }
 
-  /** A job that goes on already is not begun twice. */
+  /** A job that is already running is not started twice. */
   private void begin(Job job, Runnable work, Consumer<Boolean> next) {
     if (running.add(job)) {
       work.run();
@@ -285,7 +286,7 @@ final class LrmLoop {
   }
 
   /**
-   * @param silent it did not answer; else its storage is away
+   * @param silent the guest did not respond; otherwise its storage is unreachable
    */
   private void stopUnhealthy(Job job, boolean silent) {
     if (silent) {

@@ -5,8 +5,8 @@ public enum Profile {
   /** Rounds as events happen, proof from fence devices, a watchdog device fed every second. */
   FAST,
   /**
-   * As Proxmox VE's: rounds every 10 s, locks that run out as the only proof, a multiplexer that
-   * forgives 60 s of silence.
+   * Like Proxmox VE's: rounds every 10 s, lock expiry as the only proof, and a watchdog multiplexer
+   * with a 60 s timeout.
    */
   COMPATIBLE
 }

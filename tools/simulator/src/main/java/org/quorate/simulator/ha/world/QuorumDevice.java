@@ -7,29 +7,29 @@ import java.util.stream.Collectors;
 import org.quorate.model.NodeName;
 
 /**
- * The witness: which part of the cluster corosync-qnetd sides with, by the algorithm that 'pvecm
- * qdevice setup' chooses (corosync-qdevice(8)). Beside an even number of nodes (ffsplit) it decides
- * between halves; beside an odd one (lms) a single node may go on with its votes.
+ * The witness: decides which partition corosync-qnetd votes for, with the algorithm that 'pvecm
+ * qdevice setup' chooses (corosync-qdevice(8)). With an even number of nodes (ffsplit) it decides
+ * between halves; with an odd number (lms) its votes keep a single node quorate.
  */
 final class QuorumDevice {
   private final World world;
 
-  /** Nodes whose way to the witness is cut. */
+  /** Nodes that are disconnected from the witness. */
   private final Set<NodeName> unreached = new HashSet<>();
 
-  /** Nodes that it has answered since they connected; emptied as they go. */
+  /** Nodes that it has answered since they connected; each is removed when it disconnects. */
   private final Set<NodeName> answered = new HashSet<>();
 
-  /** The part that has its votes. */
+  /** The partition that has its votes. */
   private Set<NodeName> favoured = Set.of();
 
   /**
-   * Whether it keeps to the part that has its votes; drawn once a run. It does not when it was
-   * restarted meanwhile, or is told not to (keep_active_partition_tie_breaker).
+   * Whether it stays with the partition that has its votes; chosen randomly once per run. It does
+   * not after a restart, or when configured not to (keep_active_partition_tie_breaker).
    */
   private boolean loyal;
 
-  /** Whether {@link #loyal} was drawn. */
+  /** Whether {@link #loyal} has been chosen. */
   private boolean drawn;
 
   QuorumDevice(World world) {
@@ -48,17 +48,19 @@ final class QuorumDevice {
     unreached.clear();
   }
 
-  /** Its votes: one beside an even number of nodes, else as many as let a single node go on. */
+  /**
+   * Its votes: one with an even number of nodes, otherwise enough to keep a single node quorate.
+   */
   int votes() {
     int nodes = world.nodes().size();
     return !world.around.witness() ? 0 : nodes % 2 == 0 ? 1 : nodes - 1;
   }
 
   /**
-   * Decides anew.
+   * Decides again.
    *
-   * @param groups the parts of the cluster, by their lowest node
-   * @return who has its votes from now on; empty = nobody
+   * @param groups the partitions, by their lowest node
+   * @return the nodes that have its votes from now on; may be empty
    */
   Set<SimNode> sideWith(List<Set<SimNode>> groups) {
     if (!world.around.witness()) {
@@ -88,12 +90,15 @@ final class QuorumDevice {
     return best;
   }
 
-  /** With lms, who comes back does not take its votes from a part that goes on. */
+  /** With lms, a returning node does not take the votes from an active partition. */
   private boolean isNew(Set<SimNode> group) {
     return world.nodes().size() % 2 != 0 && clients(group).stream().noneMatch(answered::contains);
   }
 
-  /** The larger part; of equals the one that reaches it with more nodes, then the active one. */
+  /**
+   * Prefers the larger partition, then the one with more nodes that reach the witness, then the
+   * active one.
+   */
   private int compare(Set<SimNode> one, Set<SimNode> other) {
     int order = Integer.compare(one.size(), other.size());
     if (order == 0) {

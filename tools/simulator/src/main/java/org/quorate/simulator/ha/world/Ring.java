@@ -8,14 +8,14 @@ import java.util.TreeSet;
 import org.quorate.model.NodeName;
 
 /**
- * One membership of Corosync and the messages ordered in it. Every member delivers the same row,
- * each at its own pace.
+ * One Corosync membership and the messages ordered in it. Every member delivers the same sequence
+ * at its own pace.
  *
- * @param id higher = later
+ * @param id higher is later
  */
 record Ring(long id, Set<NodeName> members, boolean quorate, List<Message> row) {
 
-  /** A write on its way. */
+  /** A write in flight. */
   record Message(NodeName sender, Tree.Write write, long number) {}
 
   static Ring of(long id, Set<NodeName> members, boolean quorate) {

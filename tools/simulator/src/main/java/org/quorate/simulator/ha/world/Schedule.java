@@ -2,7 +2,7 @@ package org.quorate.simulator.ha.world;
 
 import java.util.PriorityQueue;
 
-/** Virtual time: what is due next happens next, and nothing else makes time pass. */
+/** Virtual time, which advances only by running the next scheduled event. */
 public final class Schedule {
   private record Due(long atMs, long sequence, Runnable what) implements Comparable<Due> {
     @Override
@@ -20,12 +20,15 @@ public final class Schedule {
     return nowMs;
   }
 
-  /** Has it done after the delay, after everything already due at that moment. */
+  /** Schedules an action after the delay, behind everything already due at that time. */
   public void after(long delayMs, Runnable what) {
     queue.add(new Due(nowMs + Math.max(0, delayMs), sequence++, what));
   }
 
-  /** Does the next thing due until then; false when there is none, and it is then that moment. */
+  /**
+   * Runs the next event due by the given time; if there is none, advances to that time and returns
+   * false.
+   */
   public boolean next(long untilMs) {
     Due due = queue.peek();
     if (due == null || due.atMs() > untilMs) {

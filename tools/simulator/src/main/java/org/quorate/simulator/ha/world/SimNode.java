@@ -24,7 +24,7 @@ public final class SimNode {
   private static final int CRASH_RESTART_MIN_MS = 200;
   private static final int CRASH_RESTART_MAX_MS = 4_000;
 
-  /** Within this all nodes have heard that a storage is back; they tell every 5 s. */
+  /** Within this time all nodes have learned that a storage is back; they report every 5 s. */
   private static final long STORAGE_TOLD_MS = 20_000;
 
   final World world;
@@ -43,7 +43,7 @@ public final class SimNode {
 
   final Set<ServiceId> running = new TreeSet<>();
 
-  /** Guests with a job of the API under way. */
+  /** Guests with an API job in progress. */
   final Set<ServiceId> busy = new TreeSet<>();
 
   Tree tree;
@@ -59,10 +59,10 @@ public final class SimNode {
   private long ringSinceMs;
   private final Set<ServiceId> unstartable = new TreeSet<>();
 
-  /** Whether the storage of the disks cannot be reached from here; it stays so over a boot. */
+  /** Whether the disks' storage is unreachable from this node; persists across a reboot. */
   private boolean storageAway;
 
-  /** When the storage came back here; what others know of it is older by some seconds. */
+  /** When the storage became reachable again; other nodes learn of it some seconds later. */
   private long storageBackMs = Long.MIN_VALUE / 2;
 
   /** It last reported the storage as offline; the others keep that report across its reboot. */
@@ -77,15 +77,15 @@ public final class SimNode {
   private long filesSlowMs;
   private boolean filesFail;
 
-  /** Whether its database cannot be written; it reads what it had, and stays a member. */
+  /** Whether its database is unwritable; it still reads its old data and stays a member. */
   private boolean diskFull;
 
-  /** Whether the storage has no room for a start. */
+  /** Whether the storage has no free space for a start. */
   private boolean storageFull;
 
   private boolean refusesMigrations;
 
-  /** When its files were last made ill or well. */
+  /** When a file system fault was last injected or healed. */
   private long filesSinceMs;
 
   private boolean foreigners;
@@ -96,17 +96,17 @@ public final class SimNode {
   /** What becomes of the results of jobs. */
   public enum Results {
     COME,
-    /** The job is done, but its end is told as failed: the connection broke. */
+    /** The job succeeded but is reported as failed, because the connection broke. */
     LOST,
     TWICE,
     LATE
   }
 
   /**
-   * Something that happens to the daemon in the middle of its work.
+   * An interruption of the daemon in mid-operation.
    *
    * @param afterSteps of the daemon from now on
-   * @param pauseMs 0 = it dies
+   * @param pauseMs 0 for a crash
    */
   private record Interruption(int afterSteps, long pauseMs) {
     static final Interruption NONE = new Interruption(-1, 0);
@@ -172,12 +172,12 @@ public final class SimNode {
     return lostPowerMs;
   }
 
-  /** Since when its daemon works. */
+  /** When its daemon started. */
   public long daemonSinceMs() {
     return daemonSinceMs;
   }
 
-  /** As sudden as pulling the plug. */
+  /** Cuts the power without a shutdown. */
   public void powerOff() {
     powerCycles++;
     powered = false;
@@ -221,12 +221,12 @@ public final class SimNode {
     return profile;
   }
 
-  /** The next daemon that is started works so. */
+  /** Sets the profile of the next daemon that starts. */
   public void setProfile(Profile next) {
     profile = next;
   }
 
-  /** The HA daemon dies and its supervisor starts it again; guests and watchdog stay. */
+  /** The HA daemon crashes and its supervisor restarts it; guests and watchdog are unaffected. */
   public void crashDaemon() {
     if (process != null) {
       world.tell(() -> name + "'s HA daemon dies");
@@ -247,17 +247,17 @@ public final class SimNode {
         });
   }
 
-  /** The daemon dies in the middle of something. */
+  /** The daemon crashes in mid-operation. */
   public void crashDaemonAfter(int steps) {
     interruption = new Interruption(steps, 0);
   }
 
-  /** The daemon gets no processor in the middle of something. */
+  /** The daemon is paused in mid-operation. */
   public void pauseDaemonAfter(int steps, long ms) {
     interruption = new Interruption(steps, ms);
   }
 
-  /** Whether the daemon's next step does not happen, or not now. */
+  /** Whether the daemon's next step is cancelled or delayed. */
   boolean isInterrupted() {
     if (interruption.afterSteps < 0) {
       return false;
@@ -276,7 +276,7 @@ public final class SimNode {
     return true;
   }
 
-  /** The HA daemon gets no processor for a while. */
+  /** The HA daemon gets no CPU time for a while. */
   public void pauseDaemon(long ms) {
     world.tell(() -> name + "'s HA daemon hangs for " + ms + " ms");
     pausedUntilMs = world.schedule.nowMs() + ms;
@@ -288,7 +288,7 @@ public final class SimNode {
     pausedUntilMs = 0;
   }
 
-  /** The HA daemon is asked to end, for itself or because the node goes down. */
+  /** The HA daemon is asked to stop, on its own or because the node shuts down. */
   public void shutDown(ShutdownRequest request) {
     if (process != null) {
       world.tell(() -> name + " is asked to end: " + request);
@@ -296,7 +296,7 @@ public final class SimNode {
     }
   }
 
-  /** The daemon ended, in order or by its supervisor's patience. */
+  /** The daemon exited, gracefully or at its supervisor's timeout. */
   void daemonEnded(ShutdownRequest request) {
     process = null;
     watchdog.keeperStops();
@@ -319,7 +319,7 @@ public final class SimNode {
     return results;
   }
 
-  /** Each file access takes so much longer; what takes too long is given up. */
+  /** Delays each file access by this much; accesses that take too long time out. */
   public void slowFiles(long ms) {
     filesSlowMs = ms;
     filesSinceMs = world.schedule.nowMs();
@@ -330,7 +330,7 @@ public final class SimNode {
     filesSinceMs = world.schedule.nowMs();
   }
 
-  /** Its root disk is full, or has room again. */
+  /** Fills its root disk, or frees it again. */
   public void fillDisk(boolean full) {
     diskFull = full;
     filesSinceMs = world.schedule.nowMs();
@@ -340,7 +340,7 @@ public final class SimNode {
     return diskFull;
   }
 
-  /** Nothing starts here while the storage is full; what runs then fails. */
+  /** While the storage is full, nothing starts here and running guests fail. */
   public void fillStorage(boolean full) {
     storageFull = full;
     storageBackMs = world.schedule.nowMs();
@@ -413,12 +413,15 @@ public final class SimNode {
     return !running.isEmpty();
   }
 
-  /** The guest's process dies. */
+  /** Kills the guest's process. */
   public void killGuest(ServiceId guest) {
     end(guest);
   }
 
-  /** Ends the guest's process; false when it waits for its storage, and ends when that is back. */
+  /**
+   * Kills the guest's process; false if it is blocked on its storage, and exits only when that
+   * returns.
+   */
   boolean end(ServiceId guest) {
     if (running.contains(guest) && stuck.containsKey(guest)) {
       stuck.put(guest, true);
@@ -428,7 +431,7 @@ public final class SimNode {
     return true;
   }
 
-  /** The storage of the disks cannot be reached from here any more. */
+  /** Makes the disks' storage unreachable from this node. */
   public void loseStorage() {
     storageAway = true;
     for (ServiceId guest : running) {
@@ -438,7 +441,7 @@ public final class SimNode {
     }
   }
 
-  /** It is back: what was killed meanwhile ends now. */
+  /** Restores the storage; processes that were killed meanwhile exit now. */
   public void regainStorage() {
     storageAway = false;
     storageBackMs = world.schedule.nowMs();
@@ -486,12 +489,12 @@ public final class SimNode {
     return on && process != null && process.actsAsMaster();
   }
 
-  /** What the machines between two rounds believe, if they are between rounds. */
+  /** The LRM's state, if it is between two rounds. */
   public Optional<LrmMemory> lrm() {
     return on && process != null ? process.lrmMemory() : Optional.empty();
   }
 
-  /** What the machines between two rounds believe, if they are between rounds. */
+  /** The LRM's state, if it is between two rounds. */
   public Optional<CrmMemory> crm() {
     return on && process != null ? process.crmMemory() : Optional.empty();
   }
@@ -525,7 +528,7 @@ public final class SimNode {
     return readings;
   }
 
-  /** What it can read now. */
+  /** The tree that it can read now. */
   public Tree knows() {
     return tree;
   }
@@ -535,7 +538,7 @@ public final class SimNode {
     return quorateRing;
   }
 
-  /** Whether its daemon has worked for so long, and what it writes has arrived. */
+  /** Whether its daemon has run for this long, and its writes have arrived. */
   public boolean writes(long forMs) {
     long sinceMs = Math.max(filesSinceMs, pausedUntilMs);
     return !filesFail && !diskFull && filesSlowMs == 0 && world.schedule.nowMs() - sinceMs > forMs;
@@ -545,7 +548,7 @@ public final class SimNode {
     return world.schedule.nowMs();
   }
 
-  /** Whether that node has been a member with this one for so long. */
+  /** Whether that node has been in this node's membership for this long. */
   public boolean hears(SimNode other, long forMs) {
     return ring != null && other.ring == ring && world.schedule.nowMs() - ringSinceMs > forMs;
   }
@@ -580,7 +583,7 @@ public final class SimNode {
     }
   }
 
-  /** Whether the lock was not touched for its lifetime, by this node's own watch. */
+  /** Whether the lock was not refreshed within its lifetime, by this node's clock. */
   boolean expired(LockName lock) {
     long now = clock.monotonicMs();
     return now - lockSeenMs.getOrDefault(lock, now) > World.LOCK_LIFETIME_MS;
@@ -592,7 +595,7 @@ public final class SimNode {
     world.lives.began(guest, name);
   }
 
-  /** The guest goes on here as what it was elsewhere. */
+  /** The guest's instance continues here after a live migration. */
   void arrived(ServiceId guest, Lives.Life life) {
     running.add(guest);
     world.storage.open(guest, name);

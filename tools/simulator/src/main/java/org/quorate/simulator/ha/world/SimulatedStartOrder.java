@@ -11,7 +11,10 @@ import org.quorate.ha.status.LrmStatus;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** The start order on one node: what {@code ha.daemon.StartOrders} does. A foreign one has none. */
+/**
+ * The start order on one node, modelled on {@code ha.daemon.StartOrders}. A foreign daemon has
+ * none.
+ */
 final class SimulatedStartOrder {
   private static final int LOOK_MIN_MS = 10;
   private static final int LOOK_MAX_MS = 3_000;
@@ -57,9 +60,9 @@ final class SimulatedStartOrder {
   }
 
   /**
-   * Looks anew; each round.
+   * Re-evaluates the start order; called each round.
    *
-   * @param tree null = unreadable
+   * @param tree null when unreadable
    */
   void look(@Nullable Tree tree) {
     if (!isAsked() || tree == null) {

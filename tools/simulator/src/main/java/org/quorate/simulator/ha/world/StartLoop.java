@@ -17,7 +17,7 @@ import org.quorate.ha.status.StartReport;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Checks guests that cannot start: what {@code ha.daemon.StartRounds} does. */
+/** Checks guests that cannot start, modelled on {@code ha.daemon.StartRounds}. */
 final class StartLoop {
   private static final long PERIOD_MS = 4_000;
 

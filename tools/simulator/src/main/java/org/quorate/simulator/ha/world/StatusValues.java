@@ -7,8 +7,8 @@ import java.util.function.Function;
 import org.quorate.model.NodeName;
 
 /**
- * One node's table of what each node last showed under one key: in memory only, so it is empty
- * after a boot; what a node showed that left stays until that node says it anew.
+ * One node's table of the value that each node last published under one key. It is in memory only,
+ * so it is empty after a boot. A departed node's value stays until that node publishes again.
  */
 final class StatusValues {
   private static final int DELIVERY_MAX_MS = 15;
@@ -35,7 +35,7 @@ final class StatusValues {
     return Optional.ofNullable(values.get(node));
   }
 
-  /** Tells all members; without quorum nobody is told. */
+  /** Publishes to all members; does nothing without quorum. */
   boolean show(String value) {
     if (!self.quorate()) {
       return false;
@@ -45,7 +45,7 @@ final class StatusValues {
     return true;
   }
 
-  /** To all members of the membership there is now. */
+  /** Publishes again to all members of the current membership. */
   void sayAgain() {
     String own = values.get(self.name);
     Ring ring = self.ring;

@@ -23,7 +23,7 @@ public final class Storage {
   private final Map<ServiceId, List<Writer>> open = new TreeMap<>();
   private final List<Writer> ended = new ArrayList<>();
 
-  /** Nodes whose keys were taken away, until they are readmitted. */
+  /** Nodes whose reservation keys were removed, until they are readmitted. */
   private final Set<NodeName> refused = new TreeSet<>();
 
   /** Whether a missing key keeps a node from writing; not while the disks are not reserved. */
@@ -57,7 +57,7 @@ public final class Storage {
     return refuses(node) && world.around.inStorage().contains(guest);
   }
 
-  /** From now on nothing on the node writes to what is in the storage. */
+  /** Fences the node: from now on it cannot write to the storage. */
   void refuse(NodeName node) {
     world.tell(() -> "the storage refuses " + node);
     refused.add(node);
@@ -66,7 +66,7 @@ public final class Storage {
     }
   }
 
-  /** What the disks' server tells: the nodes' names are their keys. */
+  /** The reservation as the disks' server reports it; the nodes' names are their keys. */
   Reservation reservation() {
     return new Reservation(
         world.nodes().stream()
@@ -81,12 +81,12 @@ public final class Storage {
     return reserved && refused.contains(node);
   }
 
-  /** Somebody clears the disks' reservation: everybody writes. */
+  /** Clears the disks' reservation, so that all nodes can write. */
   public void clear() {
     reserved = false;
   }
 
-  /** All nodes have registered anew. */
+  /** All nodes have registered again. */
   public void reserve() {
     refused.clear();
     reserved = true;

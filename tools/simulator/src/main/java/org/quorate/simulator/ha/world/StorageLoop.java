@@ -17,7 +17,7 @@ import org.quorate.ha.storage.StorageWatch;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Runs the watch over storages: what {@code ha.daemon.StorageRounds} does. */
+/** Runs storage monitoring, modelled on {@code ha.daemon.StorageRounds}. */
 final class StorageLoop {
   private static final long PERIOD_MS = 5_000;
   private static final String STORAGE = "disks";
@@ -37,14 +37,14 @@ final class StorageLoop {
     this.lrm = lrm;
   }
 
-  /** A foreign daemon looks at no storage. */
+  /** A foreign daemon monitors no storage. */
   void start() {
     if (process.profile == Profile.FAST && !world.demands.storage().isEmpty()) {
       round();
     }
   }
 
-  /** Orders that stand. */
+  /** The pending remedies. */
   Map<ServiceId, Remedy> remedies() {
     return open;
   }

@@ -5,17 +5,17 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.config.Sites;
 
 /**
- * What stands around the nodes.
+ * The environment of the nodes.
  *
  * @param sites of the nodes
- * @param witness a quorum device at a place of its own has votes, too
- * @param inStorage guests whose disks are in a storage that refuses a node when it is told to
- * @param proxmoxVe the hosts keep Proxmox VE's cluster file system and the multiplexer of their
- *     watchdogs, whoever manages HA
+ * @param witness a quorum device at a separate location also votes
+ * @param inStorage guests whose disks are on a storage that can fence a node
+ * @param proxmoxVe the hosts run Proxmox VE's cluster file system and watchdog multiplexer,
+ *     regardless of the HA manager
  */
 public record Surroundings(
     Sites sites, boolean witness, Set<ServiceId> inStorage, boolean proxmoxVe) {
-  /** One room, and nothing else in it. */
+  /** A single site with nothing but the nodes. */
   public static final Surroundings NONE = new Surroundings(Sites.NONE, false, Set.of());
 
   public Surroundings {
@@ -27,12 +27,12 @@ public record Surroundings(
     this(sites, witness, inStorage, false);
   }
 
-  /** Without such a storage. */
+  /** Without storage fencing. */
   public Surroundings(Sites sites, boolean witness) {
     this(sites, witness, Set.of());
   }
 
-  /** The same on hosts that keep Proxmox VE. */
+  /** A copy for hosts that run Proxmox VE. */
   public Surroundings besideProxmoxVe() {
     return new Surroundings(sites, witness, inStorage, true);
   }

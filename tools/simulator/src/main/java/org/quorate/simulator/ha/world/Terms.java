@@ -4,9 +4,10 @@ import java.util.OptionalLong;
 import org.quorate.fencing.lease.Lease;
 
 /**
- * What a daemon keeps to, as {@code ha.profile} chooses it.
+ * The lease terms that a daemon follows, as {@code ha.profile} chooses them.
  *
- * @param promiseMs told to the others in {@code lrm_status}; empty = they have the lock of 120 s
+ * @param promiseMs published in {@code lrm_status}; if empty, the others wait for the 120 s lock
+ *     timeout
  * @param guestsFirst its guests are stopped before its host is reset
  */
 record Terms(Lease lease, OptionalLong promiseMs, boolean guestsFirst) {
@@ -14,17 +15,17 @@ record Terms(Lease lease, OptionalLong promiseMs, boolean guestsFirst) {
   private static final long WATCHDOG_MS = 10_000;
   private static final long TOKEN_MS = 1_000;
 
-  /** A foreign daemon looks at no lease; its multiplexer's 70 s count from the feeding. */
+  /** A foreign daemon ignores leases; its multiplexer's 70 s count from the last feed. */
   private static final Lease FOREIGN = new Lease(10_000, 30_000, 40_000, 45_000, 71_000, 0);
 
   static final Terms COMPATIBLE = new Terms(FOREIGN, OptionalLong.empty(), false);
 
-  /** Beside foreign daemons. */
+  /** In a cluster with foreign daemons. */
   static final Terms MIXED = new Terms(Lease.compatible(WATCHDOG_MS), OptionalLong.empty(), false);
 
   static final Terms FAST = fast();
 
-  /** On a host that keeps Proxmox VE, while others' managers take part. */
+  /** On a host that runs Proxmox VE, while foreign managers take part. */
   static final Terms BESIDE_OTHERS =
       new Terms(Lease.behindMultiplexer(), OptionalLong.empty(), false);
 

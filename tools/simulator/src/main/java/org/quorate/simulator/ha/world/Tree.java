@@ -19,8 +19,8 @@ import org.quorate.model.ServiceId;
  * One node's copy of the replicated tree, as far as HA uses it.
  *
  * @param version counts the writes that led to it
- * @param proofs what the ledgers say of nodes that were proven off and are not back: the digests of
- *     the locks that they held
+ * @param proofs for nodes that the ledgers prove off and that have not returned, the digests of the
+ *     locks that they held
  */
 public record Tree(
     long version,
@@ -32,25 +32,25 @@ public record Tree(
     Map<NodeName, Set<String>> proofs) {
 
   /**
-   * Administrators' orders.
+   * Administrators' commands.
    *
    * @param waiting in {@code ha/crm_commands}
-   * @param batch id of those a master has taken; empty = none
+   * @param batch id of those that a master has taken; empty if none
    */
   public record Commands(List<Line> waiting, String batch, List<Line> taken) {
     static final Commands NONE = new Commands(List.of(), "", List.of());
   }
 
   /**
-   * A lock as it stands in the tree.
+   * A lock in the tree.
    *
-   * @param digest changes with every touch
+   * @param digest changes with every refresh
    */
   public record Lock(NodeName holder, long digest) {}
 
   /** A write, applied by every node in the same order. */
   public sealed interface Write {
-    /** The end of a master's round, with what it did for whom. */
+    /** The end of a master's round, with its actions. */
     record SetManagerStatus(ManagerStatus status, List<Line> orders, List<HaEvent> story)
         implements Write {}
 
@@ -69,7 +69,7 @@ public record Tree(
 
     record ForgetCommands(String batch) implements Write {}
 
-    /** Takes or touches; refused when another node holds it. */
+    /** Acquires or refreshes a lock; refused when another node holds it. */
     record TakeLock(LockName lock, NodeName by) implements Write {}
 
     record ReleaseLock(LockName lock, NodeName by) implements Write {}
@@ -77,7 +77,7 @@ public record Tree(
     /** A ledger's proof; the first one of a loss stays. */
     record RecordProof(NodeName node, Set<String> locks) implements Write {}
 
-    /** The node is back: its loss is over. */
+    /** The node has returned, which closes its ledger entry. */
     record CloseLoss(NodeName node) implements Write {}
 
     /** Removes the lock if its digest is still the same. */

@@ -10,7 +10,7 @@ import org.quorate.ha.round.NodeWatch;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.model.NodeName;
 
-/** Watches absences and locks: what {@code ha.daemon.WatchedNodes} does. */
+/** Watches absences and locks, modelled on {@code ha.daemon.WatchedNodes}. */
 final class WatchLoop {
   private static final long PERIOD_MS = 2_000;
 

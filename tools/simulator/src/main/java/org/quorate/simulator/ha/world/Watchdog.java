@@ -6,12 +6,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host's watchdog and what feeds it: the daemon's keeper, which is part of the daemon and feeds
- * the device every second; or a multiplexer, which is a process of its own. Both go on only while
- * every client has shown life.
+ * A host's watchdog and its feeder: either the daemon's keeper, which is part of the daemon and
+ * feeds the device every second, or a multiplexer, which is a separate process. Both feed only
+ * while every client sends keepalives.
  */
 public final class Watchdog {
-  /** Who relies on the watchdog. */
+  /** The clients of the watchdog. */
   public enum Client {
     CRM,
     LRM
@@ -23,7 +23,7 @@ public final class Watchdog {
   /** From the last feed of the multiplexer: its client's 60 s, and the device's time. */
   private static final long MULTIPLEXER_MS = 71_000;
 
-  /** From an order to stop the guests to their processes being gone. */
+  /** From the command to stop the guests until their processes have exited. */
   private static final int KILL_MAX_MS = 300;
 
   private static final int STOP_AGAIN_MS = 100;
@@ -33,10 +33,10 @@ public final class Watchdog {
   private final Map<Client, Long> shownMs = new HashMap<>();
   private boolean broken;
 
-  /** When a daemon's end closed the armed device: the kernel feeds it once more then. */
+  /** When a daemon's exit closed the armed device, at which point the kernel feeds it once more. */
   private long closedMs = -DEVICE_MS;
 
-  /** Until then a daemon has the device open: it lets go of it, or the kernel kills it. */
+  /** Until then a daemon has the device open; it closes the device, or the kernel kills it. */
   private long heldUntilMs = Long.MAX_VALUE;
 
   Watchdog(World world, SimNode node) {
@@ -57,10 +57,10 @@ public final class Watchdog {
   }
 
   /**
-   * Arms the watchdog or shows that the client lives.
+   * Arms the watchdog or sends a client's keepalive.
    *
-   * @param leaseMs how long ago the client's lock was touched; its life counts from then
-   * @return false when there is no device or the lease is too old to count on
+   * @param leaseMs the time since the client's lock was refreshed, from which its deadline counts
+   * @return false when there is no device or the lease is too old to rely on
    */
   boolean show(Client client, long leaseMs, Terms terms) {
     long believedMs = world.brokenRules.leaseAge(leaseMs);
@@ -88,12 +88,12 @@ public final class Watchdog {
     return true;
   }
 
-  /** How long the host runs when the keeper feeds no more. */
+  /** How long the host keeps running after the keeper stops feeding. */
   private long unfedMs() {
     return world.around.proxmoxVe() ? MULTIPLEXER_MS : DEVICE_MS;
   }
 
-  /** Then, if the client has not shown life again. */
+  /** Runs at that time unless the client has sent another keepalive. */
   private void at(long atMs, Client client, long sinceMs, Runnable what) {
     world.schedule.after(
         atMs - world.schedule.nowMs(),
@@ -105,7 +105,7 @@ public final class Watchdog {
         });
   }
 
-  /** A daemon that runs has let go of the device by then. */
+  /** A running daemon has closed the device by then. */
   private void killWhoStandsStill() {
     if (node.pausedForMs() > 0) {
       node.crashDaemon();
@@ -124,7 +124,7 @@ public final class Watchdog {
   /** The keeper stops the guests; when none is left, nothing has to be protected. */
   private void stopGuests(long sinceMs) {
     if (node.process() == null || node.pausedForMs() > 0) {
-      return; // nobody is there to do it: the device fires
+      return; // no daemon is left to do it, so the device fires
     }
     world.tell(() -> node.name + " stops its guests before its host");
     long killed = world.schedule.nowMs() + world.between(1, KILL_MAX_MS);
@@ -151,7 +151,7 @@ public final class Watchdog {
     shownMs.clear();
   }
 
-  /** The daemon stands still or is gone: nobody feeds the device, but a multiplexer would. */
+  /** The daemon is paused or dead, so the device is not fed; a multiplexer would still feed it. */
   void keeperStops() {
     if (node.profile() == Profile.COMPATIBLE) {
       return;
@@ -172,7 +172,10 @@ public final class Watchdog {
         });
   }
 
-  /** A CRM's share ends with its process: a new CRM is not master. An LRM's guests run on. */
+  /**
+   * A CRM's hold on the watchdog ends with its process, since a new CRM is not master. An LRM's
+   * guests keep running.
+   */
   void takenOver(@Nullable Profile by) {
     if (by == Profile.FAST) {
       shownMs.remove(Client.CRM);

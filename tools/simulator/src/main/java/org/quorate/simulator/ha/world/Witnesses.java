@@ -8,13 +8,13 @@ import org.quorate.ha.status.ServiceConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Who looks on while things happen. */
+/** The observers of a run's events. */
 public interface Witnesses {
   /**
-   * What a master's round decided, as it became the cluster's.
+   * The decisions of a master's round, when they took effect.
    *
-   * @param orders the administrators' orders carried out in it
-   * @param story what the round told
+   * @param orders the administrators' commands that it executed
+   * @param story the round's log
    */
   record Management(
       NodeName by,
@@ -24,9 +24,9 @@ public interface Witnesses {
       List<HaEvent> story) {}
 
   /**
-   * What an LRM's round knew.
+   * The input of an LRM's round.
    *
-   * @param profile of the daemon, which may be another than its successor's
+   * @param profile of the daemon, which may differ from its successor's
    * @param atMs when it read
    * @param services as it read them
    */
@@ -35,14 +35,14 @@ public interface Witnesses {
   /** A master's round took effect. */
   void managed(World world, Management round);
 
-  /** A guest's configuration was given to another node after a failure. */
+  /** A guest's configuration was moved to another node after a failure. */
   void recovered(World world, World.Recovery recovery);
 
   /**
-   * A watchdog client showed life.
+   * A watchdog client sent a keepalive.
    *
-   * @param diesMs by then the host is reset if it never does so again
-   * @param leaseMs since then others wait for the client's lock to run out
+   * @param diesMs when the host is reset if no other follows
+   * @param leaseMs the time from which others wait for the client's lock to expire
    */
   void shown(SimNode node, Watchdog.Client client, long diesMs, long leaseMs);
 
@@ -56,12 +56,12 @@ public interface Witnesses {
   /** A node's ledger proves the other one off. */
   void provenOff(World world, SimNode by, SimNode lost);
 
-  /** A node has the other one's power cut. */
+  /** A node powers the other one off. */
   void switchedOff(World world, SimNode by, SimNode lost);
 
-  /** An LRM stops a guest that does not answer. */
+  /** An LRM stops an unresponsive guest. */
   void stoppedUnhealthy(World world, SimNode node, ServiceId guest);
 
-  /** Something changed from outside, so that guests may have to move. */
+  /** An external change occurred that may require guests to move. */
   void stirred();
 }

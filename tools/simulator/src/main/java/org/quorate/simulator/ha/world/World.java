@@ -17,20 +17,22 @@ import org.quorate.ha.status.ServiceConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Everything there is in one run. All chance comes from one seed, so a run repeats exactly. */
+/**
+ * The whole state of one run. All randomness comes from one seed, so a run is exactly reproducible.
+ */
 public final class World {
-  /** A lock nobody touched for so long may be taken by another node. */
+  /** A lock that was not refreshed for this long may be taken by another node. */
   public static final long LOCK_LIFETIME_MS = 120_000;
 
   /**
-   * What the cluster is made of.
+   * The composition of the cluster.
    *
    * @param nodes node1 … nodeN
-   * @param services and where they are
+   * @param services with their nodes
    * @param withBmc every node has a fence device
-   * @param compatible nodes whose daemons are in that profile at first
-   * @param demands what is asked of the guests
-   * @param around what stands around the nodes
+   * @param compatible nodes whose daemons start in that profile
+   * @param demands the requirements on the guests
+   * @param around the environment of the nodes
    */
   public record Shape(
       int nodes,
@@ -41,7 +43,7 @@ public final class World {
       Demands demands,
       Surroundings around) {
 
-    /** Guests of which nothing is asked but to run. */
+    /** Guests without additional requirements. */
     public Shape(
         int nodes,
         Map<ServiceId, ServiceConfig> services,
@@ -51,17 +53,17 @@ public final class World {
       this(nodes, services, rules, withBmc, compatible, Demands.NONE, Surroundings.NONE);
     }
 
-    /** The same with more asked of the guests. */
+    /** A copy with these requirements on the guests. */
     public Shape with(Demands more) {
       return new Shape(nodes, services, rules, withBmc, compatible, more, around);
     }
 
-    /** The same with more around the nodes. */
+    /** A copy with this environment. */
     public Shape within(Surroundings more) {
       return new Shape(nodes, services, rules, withBmc, compatible, demands, more);
     }
 
-    /** All fast, no rules. */
+    /** All nodes in the fast profile, without rules. */
     public static Shape of(int nodes, Map<ServiceId, ServiceConfig> services, boolean withBmc) {
       return new Shape(nodes, services, RulesFile.empty(), withBmc, Set.of());
     }
@@ -103,8 +105,8 @@ public final class World {
   private int recoveries;
 
   /**
-   * @param tracer is told everything
-   * @param storyteller is told what matters
+   * @param tracer receives all events
+   * @param storyteller receives the important events
    */
   public World(
       Shape shape,
@@ -143,8 +145,8 @@ public final class World {
   }
 
   /**
-   * Whether daemons that are not Quorate's fast ones take part, or who keeps no data has a vote: a
-   * quorum may then not know what the last one acknowledged.
+   * Whether daemons other than Quorate's fast ones take part, or a voter stores no data. A quorum
+   * may then lack what the previous one acknowledged.
    */
   boolean mixed() {
     return around.witness() || around.proxmoxVe() || hasForeignManagers();
@@ -164,14 +166,14 @@ public final class World {
     return random.nextLong();
   }
 
-  /** Tells everything that happens, if anyone listens. */
+  /** Traces any event if tracing is enabled. */
   public void trace(Supplier<String> what) {
     if (tracer != null) {
       tracer.accept(line(what));
     }
   }
 
-  /** Tells what matters to a reader. */
+  /** Logs an important event. */
   public void tell(Supplier<String> what) {
     trace(what);
     if (storyteller != null) {
@@ -213,12 +215,12 @@ public final class World {
         done -> orders.put(order, done));
   }
 
-  /** Orders so far, and whether the administrator was told that they are queued. */
+  /** The commands so far, each with whether it was confirmed as queued. */
   public Map<Long, Boolean> orders() {
     return orders;
   }
 
-  /** Something happens from outside. */
+  /** Signals an external change. */
   public void stirred() {
     witnesses.stirred();
   }
@@ -251,7 +253,7 @@ public final class World {
     return newestTree().managerStatus();
   }
 
-  /** Whether orders wait to be carried out, or to be forgotten. */
+  /** Whether commands are waiting to be executed or discarded. */
   public boolean ordersWait() {
     return newestTree().hasCommands();
   }
