@@ -30,7 +30,7 @@ public final class AclEditor {
       String path,
       List<String> roles,
       List<String> users,
-      List<String> tokens,
+      List<String> tokenIds,
       List<String> groups,
       boolean propagate) {}
 
@@ -76,7 +76,7 @@ public final class AclEditor {
       }
       holders.add(user.toString());
     }
-    for (String text : assignment.tokens()) {
+    for (String text : assignment.tokenIds()) {
       UserId token = UserId.parse(text);
       if (!token.isToken() || (!delete && file.token(token).isEmpty())) {
         throw Refused.parameter("tokens", "no such token '" + Quoted.of(text) + "'");

@@ -21,9 +21,9 @@ import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
-import org.quorate.guest.replication.source.ReplicatedDisks.Disk;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.VmId;
+import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
@@ -33,6 +33,14 @@ import org.quorate.storage.node.Storages;
  * open here it cannot start.
  */
 public final class PointInTimeDisks implements AutoCloseable {
+  /**
+   * A disk that is being read.
+   *
+   * @param seen whether it is a drive to the guest; the EFI variables and the TPM state are so
+   *     small that they are always sent in full
+   */
+  public record Disk(String key, Volume volume, boolean seen) {}
+
   /** Of files in which a running guest's old blocks are kept meanwhile. */
   private static final String ASIDE = ".aside";
 

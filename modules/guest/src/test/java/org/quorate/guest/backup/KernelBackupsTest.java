@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorate.guest.replication.source.ReplicatedDisks.Disk;
+import org.quorate.guest.volume.PointInTimeDisks.Disk;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;

@@ -19,7 +19,6 @@ import org.quorate.model.replication.RecoveryPoint;
 import org.quorate.model.replication.ReplicationJob;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
-import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
@@ -32,14 +31,6 @@ import org.quorate.storage.node.Storages;
  */
 public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacles) {
   public static final ReplicatedDisks NONE = new ReplicatedDisks(List.of(), List.of());
-
-  /**
-   * A disk that is being read.
-   *
-   * @param seen whether it is a drive to the guest; the EFI variables and the TPM state are so
-   *     small that they are always sent in full
-   */
-  public record Disk(String key, Volume volume, boolean seen) {}
 
   /** Decides from the configurations alone, so also for another node's guest. */
   public static ReplicatedDisks of(Storages nodeStorages, VmConfig config, NodeName target)
