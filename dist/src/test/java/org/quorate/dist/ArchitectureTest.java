@@ -12,6 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceRule;
@@ -27,6 +28,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.crypto.SecretKey;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -105,6 +107,7 @@ class ArchitectureTest {
           "org.quorate.corosync.renewal",
           "org.quorate.fencing.lease",
           "org.quorate.fencing.ledger",
+          "org.quorate.guest.balloon",
           "org.quorate.guest.bulk",
           "org.quorate.guest.diskmove",
           "org.quorate.guest.hotplug",
@@ -154,7 +157,6 @@ class ArchitectureTest {
           Map.entry("DatabaseCopies", "a copy that SQLite has written"),
           Map.entry("DirectoryStorage", "disk images"),
           Map.entry("History", "a damaged database"),
-          Map.entry("Marks", "a migration mark"),
           Map.entry("NetworkFiles", "the pending, current and previous interfaces files"),
           Map.entry("PartialFile", "a streamed upload or backup"),
           Map.entry("ReplicaFiles", "a disk image that QEMU has written"),
@@ -182,6 +184,71 @@ class ArchitectureTest {
 
   /** A dependency between two top-level classes, including their nested ones. */
   private record Edge(String from, String to) {}
+
+  /** The packages of {@code api} for the method table, transport, schema and disclosure rules. */
+  private static final Pattern API_INFRASTRUCTURE =
+      Pattern.compile("org\\.quorate\\.api(\\.(console|disclosure|forward|local|rest|schema))?");
+
+  /** Method declarations, their parameters and permission rules, and the daemon's wiring. */
+  private static final Pattern API_DECLARATIONS =
+      Pattern.compile(".*(Methods|Parameters|Rights|Wiring)");
+
+  /** All other classes of {@code api}. Domain logic belongs in its module, not in this list. */
+  private static final List<String> API_ADAPTERS =
+      List.of(
+          // Parameters and the shape of answers.
+          "access.AccessApi",
+          "access.Capabilities",
+          "access.LoginReply",
+          "ha.HaMethod",
+          "host.ProductVersion",
+          "overview.CoalescedRead",
+          "overview.ResponseCache",
+          "qemu.AgentCommands",
+          "qemu.BandwidthLimit",
+          "qemu.GuestCheck",
+          "qemu.GuestOptions",
+          "qemu.GuestRows",
+          "storage.ExportedImage",
+          // Rules that depend on the caller.
+          "overview.ResourceVisibility",
+          "reserve.GrowingCalls",
+          "reserve.ReserveQuotas",
+          // Ports of other modules that are implemented by requests to other nodes.
+          "bulk.RemoteShutdown",
+          "bulk.RemoteTask",
+          "cluster.NodeReports",
+          "metrics.RemoteMetrics",
+          "qemu.MigrationCluster",
+          "qemu.RemoteTargetNode",
+          "replication.RemoteReplicas",
+          // Adapters between modules that must not depend on each other.
+          "bulk.HaAbsence",
+          "bulk.HaBulkControl",
+          "daemon.LocalGuestStates",
+          "daemon.LocalGuests",
+          "daemon.NodeState",
+          "qemu.FirstStart",
+          "qemu.GuestRegistrations",
+          "qemu.MigrationObstacles",
+          "qemu.PoolPlacement",
+          "qemu.ClusterFsQuorum",
+          "qemu.RestoreHandler",
+          // The daemon, and its counterpart on a Proxmox VE host.
+          "beside.BesideProxmoxVe",
+          "daemon.ApiDaemon",
+          "daemon.ApiSettings",
+          "daemon.ClusterLog",
+          "daemon.ClusterMembers",
+          "daemon.HostAddresses",
+          "daemon.HttpsEndpoint",
+          "daemon.NodeContext");
+
+  /** The classes of {@code api} that change files, and which. */
+  private static final Map<String, String> API_CHANGES_FILES =
+      Map.of(
+          "GuestRegistrations", "removes a destroyed guest from the files of several modules",
+          "LocalServer", "the local socket");
 
   @Test
   void theImporterSawTheProduct() {
@@ -259,7 +326,6 @@ class ArchitectureTest {
                               "java.util.concurrent..",
                               "java.lang.foreign..",
                               "org.slf4j..")
-                          .allowEmptyShould(true)
                           .check(QUORATE);
                       noClasses()
                           .that()
@@ -275,7 +341,6 @@ class ArchitectureTest {
                           .orShould()
                           .dependOnClassesThat()
                           .areAssignableTo(Thread.class)
-                          .allowEmptyShould(true)
                           .check(QUORATE);
                     }));
   }
@@ -333,7 +398,7 @@ class ArchitectureTest {
   @Test
   void filesAreReplacedThroughDurableFile() {
     Set<String> renaming = Set.of("java.nio.file.Files.move", "java.io.File.renameTo");
-    assertThat(callers(renaming::contains))
+    assertThat(callers(installed(), renaming::contains))
         .filteredOn(name -> !name.equals("DurableFile"))
         .containsExactlyInAnyOrderElementsOf(RENAME_FILES.keySet());
   }
@@ -343,6 +408,7 @@ class ArchitectureTest {
   void programsAreRunThroughProgram() {
     assertThat(
             callers(
+                installed(),
                 target ->
                     target.startsWith("java.lang.ProcessBuilder.")
                         || target.equals("java.lang.Runtime.exec")))
@@ -350,15 +416,58 @@ class ArchitectureTest {
         .containsExactlyInAnyOrderElementsOf(START_PROCESSES.keySet());
   }
 
-  /** The simple names of the installed classes that use a method, given as {@code class.name}. */
-  private static List<String> callers(Predicate<String> method) {
-    return installed()
+  /** The simple names of the classes that use a method, given as {@code class.name}. */
+  private static List<String> callers(Stream<JavaClass> types, Predicate<String> method) {
+    return types
         .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
         .filter(call -> method.test(call.getTargetOwner().getName() + "." + call.getName()))
         .map(call -> topLevel(call.getOriginOwner()))
         .distinct()
         .map(JavaClass::getSimpleName)
         .toList();
+  }
+
+  @Test
+  void apiHoldsOnlyTransportDeclarationsAndNamedAdapters() {
+    assertThat(
+            api()
+                .filter(type -> type.isTopLevelClass() && !type.getName().endsWith(".package-info"))
+                .filter(type -> !API_INFRASTRUCTURE.matcher(type.getPackageName()).matches())
+                .filter(type -> !API_DECLARATIONS.matcher(type.getSimpleName()).matches())
+                .map(type -> type.getName().substring("org.quorate.api.".length())))
+        .containsExactlyInAnyOrderElementsOf(API_ADAPTERS);
+  }
+
+  /** A handler calls a domain module, which edits the file or runs the program. */
+  @Test
+  void apiChangesNoFileAndRunsNoProgram() {
+    Pattern changing =
+        Pattern.compile(
+            String.join(
+                "|",
+                "java.nio.file.Files.(copy|create|delete|move|new.*(Writer|OutputStream)|set|write).*",
+                "org.quorate.model.io.DurableFile..*",
+                "org.quorate.model.process.Program..*",
+                "org.quorate.model.tree.SectionFile.edit",
+                "org.quorate.model.tree.Tree.(directories|makeDirectory|move|remove|touch|write)"));
+    assertThat(callers(api(), changing.asMatchPredicate()))
+        .containsExactlyInAnyOrderElementsOf(API_CHANGES_FILES.keySet());
+  }
+
+  /** NullAway checks only the packages that are marked. */
+  @Test
+  void everyInstalledPackageIsNullMarked() {
+    assertThat(
+            installed()
+                .map(JavaClass::getPackage)
+                .distinct()
+                .filter(one -> !one.isAnnotatedWith(NullMarked.class))
+                .map(JavaPackage::getName))
+        .isEmpty();
+  }
+
+  private static Stream<JavaClass> api() {
+    return QUORATE.stream().filter(type -> module(type).equals("api"));
   }
 
   private static JavaClass topLevel(JavaClass type) {
