@@ -13,7 +13,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Exchanger;
 import org.junit.jupiter.api.BeforeEach;
@@ -143,7 +142,7 @@ class TaskListTest {
     assertThat(status(done).get("exitstatus")).isEqualTo("OK");
     tasks.found(new VmId(100), "it runs");
     tasks.found(new VmId(101), "it does not run");
-    tasks.found(Set.of("clusterjoin"), "undone");
+    tasks.report(done, "undone");
     assertThat(Files.readString(directory.resolve("0").resolve(lost.toString())))
         .startsWith("began\ninterrupted: quorate-api stopped")
         .endsWith("\nVM 100: it runs\n");

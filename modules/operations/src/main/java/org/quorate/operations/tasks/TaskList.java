@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
@@ -110,30 +109,18 @@ public final class TaskList implements Tasks {
 
   /** Logs to a guest's interrupted tasks what recovery found or rolled back. */
   public void found(VmId vmid, String what) {
-    tell(
-        task ->
-            task.id().equals(vmid.toString())
-                || task.id().isEmpty() && ABOUT_MANY.contains(task.type()),
-        "VM " + vmid + ": " + what);
-  }
-
-  /** Logs to the interrupted tasks of some types what recovery found or rolled back. */
-  public void found(Set<String> types, String what) {
-    tell(task -> types.contains(task.type()), what);
+    for (Upid task : interrupted) {
+      if (task.id().equals(vmid.toString())
+          || task.id().isEmpty() && ABOUT_MANY.contains(task.type())) {
+        addLine(task, "VM " + vmid + ": " + what);
+      }
+    }
   }
 
   /** Adds a line to the log of a task that was interrupted; the log of any other task is kept. */
   public void report(Upid task, String line) {
     if (!isRunning(task) && exitStatus(task).filter(TaskEnd.UNEXPECTED::equals).isPresent()) {
       addLine(task, line);
-    }
-  }
-
-  private void tell(Predicate<Upid> which, String line) {
-    for (Upid task : interrupted) {
-      if (which.test(task)) {
-        addLine(task, line);
-      }
     }
   }
 

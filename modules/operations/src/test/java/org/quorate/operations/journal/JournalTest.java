@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.NodeName;
@@ -237,6 +238,28 @@ class JournalTest {
 
       assertThat(start().list(COPY)).as(text).containsExactly(COPY.of("101"));
       assertThat(invalid).exists();
+    }
+  }
+
+  @Test
+  void hungRecoveriesDoNotUseUpTheLimitOfTheirKind() throws Exception {
+    int records = 20;
+    CountDownLatch started = new CountDownLatch(records);
+    try (Journal journal = start();
+        Scheduler scheduler = new Scheduler(InstantSource.system())) {
+      journal.register(
+          PAUSE,
+          (operation, log) -> {
+            started.countDown();
+            new CountDownLatch(1).await();
+            return Outcome.DONE;
+          });
+      for (int subject = 0; subject < records; subject++) {
+        journal.detected(PAUSE.of("vm" + subject));
+      }
+      journal.start(scheduler);
+
+      assertThat(started.await(1, TimeUnit.MINUTES)).isTrue();
     }
   }
 }

@@ -106,4 +106,20 @@ class SchedulerTest {
     assertThat(scheduler.status()).isEmpty();
     assertThat(runs).hasValue(0);
   }
+
+  @Test
+  void aJobOfAttemptsEndsWithTheFirstSuccess() {
+    scheduler.until(
+        "mount",
+        SHORT,
+        () ->
+            switch (runs.incrementAndGet()) {
+              case 1 -> throw new IOException("not mounted");
+              case 2 -> Optional.of(SHORT);
+              default -> Optional.empty();
+            });
+
+    await().until(() -> scheduler.status().isEmpty());
+    assertThat(runs).hasValue(3);
+  }
 }

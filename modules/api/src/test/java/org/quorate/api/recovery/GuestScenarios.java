@@ -1,0 +1,445 @@
+package org.quorate.api.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.api.recovery.GuestNode.HERE;
+import static org.quorate.api.recovery.GuestNode.PEER;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.backup.Backups;
+import org.quorate.guest.blocks.StorageDaemon;
+import org.quorate.guest.clone.Clones;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.disk.Reassignment;
+import org.quorate.guest.disk.ReassignmentRecord;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.MigrationId;
+import org.quorate.guest.migration.files.MigrationDiskRecords;
+import org.quorate.guest.migration.files.MigrationRecords;
+import org.quorate.guest.migration.files.MigrationRecords.Entry;
+import org.quorate.guest.migration.live.IncomingQemu;
+import org.quorate.guest.migration.nodes.DiskRequest;
+import org.quorate.guest.recovery.Reattach;
+import org.quorate.guest.recovery.StorageRecovery;
+import org.quorate.guest.replication.Replica;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.SyncPoint;
+import org.quorate.guest.replication.files.ReplicaRecords;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
+import org.quorate.guest.replication.replica.LocalReplicas;
+import org.quorate.guest.runtime.GuestFreeze;
+import org.quorate.guest.snapshot.Snapshots;
+import org.quorate.guest.volume.Allocation;
+import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
+import org.quorate.model.Upid;
+import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.tasks.CurrentTask;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.VolumeId;
+
+/**
+ * The crashes of operations on guests and storages. A command of one node runs for real, and the
+ * crash is a copy of the node's files before its last change of a configuration. The states that
+ * need a second node or a running QEMU are set up directly.
+ */
+final class GuestScenarios {
+  private static final VmId VM = new VmId(900_210);
+  private static final VmId OTHER = new VmId(900_211);
+  private static final StorageId STORE = new StorageId("store");
+  private static final Upid TASK = new Upid(HERE, 1, 1, 1, "test", VM.toString(), "root@pam");
+  private static final Migration MIGRATION = new Migration(VM, MigrationId.of(7), PEER);
+  private static final String RAW = "vm-900210-disk-0.raw";
+  private static final String QCOW2 = "vm-900210-disk-0.qcow2";
+  private static final String UNLOCKED = "memory: 16\nscsi0: store:900210/" + RAW + ",size=1M\n";
+  private static final String MIGRATING = UNLOCKED + "lock: migrate\n";
+  private static final SyncPoint ARRIVING = SyncPoint.of(7, 1_766_520_000);
+
+  private interface Step {
+    void run(GuestNode node, String phase) throws Exception;
+  }
+
+  private interface Crash {
+    /** Returns the directory of the files that the crash left. */
+    Path run(Path directory, String phase) throws Exception;
+  }
+
+  private record Scenario(OperationKind kind, Crash crash, Step verify, boolean reportsToTask)
+      implements CrashScenario {
+    @Override
+    public CrashedNode crashIn(String phase, Path directory) throws Exception {
+      Path root = crash.run(directory, phase);
+      List<GuestNode> daemons = new ArrayList<>();
+      return new CrashedNode() {
+        @Override
+        public Journal restart() throws Exception {
+          GuestNode node = new GuestNode(root);
+          daemons.add(node);
+          node.startRecovery();
+          for (OperationKind first : List.of(Reattach.KIND, StorageDaemon.KIND)) {
+            if (!first.equals(kind)) {
+              node.journal.recoverNow(first);
+            }
+          }
+          return node.journal;
+        }
+
+        @Override
+        public void verifyRecovered() throws Exception {
+          GuestNode node = daemons.getLast();
+          verify.run(node, phase);
+          for (VmId vmid : node.guests.configs().local()) {
+            assertThat(node.guests.config(vmid).get("lock")).isEmpty();
+          }
+          if (reportsToTask) {
+            assertThat(daemons.getFirst().taskLogs).containsOnlyKeys(TASK);
+          }
+        }
+      };
+    }
+  }
+
+  private GuestScenarios() {}
+
+  static List<CrashScenario> all() {
+    return List.of(
+        allocation(),
+        reassignment(),
+        snapshot(),
+        template(),
+        backup(),
+        incoming(),
+        outgoing(),
+        unlock(),
+        targetDisks(),
+        sourceDisks(),
+        replica(),
+        reattach(),
+        freeze(),
+        blockHelper(),
+        storage());
+  }
+
+  /** A command on a guest with one qcow2 disk, which runs as {@link #TASK}. */
+  private static CrashScenario command(OperationKind kind, Step command, Step verify) {
+    Crash crash =
+        (directory, phase) -> {
+          GuestNode node = new GuestNode(directory.resolve("running"));
+          node.guests
+              .creation()
+              .create(VM, Map.of("scsi0", "store:0.01,format=qcow2"), Progress.SILENT);
+          List<Path> copies = new ArrayList<>();
+          node.beforeWrite =
+              () -> {
+                if (node.journal.list(kind).stream()
+                    .map(Operation::phase)
+                    .anyMatch(phase::equals)) {
+                  copies.add(copy(node.root, directory.resolve("crash-" + copies.size())));
+                }
+              };
+          FutureTask<Boolean> task =
+              new FutureTask<>(
+                  () -> {
+                    command.run(node, phase);
+                    return true;
+                  });
+          CurrentTask.run(TASK, task);
+          assertThat(task.get()).isTrue();
+          assertThat(node.journal.list(kind)).as("after the command has ended").isEmpty();
+          return copies.getLast();
+        };
+    return new Scenario(kind, crash, verify, true);
+  }
+
+  private static CrashScenario staged(OperationKind kind, Step stage, Step verify) {
+    Crash crash =
+        (directory, phase) -> {
+          stage.run(new GuestNode(directory), phase);
+          return directory;
+        };
+    return new Scenario(kind, crash, verify, false);
+  }
+
+  private static Path copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file).toString()));
+      }
+    }
+    return to;
+  }
+
+  private static CrashScenario allocation() {
+    return command(
+        Allocation.KIND,
+        (node, phase) -> {
+          Map<String, String> disk = Map.of("scsi1", "store:0.01");
+          if (phase.equals("guest")) {
+            node.guests.creation().create(OTHER, disk, Progress.SILENT);
+          } else {
+            node.guests.changes().set(VM, ConfigChange.set(disk), Progress.SILENT);
+          }
+        },
+        (node, phase) -> {
+          assertThat(node.guests.configs().local()).containsExactly(VM);
+          assertThat(node.images(VM)).containsExactly(QCOW2);
+          assertThat(node.images(OTHER)).isEmpty();
+        });
+  }
+
+  private static CrashScenario reassignment() {
+    return command(
+        ReassignmentRecord.KIND,
+        (node, phase) -> {
+          node.guests.creation().create(OTHER, Map.of(), Progress.SILENT);
+          node.guests
+              .disks()
+              .give(
+                  new Reassignment.DriveSlot(VM, "scsi0", Optional.empty()),
+                  new Reassignment.DriveSlot(OTHER, "scsi1", Optional.empty()),
+                  Progress.SILENT);
+        },
+        (node, phase) -> {
+          assertThat(node.guests.config(VM).text()).doesNotContain("store:");
+          assertThat(node.guests.config(OTHER).text())
+              .containsOnlyOnce("store:")
+              .contains("scsi1: store:900211/vm-900211-disk-0.qcow2");
+          assertThat(node.images(OTHER)).containsExactly("vm-900211-disk-0.qcow2");
+        });
+  }
+
+  private static CrashScenario snapshot() {
+    return command(
+        Snapshots.KIND,
+        (node, phase) -> {
+          node.guests.snapshots().take(VM, "first", "", Progress.SILENT);
+          node.guests.changes().set(VM, ConfigChange.set(Map.of("cores", "2")), Progress.SILENT);
+          if (phase.equals("rollback")) {
+            node.guests.snapshots().rollback(VM, "first", Progress.SILENT);
+          } else if (phase.equals("delete")) {
+            node.guests.snapshots().delete(VM, "first", false, Progress.SILENT);
+          }
+        },
+        (node, phase) -> {
+          boolean rolledBack = phase.equals("rollback");
+          VmConfig config = node.guests.config(VM);
+          assertThat(config.text()).doesNotContain("snapstate");
+          assertThat(config.snapshots().contains("first")).isEqualTo(rolledBack);
+          assertThat(config.get("cores").isPresent()).isEqualTo(phase.equals("delete"));
+          VolumeId disk = VolumeId.parse("store:900210/" + QCOW2);
+          assertThat(node.wiring.volumes.diskSnapshots.of(disk).has("first")).isEqualTo(rolledBack);
+        });
+  }
+
+  private static CrashScenario template() {
+    return command(
+        Clones.TEMPLATE_CONVERSION,
+        (node, phase) -> node.guests.clones().template(VM, Progress.SILENT),
+        (node, phase) -> {
+          assertThat(node.guests.config(VM).text()).contains("template: 1", "base-900210-disk-0");
+          assertThat(node.images(VM)).containsExactly("base-900210-disk-0.qcow2");
+        });
+  }
+
+  private static CrashScenario backup() {
+    return command(
+        Backups.KIND,
+        (node, phase) -> {
+          var unused =
+              node.guests
+                  .backups()
+                  .take(
+                      VM,
+                      new Backups.Request(STORE, "", 0),
+                      LocalDateTime.of(2026, 1, 1, 0, 0),
+                      Progress.SILENT);
+        },
+        (node, phase) -> assertThat(node.images(VM)).containsExactly(QCOW2));
+  }
+
+  /** The source has aborted the migration and unlocked the guest. */
+  private static CrashScenario incoming() {
+    return staged(
+        MigrationRecords.INCOMING,
+        (node, phase) -> {
+          node.configure(PEER, VM, UNLOCKED);
+          MigrationRecords.Phase reached =
+              MigrationRecords.Phase.valueOf(phase.toUpperCase(Locale.ROOT));
+          node.wiring.runtime.migrationRecords.writeIncoming(
+              VM, new Entry(PEER, MIGRATION.id(), reached));
+        },
+        (node, phase) -> {
+          assertThat(node.settings.run()).isEmptyDirectory();
+          assertThat(node.configFile(PEER, VM)).hasContent(UNLOCKED);
+        });
+  }
+
+  private static CrashScenario outgoing() {
+    return staged(
+        MigrationRecords.OUTGOING,
+        (node, phase) -> {
+          lockedByMigration(node);
+          node.wiring
+              .runtime
+              .migrationRecords
+              .beginOutgoing(VM, new Entry(PEER, MIGRATION.id()))
+              .close();
+        },
+        GuestScenarios::isHereWithItsDisk);
+  }
+
+  private static CrashScenario unlock() {
+    return staged(
+        IncomingQemu.UNLOCK,
+        (node, phase) -> lockedByMigration(node),
+        GuestScenarios::isHereWithItsDisk);
+  }
+
+  private static void lockedByMigration(GuestNode node) throws IOException {
+    node.configure(HERE, VM, MIGRATING);
+    node.image(VM, RAW);
+  }
+
+  private static void isHereWithItsDisk(GuestNode node, String phase) throws IOException {
+    assertThat(node.guests.config(VM).text()).as(phase).isEqualTo(UNLOCKED);
+    assertThat(node.images(VM)).containsExactly(RAW);
+  }
+
+  private static void isOnPeerOnly(GuestNode node, String phase) {
+    assertThat(node.configFile(PEER, VM)).as(phase).hasContent(UNLOCKED);
+    assertThat(node.images(VM)).isEmpty();
+  }
+
+  /** The migration was aborted after this node had allocated the disk. */
+  private static CrashScenario targetDisks() {
+    return staged(
+        MigrationDiskRecords.TARGET_DISKS,
+        (node, phase) -> {
+          node.configure(PEER, VM, UNLOCKED);
+          DiskRequest disk = new DiskRequest(1 << 20, Optional.of(STORE));
+          node.wiring.migration.incomingDisks.allocateDisks(
+              MIGRATION,
+              node.guests.configs().requireOnAnyNode(VM),
+              new TreeMap<>(Map.of("scsi0", disk)));
+          assertThat(node.images(VM)).hasSize(1);
+        },
+        GuestScenarios::isOnPeerOnly);
+  }
+
+  /** The guest has migrated with a copy of its disk. */
+  private static CrashScenario sourceDisks() {
+    return staged(
+        MigrationDiskRecords.SOURCE_DISKS,
+        (node, phase) -> {
+          node.configure(PEER, VM, UNLOCKED);
+          node.image(VM, RAW);
+          node.wiring.migration.sourceDiskCleanup.note(
+              MIGRATION, PEER, node.guests.configs().requireOnAnyNode(VM), List.of("scsi0"));
+        },
+        GuestScenarios::isOnPeerOnly);
+  }
+
+  /** A first sync is discarded unless it was complete. */
+  private static CrashScenario replica() {
+    return staged(
+        LocalReplicas.KIND,
+        (node, phase) -> {
+          node.configure(PEER, VM, UNLOCKED);
+          node.image(VM, "." + RAW + ".arriving");
+          ReplicaDisk disk =
+              new ReplicaDisk(
+                  VolumeId.parse("store:900210/" + RAW), DiskFormat.RAW, 1 << 20, SyncBase.NOTHING);
+          Replica replica =
+              new Replica(
+                  Optional.empty(),
+                  Optional.of(ARRIVING),
+                  Replica.Phase.valueOf(phase.toUpperCase(Locale.ROOT)));
+          new ReplicaRecords(node.settings.replicas())
+              .write(VM, new ReplicaInventory(0, replica, List.of(), List.of(disk)));
+        },
+        (node, phase) -> {
+          Replica replica = new ReplicaRecords(node.settings.replicas()).read(VM).replica();
+          if (phase.equals("complete")) {
+            assertThat(replica.whole()).contains(ARRIVING);
+            assertThat(node.images(VM)).containsExactly(RAW);
+          } else {
+            assertThat(replica).isEqualTo(Replica.NONE);
+            assertThat(node.images(VM)).isEmpty();
+          }
+        });
+  }
+
+  /** The guest's QEMU ended while no daemon ran. */
+  private static CrashScenario reattach() {
+    return staged(
+        Reattach.KIND,
+        (node, phase) -> {
+          node.configure(HERE, VM, "memory: 16\n");
+          Files.createFile(Files.createDirectories(node.settings.run()).resolve(VM + ".qmp"));
+        },
+        (node, phase) -> {
+          assertThat(node.settings.run()).isEmptyDirectory();
+          assertThat(node.findings).containsExactly(VM + ": it does not run");
+        });
+  }
+
+  /** The guest has stopped and left. GuestFreezeTest covers a guest that still runs. */
+  private static CrashScenario freeze() {
+    return staged(
+        GuestFreeze.KIND,
+        (node, phase) -> {
+          node.configure(PEER, VM, UNLOCKED);
+          node.journal.write(GuestFreeze.KIND.of(VM.toString()));
+        },
+        GuestScenarios::isOnPeerOnly);
+  }
+
+  private static CrashScenario blockHelper() {
+    List<ProcessHandle> tools = new ArrayList<>();
+    return staged(
+        StorageDaemon.KIND,
+        (node, phase) -> {
+          var unused = StorageDaemon.start(node.settings.run());
+          try (Stream<Path> directories = Files.list(node.settings.run())) {
+            String pid =
+                Files.readString(StorageDaemon.pidFile(directories.findFirst().orElseThrow()));
+            tools.add(ProcessHandle.of(Long.parseLong(pid.strip())).orElseThrow());
+          }
+        },
+        (node, phase) -> {
+          assertThat(node.settings.run()).isEmptyDirectory();
+          // A zombie has no command.
+          assertThat(tools).isNotEmpty().allMatch(tool -> tool.info().command().isEmpty());
+        });
+  }
+
+  /** Only this host's partial file is removed; another host may still write to its own. */
+  private static CrashScenario storage() {
+    return staged(
+        StorageRecovery.KIND,
+        (node, phase) -> {
+          String host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+          Path dump = Files.createDirectories(node.root.resolve("store/dump"));
+          Files.createFile(dump.resolve(".incoming-" + host + "-1-7-1"));
+          Files.createFile(dump.resolve(".incoming-other.example-1-7-1"));
+        },
+        (node, phase) ->
+            assertThat(node.root.resolve("store/dump").toFile().list())
+                .containsExactly(".incoming-other.example-1-7-1"));
+  }
+}
