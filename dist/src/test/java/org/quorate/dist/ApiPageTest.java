@@ -18,7 +18,7 @@ import org.quorate.api.schema.ApiPage;
 import org.quorate.api.schema.Coverage;
 import org.quorate.api.schema.OpenApi;
 
-/** What is said of the REST API is what the daemon's method table says. */
+/** The REST API's documentation matches the daemon's method table. */
 class ApiPageTest {
   private static final Path PAGE = Documents.ROOT.resolve("docs/reference/api.md");
 
@@ -32,8 +32,8 @@ class ApiPageTest {
   }
 
   /**
-   * Writes the page anew when it is outdated, and fails once: commit it with the change. The order
-   * of its rows does not count, so that merges need no hand.
+   * Regenerates the page when it is outdated, and fails once: commit it with the change. Row order
+   * is ignored, so that merges need no manual work.
    */
   @Test
   void thePageIsOfTheseMethods() throws IOException {
@@ -63,7 +63,7 @@ class ApiPageTest {
         .doesNotHaveDuplicates();
   }
 
-  /** Of other areas clients are told why not, and what to use. */
+  /** For other areas, clients get the reason and an alternative. */
   @Test
   void nothingIsMissingThatBelongsToQuorate() {
     List<Coverage.Area> ours =

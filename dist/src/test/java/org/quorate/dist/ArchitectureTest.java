@@ -34,7 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * The house's rules: arrows between modules point one way, and machines touch nothing of the world.
+ * Enforces the architecture: module dependencies point one way, and state machines have no side
+ * effects.
  */
 class ArchitectureTest {
   private static final JavaClasses QUORATE =

@@ -17,9 +17,9 @@ import org.quorate.simulator.Simulate;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The commands that each program understands, read off the programs themselves. */
+/** The commands that each program accepts, extracted from the programs themselves. */
 final class CommandTables {
-  /** What stands in a document where a command's name would: alternatives, given by a bar. */
+  /** Alternatives separated by a bar, which a document may use in place of a command name. */
   private static final Pattern ALTERNATIVES = Pattern.compile("[a-z][a-z-]*(?:\\|[a-z][a-z-]*)*");
 
   private final Map<String, CommandSpec> programs = new TreeMap<>();
@@ -46,7 +46,7 @@ final class CommandTables {
   }
 
   /**
-   * The first word behind {@code program} that should name a command and names none.
+   * The first word after {@code program} that should name a command but does not.
    *
    * @param words what follows the program's name
    */
@@ -67,7 +67,7 @@ final class CommandTables {
     return Optional.empty();
   }
 
-  /** A terminal that nobody types at: the names of the commands do not depend on it. */
+  /** A terminal without input: the command names do not depend on it. */
   private static CommandSession session() {
     return (CommandSession)
         Proxy.newProxyInstance(

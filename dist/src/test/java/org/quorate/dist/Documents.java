@@ -41,7 +41,7 @@ final class Documents {
 
   private Documents() {}
 
-  /** Documents, and what the sources say in comments. */
+  /** The documents, and the comments of the sources. */
   static Map<Path, String> texts() {
     return TEXTS;
   }
@@ -108,7 +108,7 @@ final class Documents {
     return texts;
   }
 
-  /** Neither built nor the lab's nor another tool's. */
+  /** Excludes build output and the files of the lab and of other tools. */
   private static boolean isOurs(String directory) {
     return !directory.matches("\\..+|target|node_modules");
   }

@@ -19,13 +19,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the documents and the code's comments name is there: tests, classes, packages, files,
+ * Everything that the documents and comments refer to exists: tests, classes, packages, files,
  * scripts, commands.
  */
 class DocumentsTest {
   private static final int LINE_MAX = 700;
 
-  /** A test class, and a method of it after a point; neither an annotation nor a pattern. */
+  /** A test class, and one of its methods after a dot; neither an annotation nor a pattern. */
   private static final Pattern TEST =
       Pattern.compile("(?<![@*\\w])([A-Z]\\w*Test)\\b(?:[.#]([a-z]\\w+))?");
 
@@ -43,7 +43,7 @@ class DocumentsTest {
 
   private static final Pattern FENCED = Pattern.compile("(?ms)^```\\w*\\n(.*?)^```");
 
-  /** From the repository's root; what stands behind a placeholder or an asterisk is not read. */
+  /** Relative to the repository's root; anything after a placeholder or an asterisk is ignored. */
   private static final Pattern FILE =
       Pattern.compile("(?<![\\w./~-])(?:[a-z]+/src|bin)/[\\w./-]*\\w(?![*\\w])");
 
@@ -53,7 +53,7 @@ class DocumentsTest {
 
   private static final Pattern PACKAGE = Pattern.compile("`([a-z]+(?:\\.[a-z]+)+)`");
 
-  /** Endings of files, which look like the last part of a package. */
+  /** File extensions, which look like the last part of a package. */
   private static final Set<String> FILE_ENDINGS =
       Set.of("cfg", "conf", "db", "json", "log", "md", "service", "sh", "sock", "txt", "xml");
 
@@ -255,7 +255,7 @@ class DocumentsTest {
     return heading == null || anchors(documents().getOrDefault(page, "")).contains(heading);
   }
 
-  /** The names that a heading has in a link: lower case, blanks as hyphens, no punctuation. */
+  /** The link anchors of headings: lower case, blanks as hyphens, no punctuation. */
   private static Set<String> anchors(String page) {
     Set<String> anchors = new TreeSet<>();
     page.lines()

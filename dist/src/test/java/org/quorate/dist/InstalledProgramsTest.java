@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.quorate.cli.Programs;
 
-/** A program that is written is installed, with a manual page and completion. */
+/** Every program is installed, with a manual page and completion. */
 class InstalledProgramsTest {
   /** The package makes a link in /usr/bin and a manual page for each program that this links. */
   @Test

@@ -50,7 +50,7 @@ class ReleasedInterfacesTest {
       Pattern.compile(
           "(?:/(?<family>.+)/:(?<kind>[^:]+)|(?<name>[^/:][^:]*):(?<type>.+):(?<need>required|optional))");
 
-  /** {@code integer[1,9]}, {@code string[0,64]~[a-z]+}: least and most, and what it matches. */
+  /** {@code integer[1,9]}, {@code string[0,64]~[a-z]+}: minimum, maximum and pattern. */
   private static final Pattern LIMITS =
       Pattern.compile("(?<kind>integer|string)\\[(?<min>\\d+),(?<max>\\d+)](?:~(?<pattern>.+))?");
 
@@ -126,7 +126,7 @@ class ReleasedInterfacesTest {
     return found;
   }
 
-  /** Whether every value that was right then is right now. */
+  /** Whether every value that was valid in the release is still valid. */
   private static boolean accepts(Parameters.Declared now, String before) {
     if (before.startsWith("(")) {
       return Arrays.stream(before.substring(1, before.length() - 1).split("\\|"))
@@ -222,7 +222,7 @@ class ReleasedInterfacesTest {
     }
   }
 
-  /** A terminal nobody sits at: it has the method table, and its calls take no parameters. */
+  /** An unattended terminal: it has the method table, and its calls take no parameters. */
   private record Terminal(List<Method> methods) implements CommandSession {
     @Override
     public PrintStream out() {

@@ -25,15 +25,15 @@ import org.quorate.model.UserId;
 import org.quorate.operations.tasks.TaskBody;
 
 /**
- * Calls every method of a table with right and wrong parameters and says what must not be: a
- * defect's exception, an error without a sentence, a wrong value taken, a refusal that changed
- * files, a caller without privileges let in. For tables whose host is a directory.
+ * Calls every method of a table with valid and invalid parameters and reports defects: an
+ * unexpected exception, an error without a message, an accepted invalid value, a refusal that
+ * changed files, an admitted caller without privileges. For tables whose host is a directory.
  */
 public final class AnyCalls {
   private static final Pattern VARIABLE = Pattern.compile("\\{([^}]+)}");
   private static final UserId POOR = UserId.parse("poor@pve");
 
-  /** What may stand in many places; some of it names what a test has. */
+  /** Values that fit many parameters; some name objects of the test fixture. */
   private static final List<String> PLAIN =
       List.of(
           "node1",
@@ -77,17 +77,17 @@ public final class AnyCalls {
           "1e9",
           "x".repeat(70_000));
 
-  /** Parameters that name a server, which a method may ask at once. */
+  /** Parameters that name a server, which a method may contact immediately. */
   private static final Set<String> SERVERS =
       Set.of("server", "server1", "server2", "portal", "port", "issuer-url", "url");
 
   private final MethodTable table;
   private final Path files;
 
-  /** Hangs up on whoever comes: no method shall ask a server that is not the search's own. */
+  /** Closes every connection: methods must contact no server other than this one. */
   private final ServerSocket server;
 
-  /** What was read of each file, as long as the file is the same. */
+  /** The cached content of each file, valid while the file is unchanged. */
   private final Map<Path, Seen> read = new HashMap<>();
 
   private final Random random;
@@ -103,9 +103,11 @@ public final class AnyCalls {
   }
 
   /**
-   * @param files where all state is
-   * @param rounds calls of a method with many parameters; others have fewer
-   * @return what was wrong, with the call
+   * Runs the calls and collects the defects.
+   *
+   * @param files the directory that holds all state
+   * @param rounds the number of calls of a method with many parameters; others get fewer
+   * @return each defect, with its call
    */
   public static List<String> defects(MethodTable table, Path files, long seed, int rounds) {
     try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
@@ -130,7 +132,7 @@ public final class AnyCalls {
       try {
         server.accept().close();
       } catch (IOException closed) {
-        // The search has ended, or its caller has.
+        // The search has ended, or the client has disconnected.
       }
     }
   }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 
-/** What changes something is done by a platform thread, under the name of who asked for it. */
+/** Changes run on a platform thread that is named after the requesting user. */
 class ChangeAttributorTest {
   private static final UserId ALICE = new UserId("alice", "pve");
   private final List<String> recorded = new CopyOnWriteArrayList<>();

@@ -13,7 +13,9 @@ import org.quorate.operations.tasks.Tasks;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** Finding, permission, verification: the order and the words that clients see. */
+/**
+ * Tests lookup, permission check and validation: their order, and the messages that clients see.
+ */
 class MethodTableTest {
   private static final Tasks NO_TASKS =
       (type, id, user, body) -> {

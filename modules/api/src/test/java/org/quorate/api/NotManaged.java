@@ -7,7 +7,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** No HA manager runs: commands act at once. */
+/** Simulates a cluster without an HA manager: commands act immediately. */
 public final class NotManaged implements HaRequests {
   @Override
   public boolean managed(ServiceId sid) {

@@ -9,9 +9,9 @@ import org.quorate.operations.tasks.TaskBody;
 import org.quorate.operations.tasks.Tasks;
 
 /**
- * Runs a task's body where it is started.
+ * Runs a task's body on the calling thread.
  *
- * @param log takes what the task says, and how it ended
+ * @param log receives the task's output and exit status
  */
 public record TasksAtOnce(NodeName node, List<String> log) implements Tasks {
   /** A task's log as a list. */

@@ -19,7 +19,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.CephConfig;
 
-/** Pools of parts and check sums on four hosts, whose Ceph answers as 16 does. */
+/** Tests erasure-coded pools on four hosts, against the answers of Ceph 16. */
 class ErasurePoolsTest {
   @TempDir Path dir;
   private final List<String> called = new ArrayList<>();

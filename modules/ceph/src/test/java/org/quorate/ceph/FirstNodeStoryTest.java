@@ -17,14 +17,16 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.config.CephConfig;
 
-/** A node begins a Ceph, with programs that answer as Ceph 16 does and write what it writes. */
+/**
+ * A node bootstraps a Ceph cluster, with fake programs that answer and write files as Ceph 16 does.
+ */
 class FirstNodeStoryTest {
   private static final Progress SILENT = Progress.SILENT;
 
   @TempDir Path dir;
   private final List<String> called = new ArrayList<>();
 
-  /** What fails when it is called; empty for nothing. */
+  /** The call that fails; empty for none. */
   private String broken = "";
 
   private CephNode place;

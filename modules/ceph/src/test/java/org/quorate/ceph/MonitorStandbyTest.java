@@ -8,7 +8,7 @@ import org.quorate.ceph.MonitorStandby.Act;
 import org.quorate.ceph.MonitorStandby.Observation;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Ceph goes on at the site where the cluster does. */
+/** Ceph continues at the site where the cluster does. */
 class MonitorStandbyTest {
   private static final Observation WELL = new Observation(true, true);
   private static final Observation ELECTS = new Observation(false, false);

@@ -10,8 +10,8 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.storage.block.ProgramRunner;
 
-/** A real Ceph gets real disks, by LVM, and gives them back; bin/test-osd runs it. */
-@SuppressWarnings("SystemOut") // a program of its own
+/** Adds real disks to a real Ceph through LVM, and removes them again; bin/test-osd runs it. */
+@SuppressWarnings("SystemOut") // a standalone program
 final class OsdOfADisk {
   private static final int LOOKS = 120;
   private static final int PAUSE_MS = 1000;

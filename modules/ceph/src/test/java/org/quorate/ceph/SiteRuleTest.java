@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.testing.Suite;
 
-/** Ceph's own crushtool(8) reads the rule, and places copies by it. */
+/** Ceph's own crushtool(8) parses the rule and places replicas by it. */
 @Tag(Suite.CEPH)
 class SiteRuleTest {
   private static final Pattern PLACED = Pattern.compile("x \\d+ \\[(\\d),(\\d),(\\d),(\\d)]");

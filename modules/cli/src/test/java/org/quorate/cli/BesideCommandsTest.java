@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.api.beside.BesideProxmoxVe;
 import org.quorate.cli.beside.BesideCommands;
 
-/** What {@code quorate ha} understands on a host that keeps Proxmox VE. */
+/** Tests {@code quorate ha} on a host that keeps Proxmox VE. */
 class BesideCommandsTest {
   private final Terminal terminal =
       new Terminal(

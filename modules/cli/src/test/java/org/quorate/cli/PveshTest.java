@@ -151,7 +151,7 @@ class PveshTest {
     assertThat(shown("pvesh", complete, "get", "/nosuch/")).isEmpty();
   }
 
-  /** The script itself, in a bash, with a pvesh that answers what it is asked. */
+  /** Runs the real script in bash, with a fake pvesh that answers its queries. */
   @Test
   void bashPutsInWhatIsMissing(@TempDir Path directory) throws IOException, InterruptedException {
     Path script =

@@ -18,7 +18,7 @@ import org.quorate.api.Target;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 
-/** What {@code pvesm} makes of answers, and disks as streams. */
+/** Tests how {@code pvesm} prints responses and streams disks. */
 class PvesmTest {
   private static final String CONTENT = "/nodes/{node}/storage/{storage}/content";
   private static final List<Method> TABLE =

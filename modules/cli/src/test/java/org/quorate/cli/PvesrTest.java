@@ -14,7 +14,7 @@ import org.quorate.api.Target;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 
-/** What {@code pvesr} calls, and what it makes of answers. */
+/** Tests which methods {@code pvesr} calls, and how it prints the responses. */
 class PvesrTest {
   private static final String JOBS = "/cluster/replication";
   private static final List<Method> TABLE =

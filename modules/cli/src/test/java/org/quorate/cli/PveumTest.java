@@ -18,7 +18,7 @@ import org.quorate.api.access.AccessApi;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.model.tree.Tree;
 
-/** What administrators type, and the call that it becomes. */
+/** Tests how command lines map to API calls. */
 class PveumTest {
   private static final List<Method> TABLE = table();
 

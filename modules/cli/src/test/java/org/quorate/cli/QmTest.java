@@ -22,7 +22,7 @@ import org.quorate.api.Target;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 
-/** What {@code qm} makes of answers. */
+/** Tests how {@code qm} prints responses. */
 class QmTest {
   private static final String GUEST = "/nodes/{node}/qemu/{vmid}";
   private static final List<Method> TABLE =
@@ -117,7 +117,7 @@ class QmTest {
       ByteBuffer heard = ByteBuffer.allocate(100);
       try (SocketChannel caller = guest.accept()) {
         while (caller.read(heard) >= 0) {
-          // Until the caller has left.
+          // Until the caller has disconnected.
         }
       }
       assertThat(new String(heard.array(), 0, heard.position(), StandardCharsets.UTF_8))

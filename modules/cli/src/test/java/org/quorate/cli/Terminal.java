@@ -14,7 +14,7 @@ import org.quorate.api.local.CommandSession;
 import org.quorate.api.local.LocalCalls;
 import org.quorate.model.NodeName;
 
-/** A terminal and a daemon of a test: what was typed, what was called, what was shown. */
+/** A fake terminal and daemon that record input, API calls and output. */
 final class Terminal implements CommandSession {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();

@@ -6,9 +6,9 @@ import java.util.List;
 import org.quorate.host.system.Services;
 import org.quorate.model.Progress;
 
-/** A host's units and a task's log, remembered. Its power can be cut at any of them. */
+/** Records a host's units and a task's log. A power failure can be injected at any step. */
 public final class FakeHost implements Services, Progress {
-  /** Nothing catches it, as nothing runs without power. */
+  /** Simulates a power failure, so nothing may catch it. */
   public static final class PowerCut extends Error {
     private static final long serialVersionUID = 1;
   }
@@ -17,7 +17,7 @@ public final class FakeHost implements Services, Progress {
   public final List<String> log = new ArrayList<>();
   public boolean corosyncStarts = true;
 
-  /** How many more things happen before the power fails; negative for never. */
+  /** The number of steps before the power fails; negative for never. */
   public int untilPowerCut = -1;
 
   private void happen(List<String> where, String what) {

@@ -7,11 +7,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** A guest of a few instructions. */
+/** A minimal guest that consists of a few instructions. */
 public final class BootSector {
   private BootSector() {}
 
-  /** Writes them to the beginning of a raw disk, where the firmware runs them. */
+  /** Writes the instructions to the start of a raw disk, where the firmware runs them. */
   public static void write(Path disk, String hex) throws IOException {
     byte[] sector = Arrays.copyOf(HexFormat.of().parseHex(hex), 512);
     sector[510] = 0x55;

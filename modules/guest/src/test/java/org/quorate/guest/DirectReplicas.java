@@ -10,7 +10,7 @@ import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.VmId;
 
-/** The calls to the node that keeps a replica, without a network. */
+/** Calls the replication target directly, without a network. */
 record DirectReplicas(Guests there) implements ReplicaHost {
   private interface Work<T> {
     T run() throws IOException, InterruptedException;

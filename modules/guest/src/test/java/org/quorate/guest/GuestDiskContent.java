@@ -25,7 +25,7 @@ public final class GuestDiskContent {
     run("qemu-io", "-r", "-U", "-f", format(image), "-c", command, image.toString());
   }
 
-  /** What the file takes on its file system. */
+  /** The space that the file occupies on its file system. */
   public static long allocatedKib(Path image) throws Exception {
     return Long.parseLong(run("du", "-k", image.toString()).split("\\s", 2)[0]);
   }

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.process.Program;
 
-/** Debian's tgt with one disk, in a network of its own that only this machine reaches. */
+/** Debian's tgt with one disk, in a private network that only this machine can reach. */
 public final class IscsiServer implements AutoCloseable {
   public static final String ADDRESS = "10.94.7.2";
   public static final String TARGET = "iqn.2026-01.example:store";
@@ -94,7 +94,7 @@ public final class IscsiServer implements AutoCloseable {
     var unused = Program.run(List.of("ip", "netns", "delete", SPACE), LIMIT);
   }
 
-  /** It does not end by itself while somebody is connected. */
+  /** The server does not exit by itself while a client is connected. */
   @Override
   public void close() throws IOException {
     try {

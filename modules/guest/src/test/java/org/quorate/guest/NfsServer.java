@@ -8,8 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.quorate.storage.block.ProgramRunner;
 
 /**
- * Debian's nfs-ganesha with its port mapper, in a network of their own that only this machine
- * reaches.
+ * Debian's nfs-ganesha with its port mapper, in a private network that only this machine can reach.
  */
 public final class NfsServer implements AutoCloseable {
   /** Its lines of storage.cfg. */
@@ -26,7 +25,8 @@ public final class NfsServer implements AutoCloseable {
       """;
 
   /**
-   * Its files lie in memory and go with it. Arguments: the configuration, and the test's process.
+   * The server's files are stored in memory and vanish with it. Arguments: the configuration, and
+   * the test's process.
    */
   private static final String START =
       """
@@ -41,7 +41,7 @@ public final class NfsServer implements AutoCloseable {
 
   private final Process program;
 
-  /** Returns when it serves. */
+  /** Starts the server and waits until it is ready. */
   public NfsServer(Path dir) throws IOException, InterruptedException {
     Path config = Files.writeString(dir.resolve("ganesha.conf"), CONFIG);
     Path log = dir.resolve("ganesha.log");

@@ -13,8 +13,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.process.Program;
 
 /**
- * An authority and the certificates of two nodes. Keys take seconds to make, so all tests get the
- * same.
+ * A CA and the certificates of two nodes. Generating keys takes seconds, so all tests share them.
  */
 public record NodeKeys(Path dir) {
   /** By their path below the test's directory; filled by the first test. */

@@ -27,7 +27,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
 
-/** A guest comes up only where the cluster's present files say so; with a real QEMU. */
+/** A guest starts only on the node that the cluster's current files name. Uses a real QEMU. */
 class OwnershipTest {
   private static final VmId VM = new VmId(210);
   private static final NodeName NODE1 = new NodeName("node1");
@@ -35,10 +35,10 @@ class OwnershipTest {
 
   @TempDir Path dir;
 
-  /** What the next looks say; the last one stays. */
+  /** The results of the next quorum checks; the last one repeats. */
   private final Deque<State> says = new ArrayDeque<>(List.of(State.PRESENT));
 
-  /** Done at the look that is the last of {@link #says}. */
+  /** Runs at the check that returns the last of {@link #says}. */
   private Runnable atTheEnd = () -> {};
 
   private @Nullable NodeName elsewhere;
@@ -58,7 +58,7 @@ class OwnershipTest {
     guests.creation().create(VM, Map.of("memory", "16"), Progress.SILENT);
   }
 
-  /** The cluster as the test plays it. */
+  /** A cluster with scripted quorum states. */
   private final class Played implements Quorum {
     @Override
     public View look() {

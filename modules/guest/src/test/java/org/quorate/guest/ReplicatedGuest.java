@@ -44,8 +44,8 @@ public abstract class ReplicatedGuest extends TwoNodes {
   }
 
   /**
-   * Until it is written into the replica. Begins again when something else is at work on the guest,
-   * such as tidying up after its last end.
+   * Syncs until the data is applied to the replica. Retries while another operation works on the
+   * guest, such as the cleanup after its last exit.
    */
   public void copy(Guests from, NodeName to, long limit) throws Exception {
     await()
@@ -64,7 +64,7 @@ public abstract class ReplicatedGuest extends TwoNodes {
     return holding.disks().stream().map(ReplicaDisk::basis).toList();
   }
 
-  /** What the HA manager does when it gives a lost node's guest to another. */
+  /** Does what the HA manager does when it recovers a failed node's guest to another node. */
   public void giveToNode2() throws IOException {
     Files.move(
         dir.resolve("pve/nodes/node1/qemu-server/100.conf"),

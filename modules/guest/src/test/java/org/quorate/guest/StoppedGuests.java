@@ -15,8 +15,8 @@ import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
 
 /**
- * A node with the storages {@code store} and {@code other}, and {@code sharing}, of a type whose
- * files share blocks, whose guests do not run.
+ * A node with stopped guests and the storages {@code store}, {@code other} and {@code sharing},
+ * whose files can share blocks.
  */
 public final class StoppedGuests {
   public static final NodeName NODE = new NodeName("node1");
@@ -30,7 +30,9 @@ public final class StoppedGuests {
   }
 
   /**
-   * @param stores makes what reads and writes the configurations
+   * Creates the node.
+   *
+   * @param stores creates the store that reads and writes the configurations
    */
   public StoppedGuests(Path dir, BiFunction<Path, NodeName, ConfigStore> stores)
       throws IOException {
@@ -52,7 +54,7 @@ public final class StoppedGuests {
     guests.creation().create(vmid, options, Progress.SILENT);
   }
 
-  /** What operations on its guests work with. */
+  /** The dependencies of operations on its guests. */
   public GuestWiring wiring() {
     return wiring(Quorum.of(Cluster.ALONE::quorate));
   }

@@ -43,7 +43,7 @@ public abstract class TwoNodes {
   public static final NodeName NODE1 = new NodeName("node1");
   public static final NodeName NODE2 = new NodeName("node2");
 
-  /** Only keeps replicas. */
+  /** Only stores replicas. */
   public static final NodeName NODE3 = new NodeName("node3");
 
   /** The host of bin/test-storages is emulated. */
@@ -52,7 +52,7 @@ public abstract class TwoNodes {
 
   public static final MigrationOptions TERMS = new MigrationOptions(0, 100, Optional.empty());
 
-  /** A node tidies up after a guest that ended, also while the test's files are being removed. */
+  /** A node cleans up after a guest that exited, even while the test's files are being removed. */
   @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
   public Path dir;
 
@@ -217,7 +217,7 @@ public abstract class TwoNodes {
     }
   }
 
-  /** The way to the target, with something that happens at a moment. */
+  /** A connection to the target that injects an event at a chosen point. */
   public static class Disturbed implements TargetNode {
     private final TargetNode way;
     private final Runnable prepared;

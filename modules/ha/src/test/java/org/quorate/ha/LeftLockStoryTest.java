@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.RequestedState;
 
-/** A lock that a node left behind does not say for ever that guests run there. */
+/** A node's stale lock does not indicate forever that guests run there. */
 class LeftLockStoryTest {
   private final Stage stage = new Stage("node1", "node2", "node3");
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceState;
 
-/** A guest that somebody backs up, clones or moves is left to that operation, and nothing fails. */
+/** HA leaves a guest alone while it is backed up, cloned or migrated, and nothing fails. */
 class LockedGuestStoryTest {
   private final Stage stage = new Stage("node1", "node2", "node3");
 

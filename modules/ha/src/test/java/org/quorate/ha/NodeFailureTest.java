@@ -12,7 +12,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 
-/** What becomes of guests when their node fails. */
+/** Tests what happens to guests when their node fails. */
 class NodeFailureTest {
   private final Stage stage = new Stage("node1", "node2", "node3");
 

@@ -6,7 +6,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.status.ManagerStatus;
 
-/** The same stories where all managers are Quorate's and write nothing while nothing happens. */
+/**
+ * The same scenarios in a cluster where all managers are Quorate's and write nothing while idle.
+ */
 class QuietStoryTest extends ServiceStoryTest {
   @BeforeEach
   void allAreQuorates() {

@@ -35,7 +35,7 @@ class ReplicaFailoverTest {
     cluster.close();
   }
 
-  /** The newer replica is on the node that the scheduler likes less. */
+  /** The newer replica is on the node that the scheduler ranks lower. */
   private void newerOnNode4OlderOnNode2(String config) throws IOException {
     cluster.guest(100, "node3", config);
     cluster.guest(101, "node4", "");

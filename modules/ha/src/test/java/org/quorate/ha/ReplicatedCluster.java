@@ -163,7 +163,7 @@ final class ReplicatedCluster implements AutoCloseable {
     rounds(8);
   }
 
-  /** The node loses power, is proven off, and the others react. */
+  /** The node loses power, is confirmed off, and the others react. */
   void fail(String... names) throws IOException {
     for (String name : names) {
       stage.powerOff(name);
@@ -208,7 +208,7 @@ final class ReplicatedCluster implements AutoCloseable {
             });
   }
 
-  /** Everything that {@code why} says, a line each. */
+  /** The complete output of {@code why}, one line for each item. */
   String why(int vmid) throws IOException {
     Explainer.Facts facts =
         new Explainer.Facts(

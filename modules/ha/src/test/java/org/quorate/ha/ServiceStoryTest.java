@@ -18,7 +18,7 @@ import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceState;
 
-/** What administrators ask for, and what goes wrong on the way. */
+/** Tests administrators' requests, and failures while they are carried out. */
 class ServiceStoryTest {
   final Stage stage = new Stage("node1", "node2", "node3");
 
@@ -180,7 +180,7 @@ class ServiceStoryTest {
     assertThat(stage.state("vm:101")).isEqualTo(ServiceState.STARTED);
   }
 
-  /** Seconds from the node's end to the guest's start elsewhere. */
+  /** Seconds from the node's failure to the guest's start on another node. */
   private long recoveredAfter(ShutdownRequest.Kind kind) {
     stage.rounds(4);
     stage.at("node2").lrmShutdown = new ShutdownRequest(kind, ShutdownRequest.Policy.FAILOVER);

@@ -32,12 +32,15 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** A small, kind cluster for stories: everything shared is consistent, and time is the story's. */
+/**
+ * A small, well-behaved cluster for scenarios: all shared state is consistent, and the scenario
+ * controls time.
+ */
 final class Stage {
   static final long ROUND_MS = 10_000;
   static final long LOCK_MS = 120_000;
 
-  /** One node as the story wants it. */
+  /** One node, as the scenario configures it. */
   static final class Node {
     CrmMemory crm = CrmMemory.initial();
     LrmMemory lrm = LrmMemory.initial();
@@ -65,10 +68,10 @@ final class Stage {
   /** Services whose start waits, by the start order. */
   final Set<ServiceId> waitingFor = new TreeSet<>();
 
-  /** Services whose guest somebody else's operation has locked. */
+  /** Services whose guest is locked by another operation. */
   final Set<ServiceId> locked = new TreeSet<>();
 
-  /** Id of the batch as which queued commands are taken. */
+  /** The id of the batch in which queued commands are consumed. */
   String batch = "";
 
   final List<String> told = new ArrayList<>();
@@ -88,7 +91,7 @@ final class Stage {
   /** What the daemon adds to the status that its LRM decided. */
   UnaryOperator<LrmStatus> signed = UnaryOperator.identity();
 
-  /** Guests that run and do not serve; the order is taken once. */
+  /** Guests that run but are unhealthy; each remedy is consumed once. */
   final Map<ServiceId, org.quorate.ha.lrm.Remedy> unhealthy = new java.util.HashMap<>();
 
   private final Map<NodeName, LrmStatus> lrmStatuses = new HashMap<>();
@@ -188,7 +191,7 @@ final class Stage {
     }
   }
 
-  /** Seconds until the condition holds, asked after each round. */
+  /** Seconds until the condition holds, checked after each round. */
   long secondsUntil(java.util.function.BooleanSupplier condition) {
     long start = nowMs;
     while (!condition.getAsBoolean() && nowMs - start < 600_000) {

@@ -21,8 +21,8 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 
 /**
- * The tables in the machines' Javadoc are complete and hold nothing that never happens: random
- * clusters make every change of every table, and no other.
+ * The transition tables in the Javadoc are complete and have no unreachable rows: random clusters
+ * make every transition of every table, and no other.
  */
 class TransitionsTest {
   private static final int SEEDS = 150;
@@ -139,7 +139,10 @@ class TransitionsTest {
     }
   }
 
-  /** A node taken out of the cluster, back, and out for good; then no services any more. */
+  /**
+   * A node is removed from the cluster, returns, and is removed permanently; then no services
+   * remain.
+   */
   private static void goneAndIdle() {
     Stage stage = stage();
     stage.rounds(5);
@@ -180,7 +183,10 @@ class TransitionsTest {
     }
   }
 
-  /** The guest was moved by hand while the service was to be moved, and then its node fails. */
+  /**
+   * The guest was moved manually while the service's migration was pending, and then its node
+   * fails.
+   */
   private static void wrongNode() {
     for (String how : List.of("migrate", "relocate")) {
       for (boolean lost : List.of(false, true)) {
@@ -207,7 +213,8 @@ class TransitionsTest {
   }
 
   /**
-   * A node in maintenance is lost just when a migration away from it failed, or nothing could move.
+   * A node in maintenance fails just after a migration from it failed, or when nothing could
+   * migrate.
    */
   private static void lostInMaintenance() {
     for (String sid : List.of("vm:102", "ct:104")) {
@@ -239,7 +246,7 @@ class TransitionsTest {
     collect(stage);
   }
 
-  /** A node comes out of maintenance and is lost before the master hears of the former. */
+  /** A node leaves maintenance and fails before the master learns that it left. */
   private static void crashInMaintenance() {
     Stage stage = stage();
     stage.rounds(5);

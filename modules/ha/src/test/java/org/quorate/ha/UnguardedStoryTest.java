@@ -12,8 +12,8 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceState;
 
 /**
- * A disarmed node's guests run with nobody to reset it. When it is lost and the others are armed
- * again, neither time nor its free lock show that they ended.
+ * A disarmed node's guests run without anything that would reset the node. If it is lost and the
+ * others are rearmed, neither elapsed time nor its free lock proves that they have stopped.
  */
 class UnguardedStoryTest {
   private final Stage stage = new Stage("node1", "node2", "node3");

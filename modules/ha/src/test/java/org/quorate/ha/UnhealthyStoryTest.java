@@ -12,7 +12,7 @@ import org.quorate.ha.lrm.Remedy;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceState;
 
-/** A guest that runs and does not serve goes the way of one that cannot be started. */
+/** A running but unhealthy guest is handled like one that fails to start. */
 class UnhealthyStoryTest {
   private final Stage stage = new Stage("node1", "node2", "node3");
 

@@ -15,7 +15,7 @@ import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceState;
 
-/** A node stays a member, and its LRM does not keep its lock. */
+/** A node stays a member, but its LRM stops refreshing its lock. */
 class UnresponsiveStoryTest {
   private final Stage stage = new Stage("node1", "node2", "node3");
 
@@ -33,7 +33,7 @@ class UnresponsiveStoryTest {
             Map.of(), Arrays.stream(nodes).map(Stage::node).collect(Collectors.toSet()));
   }
 
-  /** Its lease ends the guests that it knows. */
+  /** The expiry of its lease stops the guests that it knows. */
   private void theThirdLrmStops() {
     stage.at("node3").lrmRuns = false;
     stage.at("node3").running.remove(Stage.sid("vm:101"));

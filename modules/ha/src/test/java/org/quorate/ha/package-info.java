@@ -1,3 +1,3 @@
-/** Stories and tables of the HA machines. */
+/** Scenarios and transition tables of the HA state machines. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.ha;

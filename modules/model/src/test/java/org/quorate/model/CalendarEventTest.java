@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When jobs run next; the nineteenth of December 2026 is a Saturday. */
+/** Tests when jobs run next; 19 December 2026 is a Saturday. */
 class CalendarEventTest {
   private static final LocalDateTime NOW = LocalDateTime.of(2026, 12, 19, 18, 7, 30);
 

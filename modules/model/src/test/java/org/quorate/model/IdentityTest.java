@@ -11,7 +11,7 @@ import org.quorate.testing.property.IntRange;
 import org.quorate.testing.property.LongRange;
 import org.quorate.testing.property.Property;
 
-/** Identities accept what Proxmox VE accepts and refuse the rest with a sentence. */
+/** Identities accept what Proxmox VE accepts and refuse the rest with a message. */
 class IdentityTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "-a", "a-", "a_b", "a b", "ä", "a\nb", "../etc"})

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Which backups stay. */
+/** Tests backup retention. */
 class RetentionTest {
   private static final LocalDateTime NEWEST = LocalDateTime.of(2027, 1, 2, 18, 0);
 

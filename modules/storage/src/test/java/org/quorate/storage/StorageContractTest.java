@@ -30,10 +30,10 @@ import org.quorate.storage.mount.Mounts;
 import org.quorate.testing.Patience;
 
 /**
- * What every type of storage promises: files on a real disk, devices on a simulated host, and RBD
- * on a real Ceph where the property {@code quorate.test.ceph} names its {@code ceph.conf} (suite
- * {@code rbd}). On the host of {@code bin/test-storages} the devices and the network's files are
- * real.
+ * Tests the contract of every storage type: files on a real disk, devices on a simulated host, and
+ * RBD on a real Ceph where the property {@code quorate.test.ceph} names its {@code ceph.conf}
+ * (suite {@code rbd}). On the host of {@code bin/test-storages} the devices and the network file
+ * systems are real.
  */
 class StorageContractTest {
   private static final VmId TEMPLATE = new VmId(100);
@@ -41,7 +41,7 @@ class StorageContractTest {
   private static final DiskSize SIZE = DiskSize.parse("4M");
   private static final Duration LIMIT = Patience.LIMIT;
 
-  /** A type, and what its disks are. */
+  /** A storage type, and the kind of its disks. */
   enum Kind {
     QCOW2("dir: store\n\tpath %s\n", DiskFormat.QCOW2),
     RAW("dir: store\n\tpath %s\n", DiskFormat.RAW),
@@ -84,7 +84,7 @@ class StorageContractTest {
 
   @TempDir Path dir;
 
-  /** The host's devices; a Ceph's when the test asks for a storage there. */
+  /** The host's devices, or Ceph's if the test requests a storage there. */
   private TestedDevices host = new SimulatedHost();
 
   private boolean mounted;
@@ -220,7 +220,7 @@ class StorageContractTest {
         new VolumeId(
             arriving.id().storage(),
             arriving.id().name().replace("arriving-scsi0-01234567", "disk-0"));
-    for (int daemon = 0; daemon < 2; daemon++) { // the first one died before it noted the name
+    for (int daemon = 0; daemon < 2; daemon++) { // the first one died before it recorded the name
       assertThat(storage.renamed(arriving.id(), name))
           .isEqualTo(new Volume(name, kind.format, SIZE));
       assertThat(holds(kind, storage, name, 3)).isTrue();
@@ -377,7 +377,7 @@ class StorageContractTest {
     Volume disk = storage.toDisk(base.id());
     assertThat(disk.id()).isEqualTo(base.id().asDisk());
     write(kind, storage, disk.id(), 3);
-    // As after a daemon's end between the renaming and the note of it.
+    // Simulates a daemon that died between the rename and its record.
     assertThat(storage.toBase(disk.id())).isEqualTo(storage.toBase(disk.id())).isEqualTo(base);
     assertThat(holds(kind, storage, storage.link(base.id(), CLONE).id(), 3)).isTrue();
     assertThatThrownBy(() -> storage.link(disk.id(), CLONE)).isInstanceOf(IOException.class);

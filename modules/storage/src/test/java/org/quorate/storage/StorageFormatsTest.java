@@ -21,7 +21,8 @@ import org.quorate.testing.property.LongRange;
 import org.quorate.testing.property.Property;
 
 /**
- * storage.cfg, volume names and sizes are read as Proxmox VE writes them; nothing leaves a storage.
+ * storage.cfg, volume names and sizes are read as Proxmox VE writes them; no path escapes a
+ * storage.
  */
 class StorageFormatsTest {
   @Test

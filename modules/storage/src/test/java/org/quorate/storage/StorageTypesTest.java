@@ -17,7 +17,7 @@ import org.quorate.storage.block.BlockStorage;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.mount.Mounts;
 
-/** Which programs a storage calls and how it reads them, by what they write on a host. */
+/** Tests which programs a storage calls and how it parses their real output. */
 class StorageTypesTest {
   private static final VmId VM = new VmId(100);
   private static final BlockStorage.Exclusion ALONE =

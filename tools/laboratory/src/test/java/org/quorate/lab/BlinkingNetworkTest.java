@@ -17,7 +17,7 @@ import org.quorate.lab.process.Waiting;
 import org.quorate.testing.Suite;
 
 /**
- * The users' first complaint: a network that blinks resets every host. Here it resets none: a node
+ * Users' top complaint is that a flapping network resets every host. Here it resets none: a node
  * that lost its cluster stops its HA guests, proves that they are gone, and stays up.
  */
 @Tag(Suite.HA)
@@ -94,7 +94,7 @@ class BlinkingNetworkTest {
     LAB.waitFor(
         "the node's return",
         host,
-        () -> { // idle where the HA manager had to begin anew
+        () -> { // idle where the HA manager had to restart
           String status = LAB.run(survivor, "ha-manager", "status");
           return status.contains("lrm " + host.name() + " (active")
               || status.contains("lrm " + host.name() + " (idle");
@@ -117,7 +117,7 @@ class BlinkingNetworkTest {
                 .ok());
   }
 
-  /** 211 runs on that node, and its file was moved by hand while nobody could see it. */
+  /** 211 runs on that node, and its file was moved manually while no node could see it. */
   private static void aGuestThatWasMovedMeanwhileIsTold(LabNode host, LabNode owner) {
     String told = "VM 211 runs on node '" + host.name() + "', but its configuration is on node";
     LAB.waitFor(

@@ -140,7 +140,7 @@ class CephOnThreeNodesTest {
     LAB.waitFor("the guest's next records", NODE2, () -> RECORD.later(NODE1, before));
     assertThat(record().boot()).isEqualTo(boot);
     assertThat(record().violations()).isZero();
-    // A second OSD less, and the guest would wait.
+    // With a second OSD down, the guest's I/O would block.
     assertThat(LAB.shell.command(NODE2, "pveceph", "stop", "--service", "osd").run())
         .satisfies(
             refused -> {

@@ -67,7 +67,7 @@ class ClusterChangesLabTest {
     LAB.run(NODE1, "rm", file);
   }
 
-  /** Corosync lets nobody in who has an older corosync.conf. */
+  /** Corosync refuses a node that has an older corosync.conf. */
   @Test
   void aNodeThatWasOffWhileTheClusterChangedItsConfigurationComesBackByItself() throws IOException {
     LabNode member = GUEST.ensureRunning();

@@ -29,13 +29,14 @@ import org.quorate.testing.Seeds;
 import org.quorate.testing.Suite;
 
 /**
- * Each phase of a disk's move meets each fault, 20 times in all, while the guest writes to that
- * disk. Afterwards the guest runs once, its disk has every block, and nothing else is allocated.
+ * Injects each fault into each phase of a disk move, 20 cases in all, while the guest writes to
+ * that disk. Afterwards one instance of the guest runs, its disk has every block, and nothing else
+ * is allocated.
  */
 @Tag(Suite.DISK_MOVES)
-@SuppressWarnings("SystemOut") // what came of each fault belongs into the test's output
+@SuppressWarnings("SystemOut") // the outcome of each fault belongs in the test's output
 class DiskMovesUnderFaultsTest {
-  /** A target remembers a move for 105 s. */
+  /** A target remembers a migration for 105 s. */
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
   @RegisterExtension
@@ -52,13 +53,13 @@ class DiskMovesUnderFaultsTest {
   private static final HeartbeatGuest GUEST = LAB.guest();
   private static final LabFaults FAULTS = new LabFaults(LAB);
 
-  /** Longer than Corosync takes to say that the quorum is lost. */
+  /** Longer than Corosync takes to report the loss of quorum. */
   private static final Duration CUT = Duration.ofSeconds(4);
 
   /** Of the ring's 8192, which the guest overwrites while they are read. */
   private static final int RECORDS = 8000;
 
-  /** Those of the target come last: a move between storages has none. */
+  /** The target's faults come last: a move between storages has no target node. */
   enum Fault {
     STOPPED,
     SOURCE_DAEMON,
@@ -178,7 +179,7 @@ class DiskMovesUnderFaultsTest {
     }
   }
 
-  /** Waits until the nodes have put everything in order; whether the guest had to be started. */
+  /** Waits until the nodes have cleaned up; returns whether the guest had to be started. */
   private static boolean settle() {
     for (LabNode node : PAIR) {
       until(
@@ -198,7 +199,8 @@ class DiskMovesUnderFaultsTest {
         "no volume that the configuration does not name",
         () -> volumes().equals(named("(?:virtio|unused)0")));
     if (config()
-        .contains("unused0:")) { // a move that was broken off at its switch keeps the old one
+        .contains(
+            "unused0:")) { // a move that was interrupted at its switchover keeps the old volume
       type(owner(), "qm disk unlink 100 --idlist unused0 --force 1");
     }
     boolean stopped = GUEST.host().isEmpty();

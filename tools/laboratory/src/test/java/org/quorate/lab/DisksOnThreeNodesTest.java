@@ -19,9 +19,9 @@ import org.quorate.testing.Suite;
  * disks of other guests move between storages and nodes without a reboot.
  */
 @Tag(Suite.STORAGE)
-@SuppressWarnings("SystemOut") // how long the guest stood still is for people
+@SuppressWarnings("SystemOut") // the guest's downtime is printed for the reader
 class DisksOnThreeNodesTest {
-  /** The HA manager lets two minutes pass before it acts. */
+  /** The HA manager waits two minutes before it acts. */
   private static final Duration LIMIT = Duration.ofMinutes(4);
 
   private static final String BIND =

@@ -137,7 +137,7 @@ class FailoverLabTest {
         .toList();
   }
 
-  /** What the lost node had is kept until somebody frees it; then the job and its disk go. */
+  /** The failed node's data is kept until it is freed; then the job and its disk are removed. */
   private static void theReplicaTurnsRound(LabNode from, LabNode to) {
     LAB.waitFor("what the lost node had", from, () -> conflicts(to).size() == 1);
     LAB.waitFor("the way back of the replica", from, () -> isWhole(from));

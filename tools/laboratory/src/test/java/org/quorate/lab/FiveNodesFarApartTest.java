@@ -43,7 +43,7 @@ class FiveNodesFarApartTest {
     }
   }
 
-  /** The logs go with the cluster's directory, so a failure prints them. */
+  /** The logs are deleted with the cluster's directory, so a failure prints them. */
   private static void start(BareCluster cluster) throws IOException {
     try {
       cluster.start();

@@ -43,7 +43,7 @@ class FiveNodesOnTwoSitesTest {
     return LAB.shell.command(node, argv).within(LIMIT).run().out().contains(expected);
   }
 
-  /** Where the guest runs again when a site is lost, as it is told before. */
+  /** The node to which the forecast says the guest fails over when a site is lost. */
   private static String forecast(LabNode node, String site) {
     String told = LAB.run(node, "ha-manager", "forecast", "--lose", site);
     Matcher place = FORECAST.matcher(told);
@@ -51,7 +51,10 @@ class FiveNodesOnTwoSitesTest {
     return place.group(1);
   }
 
-  /** After a site was lost: the guest runs where it was told, and ran nowhere else beside it. */
+  /**
+   * Checks that after a site failure the guest runs on the forecast node, and never ran on two
+   * nodes at once.
+   */
   private static void runsAgain(LabNode survivor, String place, String boot) throws IOException {
     LAB.waitFor(
         "the guest on " + place,

@@ -19,8 +19,8 @@ import org.quorate.lab.setup.BringUp;
 import org.quorate.lab.setup.Removal;
 
 /**
- * The disks of nodes that just became a cluster. The first lab with a product makes them; each lab
- * of the same size, in this process or another, boots copies, which takes a third of the time.
+ * The disks of a newly formed cluster. The first lab with a given product creates them; each lab of
+ * the same size, in this process or another, boots copies, which takes a third of the time.
  */
 final class FormedCluster {
   private final LabPaths paths;
@@ -57,7 +57,7 @@ final class FormedCluster {
     new FenceDevices(plan, paths).awaitVerified();
   }
 
-  /** As a power cut does. */
+  /** Stops the lab like a power cut. */
   private static void end(Removal lab) throws IOException {
     var unused = lab.down();
   }

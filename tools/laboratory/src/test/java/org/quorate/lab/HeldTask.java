@@ -29,7 +29,7 @@ final class HeldTask {
 
   private static final String API_PID = "$(cat /run/lab/quorate-api.pid)";
 
-  /** Started beforehand, so that only a pipe lies between the log line and the signal. */
+  /** Started in advance, so that only a pipe separates the log line from the signal. */
   private static final String SUSPEND =
       "set "
           + API_PID

@@ -64,7 +64,7 @@ final class LabFaults {
     awaitLossOf(node);
   }
 
-  /** Takes the power of a node and its BMC, and waits until the others have lost it. */
+  /** Cuts the power of a node and its BMC, and waits until the others have lost it. */
   void unplug(LabNode node) {
     var unused = new SupervisorClient(lab.paths).power(Operation.UNPLUG, node);
     awaitLossOf(node);

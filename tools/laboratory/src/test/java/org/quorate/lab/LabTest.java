@@ -28,8 +28,8 @@ import org.quorate.lab.supervisor.SupervisorClient;
 import org.quorate.testing.Suite;
 
 /**
- * The lab itself: it survives a crash of its supervisor, leaves nothing behind, and neither hurts
- * another lab nor is hurt by one.
+ * Tests the lab itself: it survives a crash of its supervisor, cleans up completely, and is
+ * isolated from other labs.
  */
 @Tag(Suite.CLUSTER)
 @SuppressWarnings("SystemOut") // the lab's progress belongs into the test's output

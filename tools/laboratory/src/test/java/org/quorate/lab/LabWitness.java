@@ -8,18 +8,18 @@ import org.quorate.lab.supervisor.SupervisorClient;
 
 /** The last node of a lab, which leaves the cluster and is its witness. */
 record LabWitness(TestLab lab, LabNode first, LabNode host) {
-  /** What 'pvecm qdevice setup --manual' says. */
+  /** Matches the output of 'pvecm qdevice setup --manual'. */
   private static final Pattern PASTE =
       Pattern.compile("(?s)on the QDevice host.*?\n {4}(\\S.*?)\n.*\n {4}(pvecm .*?) 'LINE'");
 
-  /** What 'pveceph stretch tiebreaker --manual' says. */
+  /** Matches the output of 'pveceph stretch tiebreaker --manual'. */
   private static final Pattern PASTE_ONCE =
       Pattern.compile("(?s)on the tiebreaker host.*?\n {4}(\\(.*?\\))\n");
 
   /**
-   * Has it leave, and run corosync-qnetd.
+   * Removes the node from the cluster and starts corosync-qnetd on it.
    *
-   * @param more lines of bash that it runs then
+   * @param more lines of bash that it runs afterwards
    */
   void make(String more) {
     SupervisorClient supervisor = new SupervisorClient(lab.paths);
@@ -48,7 +48,7 @@ record LabWitness(TestLab lab, LabNode first, LabNode host) {
             + more);
   }
 
-  /** Does what a command says is to be done there. */
+  /** Runs on the witness the instructions that a command printed. */
   void paste(String printed) {
     Matcher next = PASTE.matcher(printed);
     Matcher last = PASTE_ONCE.matcher(printed);

@@ -17,9 +17,9 @@ import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 
 /**
- * What a lab's nodes said last before a test failed, and what their daemons were doing; {@code
- * ./check} ends with it. Nodes that the failure names come last, where a reader of the output
- * begins.
+ * The last log lines of a lab's nodes before a test failed, and what their daemons were doing;
+ * {@code ./check} prints this at its end. Nodes that the failure names come last, where a reader of
+ * the output starts.
  */
 final class LastWords {
   private static final Path REPORTS = Path.of("target", "lab-reports");

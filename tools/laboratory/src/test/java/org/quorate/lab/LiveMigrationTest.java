@@ -29,9 +29,9 @@ import org.quorate.testing.Seeds;
 import org.quorate.testing.Suite;
 
 /**
- * A guest moves between nodes while it runs, and whatever is killed or cut in the middle, it goes
- * on where it was or where it went: the same boot, no foreign write on its disk, one QEMU, and one
- * copy of the disk that only its node has.
+ * A guest is live-migrated while processes are killed and links are cut. It continues on the source
+ * or the target with the same boot, no foreign write on its disk, one QEMU, and one copy of its
+ * local disk.
  */
 @Tag(Suite.MIGRATION)
 @SuppressWarnings("SystemOut") // the lab's progress belongs into the test's output
@@ -50,13 +50,13 @@ class LiveMigrationTest {
   /** In each of five phases, alternately on the source and the target: 40 in all. */
   private static final int DEATHS_PER_PHASE = 8;
 
-  /** Storages of each node's own. */
+  /** Each node's local storages. */
   private static final List<String> OWN = List.of("own", "other");
 
-  /** Longer than Corosync takes to say that the quorum is lost. */
+  /** Longer than Corosync takes to report the loss of quorum. */
   private static final Duration CUT = Duration.ofSeconds(8);
 
-  /** The stream of the tests that are disturbed takes some seconds: KiB a second. */
+  /** The bandwidth limit in KiB/s that makes the stream last some seconds in tests with faults. */
   private static final String SLOW = "4000";
 
   private static final String TASK_LOG = "/var/log/pve/tasks/*/*qmigrate*";
@@ -115,7 +115,7 @@ class LiveMigrationTest {
     run(host(), "qm", "set", "100", "--virtio1", "own:0.004");
   }
 
-  /** All that is allocated for the guest on storages of the nodes' own. */
+  /** Counts the guest's volumes on local storages. */
   private static long copies() {
     return PLAN.nodes().stream()
         .flatMap(node -> OWN.stream().map(own -> run(node, "pvesm", "list", own, "--vmid", "100")))
@@ -330,8 +330,8 @@ class LiveMigrationTest {
     waitForOneQemu();
     waitFor("a guest that runs", () -> GUEST.host().isPresent());
     assertTheSameGuestRunsOnce();
-    // A restarted daemon frees the source's disk in its next cleanup, and refuses a way back
-    // before.
+    // A restarted daemon frees the source's disk in its next cleanup, and refuses a migration back
+    // until then.
     waitFor("no leftover copy of the local disk", () -> copies() <= copies);
     return task.isPresent();
   }

@@ -13,7 +13,7 @@ import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.testing.Suite;
 
-/** HA guests run again without a person after faults that are no plain loss of a node. */
+/** HA guests are restarted without manual action after faults other than a plain node failure. */
 @Tag(Suite.HA)
 class NoGuestLeftDownLabTest {
   @RegisterExtension

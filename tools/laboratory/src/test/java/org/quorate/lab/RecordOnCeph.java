@@ -6,7 +6,7 @@ import org.quorate.lab.plan.LabNode;
 
 /** What the heartbeat guest wrote on its disk in the storage 'ceph-pool'. */
 record RecordOnCeph(TestLab lab) {
-  /** Its beginning, as a node reads it beside the guest. */
+  /** The start of the disk, as a node reads it while the guest runs. */
   DiskRecord read(LabNode node) throws IOException {
     String address = lab.run(node, "pvesm", "path", "ceph-pool:vm-100-disk-0").strip();
     lab.run(
@@ -23,7 +23,7 @@ record RecordOnCeph(TestLab lab) {
     return DiskRecord.read(lab.paths.shared().resolve("record")).orElseThrow();
   }
 
-  /** Whether it was started again since that boot, and writes. */
+  /** Whether the guest has restarted since that boot, and writes. */
   boolean anotherBoot(LabNode node, String boot) {
     try {
       return !read(node).boot().equals(boot);

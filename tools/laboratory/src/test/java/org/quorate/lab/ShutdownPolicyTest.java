@@ -13,8 +13,8 @@ import org.quorate.lab.process.Waiting;
 import org.quorate.testing.Suite;
 
 /**
- * Who shuts a node down in order decides by the policy what its guests do, and no watchdog and no
- * fence device is needed for it.
+ * On a clean node shutdown the policy decides what happens to the guests; no watchdog or fence
+ * device is needed.
  */
 @Tag(Suite.HA)
 class ShutdownPolicyTest {
@@ -37,13 +37,13 @@ class ShutdownPolicyTest {
     LAB.waitFor("no node in maintenance", host, () -> !status().contains("maintenance"));
   }
 
-  /** What a node that has quorum says; nothing while it has none, or not its files yet. */
+  /** The status that a quorate node reports; empty while it lacks quorum or its files. */
   private static String quorateStatus(LabNode node) {
     var answer = LAB.shell.command(node, "ha-manager", "status").within(LIMIT).run();
     return answer.ok() && answer.out().contains("quorum OK") ? answer.out() : "";
   }
 
-  /** As some node that is on and has quorum says. */
+  /** The status that any running, quorate node reports. */
   private static String status() {
     return new Waiting("the HA status of a quorate node", LAB.paths.nodes().toString(), LIMIT)
         .forValue(
@@ -67,7 +67,7 @@ class ShutdownPolicyTest {
     }
   }
 
-  /** Ends the node in order; the command ends with the node. */
+  /** Shuts the node down cleanly; the command ends with the node. */
   private static void shutDown(LabNode node, String how) {
     var ended = LAB.shell.command(node, "systemctl", how).within(LIMIT).run();
     LAB.waitFor(node.name() + " to be off", node, () -> !LAB.shell.on(node));
@@ -78,7 +78,9 @@ class ShutdownPolicyTest {
     FAULTS.awaitAllMembers();
   }
 
-  /** The guest beats on another node than that: booting, it would not hear its power button. */
+  /**
+   * Waits for the guest's heartbeat on another node: a booting guest would ignore its power button.
+   */
   private static void awaitGuestAwayFrom(LabNode node) {
     LAB.waitFor(
         "the guest away from " + node.name(),
@@ -90,7 +92,7 @@ class ShutdownPolicyTest {
   @Test
   void aRebootFreezesTheGuestUnderTheConditionalPolicyAndItComesBackWithItsNode() {
     policy("conditional");
-    // Outside HA, with no system in it that would hear its power button.
+    // Not under HA, and without an OS that would react to its power button.
     LAB.run(host, "qm", "create", "206", "--memory", "16", "--startup", "down=2");
     LAB.run(host, "qm", "set", "206", "--onboot", "1");
     LAB.run(host, "qm", "start", "206");

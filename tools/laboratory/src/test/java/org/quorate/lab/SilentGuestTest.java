@@ -13,9 +13,9 @@ import org.quorate.lab.plan.LabNode;
 import org.quorate.testing.Suite;
 
 /**
- * A guest that runs and does not answer is restarted after its strikes, and left alone when it may
- * not be. A page on the node stands in for the guest's, which serves none: while it is gone, the
- * guest is silent.
+ * A running guest that does not respond is restarted after its failed probes, unless a restart is
+ * not allowed. The guest serves no page, so a page on the node stands in: while that is missing,
+ * the guest is unresponsive.
  */
 @Tag(Suite.HA)
 class SilentGuestTest {

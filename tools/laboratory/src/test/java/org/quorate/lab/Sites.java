@@ -13,7 +13,7 @@ import org.quorate.lab.plan.Pdu;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Waiting;
 
-/** The links between places of a lab, on all networks at once. */
+/** The links between the sites of a lab, on all networks at once. */
 final class Sites {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Pattern DROPPED = Pattern.compile("counter packets [1-9]");
@@ -31,7 +31,7 @@ final class Sites {
         .until(() -> DROPPED.matcher(nft("list", "table", "bridge", "sites").check()).find());
   }
 
-  /** Everybody hears everybody. */
+  /** Restores all connectivity. */
   static void join() {
     apply("");
   }

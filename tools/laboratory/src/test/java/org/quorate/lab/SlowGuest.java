@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.quorate.lab.plan.LabNode;
 
-/** An HA guest without a system: it ignores its power button, and so uses all of its time. */
+/**
+ * An HA guest without an OS: it ignores its power button, and so uses its whole shutdown timeout.
+ */
 record SlowGuest(TestLab lab, LabNode host, int seconds) {
   static final String VMID = "400";
 
@@ -42,7 +44,7 @@ record SlowGuest(TestLab lab, LabNode host, int seconds) {
     lab.waitFor("the nodes to be off", host, () -> nodes.stream().noneMatch(lab.shell::on));
   }
 
-  /** After the next boot: its last shutdown lasted until its own time was over. */
+  /** Checks after the next boot that the guest's last shutdown lasted its whole timeout. */
   void assertItHadItsTime() {
     String newest =
         "cat \"$(find /var/log/pve/tasks -name '*:qmshutdown:%s:*' -printf '%%T@ %%p\\n'"

@@ -29,7 +29,7 @@ import org.quorate.lab.setup.BringUp;
 import org.quorate.lab.setup.Removal;
 import org.quorate.testing.Checkout;
 
-/** A real lab of a test class's own, up before its first test and gone after its last. */
+/** A real lab for one test class, started before its first test and removed after its last. */
 @SuppressWarnings("SystemOut") // the lab's progress belongs into the test's output
 public final class TestLab
     implements BeforeAllCallback,
@@ -37,7 +37,7 @@ public final class TestLab
         AfterTestExecutionCallback,
         AfterEachCallback,
         AfterAllCallback {
-  /** With this, single tests of a long class go on with the disks that its last run left. */
+  /** With this, single tests of a long class reuse the disks of its last run. */
   private static final String AGAIN = "lab.again";
 
   private static final Path HOME = Checkout.ROOT;
@@ -89,7 +89,7 @@ public final class TestLab
     return this;
   }
 
-  /** The current scenario changes the cluster for good, so the next one gets a fresh cluster. */
+  /** The current scenario changes the cluster permanently, so the next one gets a fresh cluster. */
   void discardAfterScenario() {
     discarded = true;
   }
@@ -151,7 +151,7 @@ public final class TestLab
     return plan.node(name);
   }
 
-  /** Runs a command on the node, which has to succeed, and gives what it printed. */
+  /** Runs a command on the node, which must succeed, and returns its output. */
   public String run(LabNode node, String... argv) {
     return shell.command(node, argv).within(limit).check();
   }
@@ -173,7 +173,7 @@ public final class TestLab
     return new HeartbeatGuest(plan, paths);
   }
 
-  /** Makes the guest on that node, has the HA manager keep it running, and waits until it lives. */
+  /** Creates the guest on that node, puts it under HA, and waits until it is alive. */
   void startHighlyAvailable(HeartbeatGuest guest, LabNode node) throws IOException {
     guest.create(node);
     guest.makeHighlyAvailable(node);
@@ -193,7 +193,7 @@ public final class TestLab
             });
   }
 
-  /** Waits until the guest writes: it is up, and hears its power button. */
+  /** Waits until the guest writes: it is up, and reacts to its power button. */
   void awaitBeats(HeartbeatGuest guest, LabNode node) {
     DiskRecord before = record(guest);
     waitFor("the guest's heartbeat", node, () -> !record(guest).equals(before));

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.testing.Checkout;
 
-/** The lines of a page that say where they are typed: {@code node1# pvecm status}. */
+/** The command lines of a manual page, each with its node's prompt: {@code node1# pvecm status}. */
 final class TypedLines {
   private static final Pattern TYPED = Pattern.compile("(?m)^(?:## | {4}(node[1-9])# )(.+)$");
 
@@ -21,12 +21,11 @@ final class TypedLines {
   private TypedLines() {}
 
   /**
-   * Types them in their order.
+   * Runs the lines in order.
    *
-   * <p>* @param page in docs/start
-   *
-   * @param atLeast fewer mean that the page is written in another way
-   * @param printed is told what each of them printed
+   * @param page in docs/start
+   * @param atLeast the minimum number of lines; fewer mean that the page's format has changed
+   * @param printed receives the output of each line
    */
   static void type(TestLab lab, String page, int atLeast, Consumer<String> printed)
       throws IOException {

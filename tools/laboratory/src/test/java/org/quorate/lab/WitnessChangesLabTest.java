@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.testing.Suite;
 
-/** Two nodes and a witness go through a power failure, and then lose a node for good. */
+/** Two nodes and a witness go through a power failure, and then lose a node permanently. */
 @Tag(Suite.HA)
 class WitnessChangesLabTest {
   @RegisterExtension

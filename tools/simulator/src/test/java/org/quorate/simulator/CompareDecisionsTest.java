@@ -13,7 +13,8 @@ import org.quorate.testing.SharedData;
 import picocli.CommandLine;
 
 /**
- * {@code ./quorate simulate rules} and {@code scheduling}: agreement is counted, doubt is named.
+ * {@code ./quorate simulate rules} and {@code scheduling} count the matches and list the doubtful
+ * cases.
  */
 class CompareDecisionsTest {
   private static final String RULES =

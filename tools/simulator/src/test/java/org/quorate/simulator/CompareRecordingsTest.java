@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** {@code ./quorate simulate recordings} says what is wrong, and shows how it is used. */
+/** {@code ./quorate simulate recordings} reports errors and shows its usage. */
 class CompareRecordingsTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** {@code ./quorate simulate scenario}: events, agreement, and what it says when it cannot run. */
+/**
+ * Tests {@code ./quorate simulate scenario}: events, agreement, and its errors when it cannot run.
+ */
 class SimulateScenarioTest {
   private static final String SCENARIO =
       """

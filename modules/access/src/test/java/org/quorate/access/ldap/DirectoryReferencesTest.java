@@ -58,7 +58,7 @@ class DirectoryReferencesTest {
       }
       in.transferTo(OutputStream.nullOutputStream());
     } catch (IOException closed) {
-      // The client's assertions tell.
+      // The client's assertions report the failure.
     }
   }
 

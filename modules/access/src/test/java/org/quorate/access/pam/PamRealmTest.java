@@ -70,8 +70,8 @@ class PamRealmTest {
   }
 
   /**
-   * In a mount namespace of its own where root has an empty password, and with the rules of Debian:
-   * {@code nullok} lets such an account in at the console.
+   * Runs in a private mount namespace where root has an empty password, with Debian's rules: {@code
+   * nullok} lets such an account log in at the console.
    */
   @Test
   void anAccountWithoutAPasswordLetsNobodyIn() throws Exception {

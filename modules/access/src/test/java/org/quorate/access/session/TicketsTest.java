@@ -15,7 +15,7 @@ import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.IntRange;
 import org.quorate.testing.property.Property;
 
-/** Tickets are good for their user, their time and their cluster, and for nothing else. */
+/** Tickets are valid only for their user, their lifetime and their cluster. */
 class TicketsTest {
   private static final long NOW = 1_795_000_000L;
   private static final SecretKey SECRET = new SecretKeySpec(new byte[] {1, 2, 3}, TicketKeys.HMAC);

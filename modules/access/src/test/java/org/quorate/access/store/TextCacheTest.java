@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.tree.Tree;
 
-/** Users' rights are read from memory only while somebody says when they change. */
+/** Users' permissions are cached only while change notifications are available. */
 final class TextCacheTest {
   @TempDir Path etcPve;
   private Tree tree;

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Secret;
 
-/** One-time codes as RFC 6238 has them. */
+/** Tests TOTP codes according to RFC 6238. */
 class TotpTest {
   /** Appendix B of the RFC. */
   @ParameterizedTest

@@ -9,7 +9,7 @@ import org.quorate.model.UserId;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** The answer about a permission does not depend on what was asked before. */
+/** The result of a permission query does not depend on earlier queries. */
 class PrivilegeResolverOrderTest {
   private static final List<String> USERS =
       List.of("a@pve", "b@pve", "a@pve!all", "a@pve!own", "root@pam!own");

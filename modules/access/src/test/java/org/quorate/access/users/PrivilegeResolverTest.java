@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.model.UserId;
 
-/** Who may do what: one file, and a table of what follows from it. */
+/** Tests one user file against a table of the resulting privileges. */
 class PrivilegeResolverTest {
   private static final long NOW = 1_000;
 

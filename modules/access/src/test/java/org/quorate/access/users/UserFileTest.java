@@ -70,7 +70,7 @@ class UserFileTest {
   void anyCommentComesBack(@ForAll String comment) {
     UserEntry group = new UserEntry.Group("ops", Set.of(), comment.strip());
     UserFile file = UserFile.parse(UserFile.parse(FILE).with(group).text());
-    // Unpaired surrogates have no place in any file.
+    // Unpaired surrogates cannot be stored in any file.
     if (comment.codePoints().noneMatch(c -> c >= 0xd800 && c < 0xe000)) {
       assertEquals(List.of(group), file.all(UserEntry.Group.class));
     }

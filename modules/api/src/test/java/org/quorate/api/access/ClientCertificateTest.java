@@ -18,7 +18,10 @@ import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.model.NodeName;
 import org.quorate.model.tls.UnverifiedTls;
 
-/** A directory that asks who calls is shown the realm's certificate; both ends are the test's. */
+/**
+ * The realm's client certificate is presented to a directory server that requests one. The test
+ * runs both ends.
+ */
 class ClientCertificateTest {
   @TempDir private Path directory;
 

@@ -85,7 +85,7 @@ class ManyUsersTest {
       MethodTable table = new MethodTable(AccessApi.methods(access, Optional::empty), users);
       var file = users.file();
       ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-      // Of all threads, because files are read on threads of their own.
+      // Counts all threads, because files are read on separate threads.
       long before = threads.getTotalThreadAllocatedBytes();
       var unused =
           switch (operation) {

@@ -21,7 +21,7 @@ import org.quorate.model.config.GuestConfig;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 
-/** A guest without a backup job is found before it is missed. */
+/** Guests that no backup job covers are reported. */
 class BackupInfoMethodsTest {
   @TempDir private Path directory;
 

@@ -37,7 +37,7 @@ import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.Tasks;
 import org.quorate.storage.node.Storages;
 
-/** Backups over the API and by jobs; a task's body runs at once. */
+/** Tests backups through the API and by jobs; tasks run synchronously. */
 class BackupMethodsTest {
   private static final NodeName NODE = new NodeName("node1");
   private static final LocalDateTime START = LocalDateTime.of(2026, 12, 19, 18, 0, 7);

@@ -55,12 +55,15 @@ import org.quorate.operations.schedule.Scheduler;
 import org.quorate.operations.tasks.TaskBody;
 import org.quorate.storage.node.Storages;
 
-/** A node's guests are started after its boot and shut down before its end; with real QEMUs. */
+/**
+ * A node starts its guests after boot and shuts them down before its own shutdown. Uses real QEMU
+ * processes.
+ */
 class BulkMethodsTest {
   private static final NodeName NODE = new NodeName("node1");
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** A node tidies up after a guest that ended, also while the test's files are being removed. */
+  /** A node cleans up after a guest that exited, even while the test's files are being removed. */
   @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
   Path dir;
 
@@ -105,7 +108,7 @@ class BulkMethodsTest {
     }
   }
 
-  /** HA takes orders for the guests of {@link #managed}. */
+  /** HA accepts requests for the guests in {@link #managed}. */
   private final class Ha implements HaRequests {
     @Override
     public boolean managed(ServiceId sid) {
@@ -149,7 +152,7 @@ class BulkMethodsTest {
     }
   }
 
-  /** What the other nodes say against a guest, by their names. */
+  /** The objections of the other nodes to a guest, by node name. */
   private final Map<NodeName, List<String>> others = new HashMap<>();
 
   private final class Others implements Cluster {
@@ -409,7 +412,7 @@ class BulkMethodsTest {
     assertThat(clusterLog).isEmpty();
   }
 
-  /** The host has just booted: nothing has worked on a guest yet. */
+  /** Simulates a fresh boot: no operation has locked a guest yet. */
   private void forgetLocks() throws IOException {
     for (VmId vmid : guests.driver().local()) {
       Files.deleteIfExists(settings.locks().resolve(vmid + ".lock"));

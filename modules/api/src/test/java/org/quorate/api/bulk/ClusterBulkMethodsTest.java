@@ -20,7 +20,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
 
-/** Guests of many nodes are started, moved and ended by one call; each node does its own. */
+/** One call starts, migrates or stops guests on many nodes; each node handles its own. */
 class ClusterBulkMethodsTest {
   private static final String PATH = "/cluster/bulk-action/guest/";
 
@@ -36,7 +36,7 @@ class ClusterBulkMethodsTest {
     return places;
   }
 
-  /** node3 is away; a task of the others ends at once. */
+  /** node3 is offline; tasks of the other nodes finish immediately. */
   private @Nullable Object answer(Request request) {
     String[] path = request.path().split("/", 5);
     if (path[2].equals("node3")) {

@@ -23,7 +23,8 @@ import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
 
 /**
- * Storages that come and go with a file system of the nodes' own Ceph, which answers as 16 does.
+ * Storages are added and removed with a file system of the nodes' own Ceph, which answers like Ceph
+ * 16.
  */
 class CephStoragesTest {
   private static final NodeName NODE = new NodeName("node1");

@@ -48,7 +48,7 @@ import org.quorate.model.UserId;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.journal.Journal;
 
-/** Two nodes renew their authority over real TLS; a third was removed before, with its keys. */
+/** Two nodes renew their CA over real TLS; a third was removed earlier and still has its keys. */
 class CertificateAuthorityMethodsTest {
   private static final NodeName NODE1 = new NodeName("node1");
   private static final NodeName NODE2 = new NodeName("node2");
@@ -107,7 +107,7 @@ class CertificateAuthorityMethodsTest {
     nodes.forEach(TestNode::close);
   }
 
-  /** What each node's daemon does whenever a file changes. */
+  /** Does what each node's daemon does when a file changes. */
   private void takeUp() throws IOException {
     for (TestNode node : nodes) {
       new ClusterKeys(etcPve).ensure(node.name, LOOPBACK, Instant.now());

@@ -29,8 +29,8 @@ import org.quorate.model.NodeName;
 import org.quorate.testing.Seeds;
 
 /**
- * The methods that form a cluster under any parameters: on a node that is alone, and on one that
- * lets others in. Services, networks and Corosync are faked.
+ * Calls the cluster membership methods with arbitrary parameters, on a standalone node and on one
+ * that accepts joins. Services, networks and Corosync are faked.
  */
 class EveryClusterMethodTest {
   private static final NodeName SELF = new NodeName("first");

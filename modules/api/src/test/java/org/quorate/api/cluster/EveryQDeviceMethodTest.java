@@ -22,7 +22,10 @@ import org.quorate.model.NodeName;
 import org.quorate.model.process.Program;
 import org.quorate.testing.Seeds;
 
-/** The witness' methods under any parameters, with programs that do nothing outside the test. */
+/**
+ * Calls the QDevice methods with arbitrary parameters; the programs have no effect outside the
+ * test.
+ */
 class EveryQDeviceMethodTest {
   @TempDir Path dir;
 

@@ -6,14 +6,14 @@ import java.util.List;
 import org.quorate.host.system.Services;
 import org.quorate.model.Progress;
 
-/** A host's units and a task's log, remembered. Its power can be cut at any of them. */
+/** Records a host's units and a task's log. A power failure can be injected at any step. */
 final class FakeHost implements Services, Progress {
-  /** Nothing catches it, as nothing runs without power. */
+  /** Simulates a power failure, so nothing may catch it. */
   static final class PowerCut extends Error {
     private static final long serialVersionUID = 1;
   }
 
-  /** What a start of the cluster file system does. */
+  /** The effect of starting the cluster file system. */
   interface Mount {
     void mount() throws IOException;
   }
@@ -23,7 +23,7 @@ final class FakeHost implements Services, Progress {
   boolean corosyncStarts = true;
   Mount mount = () -> {};
 
-  /** How many more things happen before the power fails; negative for never. */
+  /** The number of steps before the power fails; negative for never. */
   int untilPowerCut = -1;
 
   private void happen(List<String> where, String what) {

@@ -8,7 +8,7 @@ import org.quorate.cluster.link.InterfaceAddress;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.NodeName;
 
-/** The newcomer's address is 10.0.1.2, and everybody answers but who is silent. */
+/** The joining node has the address 10.0.1.2; all hosts answer except those marked silent. */
 final class FakeNetwork implements HostNetwork {
   final Set<String> silent = new TreeSet<>();
 

@@ -59,10 +59,10 @@ class JoiningTest {
   private ClusterFiles own;
   private Path alone;
 
-  /** Whether the newcomer is to take the place of a dead node of its name. */
+  /** Whether the joining node replaces a dead node of the same name. */
   private boolean force;
 
-  /** Its keys take seconds to make, so that all tests have the same one. */
+  /** All tests share one member, because generating its keys takes seconds. */
   @BeforeAll
   static void aMember() throws IOException {
     cluster = files(clusterRoot);
@@ -108,7 +108,7 @@ class JoiningTest {
     Files.delete(own.etcPve());
   }
 
-  /** A node's /etc/pve is the cluster's once its Corosync is in it. */
+  /** A node gets the cluster's /etc/pve once its Corosync has joined. */
   private void mount() throws IOException {
     Files.deleteIfExists(own.etcPve());
     boolean in = Files.exists(own.localConf());
@@ -155,7 +155,7 @@ class JoiningTest {
     return links;
   }
 
-  /** What the newcomer's daemon has; a new one is a daemon that was started again. */
+  /** The state of the joining node's daemon; a new instance simulates a daemon restart. */
   private final class Newcomer {
     final Journal journal = Journal.in(own.database());
     final ClusterFormation formation;
@@ -311,7 +311,7 @@ class JoiningTest {
     assertNothingChanged();
   }
 
-  /** What a removed node has is an old copy of the cluster's files, its guests included. */
+  /** A removed node keeps a stale copy of the cluster's files, including its guests. */
   @Test
   void aNodeThatWasRemovedJoinsAnewWithoutItsOldFiles() throws Exception {
     guest(100);
@@ -351,7 +351,7 @@ class JoiningTest {
     Files.delete(guest);
   }
 
-  /** At each step of a join once: no node is left between both. */
+  /** Cuts the power at each step of a join: no node is left half joined. */
   @Test
   void afterAPowerCutAJoinIsEndedOrUndoneAndTheSameCommandDoesIt() throws Exception {
     int cuts = 0;
@@ -364,7 +364,7 @@ class JoiningTest {
     assertThat(cuts).isGreaterThan(12);
   }
 
-  /** Returns whether the join came so far. */
+  /** Returns whether the join reached that step. */
   private boolean joinsAfterAPowerCutAt(int step) throws Exception {
     guest(107);
     Path guestWhereItBelongs = own.etcPve().resolve("nodes/node2/qemu-server/107.conf");

@@ -27,7 +27,7 @@ import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.IntRange;
 import org.quorate.testing.property.Property;
 
-/** Who may open a console, and what a terminal's messages mean. */
+/** Tests console permissions and the messages of the terminal protocol. */
 class ConsolesTest {
   private static final String GUEST = "/nodes/alpha/qemu/100";
   private static final ConsoleTarget SCREEN = new ConsoleTarget.Screen(Path.of("/run/x"));
@@ -116,7 +116,7 @@ class ConsolesTest {
     assertThat(terminals()).isEqualTo(before);
   }
 
-  /** Terminals' own ends that this process has open. */
+  /** Counts the pseudo-terminal masters that this process has open. */
   private static long terminals() throws IOException {
     long count = 0;
     try (DirectoryStream<Path> open = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {

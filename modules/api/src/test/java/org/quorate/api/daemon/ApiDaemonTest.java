@@ -111,7 +111,7 @@ class ApiDaemonTest {
     }
   }
 
-  /** Whatever a method does: it hears only callers who may, and only what its schema allows. */
+  /** Every handler receives only authorized callers, and only parameters that its schema allows. */
   @Test
   void noMethodHearsWhatItsTableRefuses() throws IOException {
     List<Method> methods;

@@ -25,7 +25,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.config.StorageFile;
 
-/** Disks of a host whose programs answer what is written here; see {@code LoopDisksTest}. */
+/** Tests the disk methods with canned program output; see {@code LoopDisksTest}. */
 class DiskMethodsTest {
   private static final String LSBLK =
       """

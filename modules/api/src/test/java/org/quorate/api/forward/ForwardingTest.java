@@ -197,7 +197,7 @@ class ForwardingTest {
   void aNodeOfAnotherClusterIsNotAsked() {
     one.peers.put(new NodeName("foreign"), stranger.address());
     assertThat(client.get("/api2/json/nodes/foreign/who").status()).isEqualTo(596);
-    // Nor one of the right name that another authority vouches for.
+    // A node with the right name but a certificate from another CA is rejected too.
     HttpsNodes others = new HttpsNodes(one.tls, name -> java.util.Optional.of(stranger.address()));
     Request request = new Request(Verb.GET, "/nodes/two/who", Map.of(), Caller.LOCAL_ROOT);
     assertThatThrownBy(() -> others.ask(two.name, request))
@@ -234,7 +234,9 @@ class ForwardingTest {
     assertThat(client.get("/api2/json/nodes/no_such/who").status()).isEqualTo(400);
   }
 
-  /** Here it is one of another authority; the nodes know it by the files that they share. */
+  /**
+   * The custom certificate is from another CA; the nodes recognize it through their shared files.
+   */
   @Test
   void aCertificateOfTheAdministratorsOwnIsTakenUpAndTheNodesStillKnowEachOther() throws Exception {
     Path foreign = directory.resolve("foreign/nodes/two");
@@ -270,7 +272,7 @@ class ForwardingTest {
         socket.startHandshake();
         return socket.getSession().getPeerCertificates()[0];
       } catch (SSLException unknown) {
-        // Then it is the other's authority that vouches for it.
+        // The certificate is signed by the other cluster's CA.
       }
     }
     throw new IOException("no certificate that anyone knows");

@@ -12,7 +12,7 @@ import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** What people order the master to do, and what is refused before it is queued. */
+/** Tests the commands for the HA master, and which are refused before they are queued. */
 class CrmCommandMethodsTest extends HaStory {
   private static final String OWN = "/cluster/ha/quorate";
   private static final String STATUS = "/cluster/ha/status";

@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
 
-/** A node is in maintenance when nothing of HA runs there, and who stays is named beforehand. */
+/**
+ * A node is in maintenance once no HA service runs there; guests that stay are listed in advance.
+ */
 class EvacuationTest extends HaStory {
   private static final String ENABLE = "/cluster/ha/quorate/node-maintenance/node1";
 

@@ -7,7 +7,10 @@ import org.junit.jupiter.api.Test;
 import org.quorate.api.AnyCalls;
 import org.quorate.testing.Seeds;
 
-/** The HA methods under any parameters: an answer or a reason, and a refusal changes nothing. */
+/**
+ * The HA methods answer arbitrary parameters with a result or an error message, and a refusal
+ * changes nothing.
+ */
 class EveryHaMethodTest extends HaStory {
   @Test
   void noCallIsADefect() throws IOException {

@@ -33,7 +33,10 @@ import org.quorate.ha.locks.ClusterLocks;
 import org.quorate.ha.locks.LockStore;
 import org.quorate.model.NodeName;
 
-/** An operator on node1 and the power of node2, which has a BMC and two outlets as the fallback. */
+/**
+ * An operator on node1 controls the power of node2, which has a BMC and two outlets as the
+ * fallback.
+ */
 class FencingMethodsTest extends HaStory {
   private static final NodeName NODE2 = new NodeName("node2");
   private static final String ROOT = "/cluster/ha/quorate/fencing";

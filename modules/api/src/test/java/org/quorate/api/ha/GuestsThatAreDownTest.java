@@ -15,7 +15,7 @@ import org.quorate.api.Verb;
 import org.quorate.ha.forecast.ForecastText;
 import org.quorate.ha.manage.live.AdmissionControl;
 
-/** What the status, the explanation and the forecast say of an HA guest that does not run. */
+/** Tests how status, explanation and forecast report an HA guest that is not running. */
 class GuestsThatAreDownTest extends HaStory {
   private static final String OWN = "/cluster/ha/quorate";
   private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -18,7 +18,10 @@ import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.fencing.ledger.DeviceCheck;
 import org.quorate.ha.files.FenceCheckFiles;
 
-/** Fence devices over the API: the lines that people wrote stay, and no secret is told. */
+/**
+ * Tests fence devices through the API: hand-written lines are preserved, and no secret is
+ * disclosed.
+ */
 class HaFenceMethodsTest extends HaStory {
   private static final String DEVICES = "/cluster/ha/quorate/fence";
   private static final String BMC = DEVICES + "/bmc1";

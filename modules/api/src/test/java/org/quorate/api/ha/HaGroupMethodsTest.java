@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
 
-/** Groups as the guides use them, before and after the HA manager made rules of them. */
+/**
+ * Tests groups as the guides use them, before and after the HA manager has converted them to rules.
+ */
 class HaGroupMethodsTest extends HaStory {
   private static final String GROUPS = "/cluster/ha/groups";
 

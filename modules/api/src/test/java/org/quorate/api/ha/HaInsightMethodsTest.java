@@ -12,7 +12,7 @@ import org.quorate.api.Verb;
 import org.quorate.fencing.ledger.DeviceCheck;
 import org.quorate.ha.files.FenceCheckFiles;
 
-/** Why and forecast, asked over the API. */
+/** Tests 'why' and 'forecast' through the API. */
 class HaInsightMethodsTest extends HaStory {
   private static final String OWN = "/cluster/ha/quorate";
 

@@ -14,7 +14,7 @@ import org.quorate.api.Verb;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.ServiceId;
 
-/** What ha-manager's commands find behind them. */
+/** Tests the API methods behind the ha-manager commands. */
 class HaMethodsTest extends HaStory {
   @Test
   void aGuestIsAddedChangedAndRemoved() throws IOException {

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.Verb;
 
-/** Where nodes stand is said, shown and taken back, and a forecast knows it. */
+/** The sites of nodes are set, shown and removed, and the forecast uses them. */
 class HaSiteMethodsTest extends HaStory {
   private static final String SITES = "/cluster/ha/quorate/sites";
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.Verb;
 
-/** Who starts after whom is said, shown and taken back; circles are refused. */
+/** Start dependencies are set, shown and removed; cycles are refused. */
 class HaStartOrderMethodsTest extends HaStory {
   private static final String ORDER = "/cluster/ha/quorate/order";
 

@@ -55,7 +55,7 @@ abstract class HaStory {
   boolean quorate = true;
   int nodes = 2;
 
-  /** Why guests' disks cannot do without a node. */
+  /** The reason why the guests' disks depend on a node. */
   Optional<String> disksNeed = Optional.empty();
 
   final Set<String> offline = new HashSet<>();
@@ -129,7 +129,7 @@ abstract class HaStory {
             ChangeAttributor.NOBODY);
   }
 
-  /** Only a CD image of the host keeps a guest. */
+  /** Only a CD image on the host ties a guest to its node. */
   private static List<String> obstacles(ServiceId sid, String config, NodeName target) {
     return config.contains("ide2: local:iso/")
         ? List.of("ide2: the image is on a local storage: eject it first")

@@ -15,7 +15,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 
-/** An order that a replicated guest cannot follow is refused before it is queued. */
+/** A command that a replicated guest cannot follow is refused before it is queued. */
 class ReplicatedGuestOrdersTest extends HaStory {
   private static final String CONFIG = "nodes/node1/qemu-server/100.conf";
   private static final String DISK = "virtio0: local:100/vm-100-disk-0.qcow2\n";

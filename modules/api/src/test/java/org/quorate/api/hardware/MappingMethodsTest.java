@@ -23,7 +23,7 @@ import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.Tasks;
 
-/** Names for devices, directories and CPU types, on a node with a few devices. */
+/** Tests mappings of devices, directories and CPU types, on a node with a few devices. */
 class MappingMethodsTest {
   private static final Tasks NONE =
       (type, id, user, body) -> {

@@ -32,7 +32,10 @@ import org.quorate.testing.Patience;
 import org.quorate.testing.Seeds;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A file's changes and how it is taken back, over a daemon that knows three changes of a file. */
+/**
+ * Tests listing and reverting a file's changes, against a daemon that has three revisions of one
+ * file.
+ */
 class HistoryMethodsTest {
   private static final List<String> VERSIONS = List.of("", "one\n", "two\n");
 
@@ -64,7 +67,7 @@ class HistoryMethodsTest {
       try (SocketChannel peer = server.accept();
           var in = Channels.newReader(peer, StandardCharsets.UTF_8);
           var lines = new java.io.BufferedReader(in)) {
-        // As the real daemon, it keeps the connection: the client sends its next request on it.
+        // Keeps the connection open like the real daemon: the client sends its next request on it.
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
           ObjectNode request = Lines.parse(line.getBytes(StandardCharsets.UTF_8));
           peer.write(java.nio.ByteBuffer.wrap(Lines.bytes(answer(request))));

@@ -30,7 +30,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.operations.tasks.Tasks;
 
-/** A node's files and services, on a host that is a directory and a list of what was run. */
+/** Tests a node's files and services on a fake host: a directory and a list of the commands run. */
 class NodeSettingsTest {
   private static final String NODE = "/nodes/node1/";
 

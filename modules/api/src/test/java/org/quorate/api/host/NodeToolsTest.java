@@ -27,7 +27,7 @@ import org.quorate.host.system.Diagnostics;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.Tasks;
 
-/** What a node tells of itself, and how it is woken. */
+/** Tests what a node reports about itself, and Wake-on-LAN. */
 class NodeToolsTest {
   private static final Tasks NONE =
       (type, id, user, body) -> {

@@ -24,7 +24,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 
-/** Every figure comes with whose it is and when it was so. */
+/** Every metric carries the id of its object and a timestamp. */
 class ExportMethodsTest {
   private static final long NOW = 1_800_000_000L;
   private static final InstantSource CLOCK = () -> Instant.ofEpochSecond(NOW);

@@ -41,7 +41,7 @@ class GuestHistoryTest {
     history.close();
   }
 
-  /** The old node tells of any time that the guest used half a processor, and more. */
+  /** The old node reports half a CPU for any time, along with invalid values. */
   private static final NodeForwarder NODES =
       (node, request) -> {
         if (node.value().equals("dead")) {

@@ -30,7 +30,7 @@ import org.quorate.metrics.push.MetricServers;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.Tasks;
 
-/** InfluxDB and Graphite, played on loopback, are told this node's figures. */
+/** This node's metrics are sent to fake InfluxDB and Graphite servers on loopback. */
 class MetricMethodsTest {
   private static final InetAddress HERE = InetAddress.getLoopbackAddress();
   private static final String SERVERS = "/cluster/metrics/server/";

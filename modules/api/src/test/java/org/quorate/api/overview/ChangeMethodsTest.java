@@ -13,7 +13,10 @@ import org.quorate.api.Verb;
 import org.quorate.cluster.status.ChangeCounter;
 import org.quorate.clusterfs.client.ClusterEvent;
 
-/** Who waits for a change hears of it at once, also of one that came between two questions. */
+/**
+ * A waiting client is notified of a change immediately, even of one that happened between two
+ * requests.
+ */
 class ChangeMethodsTest {
   private static final ClusterEvent NEWS =
       new ClusterEvent.Changed("nodes/a/qemu-server/1.conf", 2);

@@ -37,7 +37,7 @@ import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.Tasks;
 
-/** Three nodes, one of them lost, and what each published. */
+/** Tests the overview of three nodes, one of them failed, from the status that each published. */
 class ClusterMethodsTest {
   @TempDir private Path etcPve;
   private final Map<String, String> published = new HashMap<>();
@@ -134,7 +134,7 @@ class ClusterMethodsTest {
     assertThat(row(rows, "qemu/101"))
         .extracting("name", "status", "template", "lock", "maxmem")
         .containsExactly("VM 101", "stopped", 1, "backup", 1024L << 20);
-    // What a lost node last published says nothing about now.
+    // The last status that a failed node published is stale.
     assertThat(row(rows, "qemu/102").get("status")).isEqualTo("unknown");
   }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Many who ask at once, and what each is told. */
+/** Tests concurrent reads and the result that each caller gets. */
 class CoalescedReadTest {
   @Test
   void whoAsksDuringALookIsToldWhatTheNextOneSees() {

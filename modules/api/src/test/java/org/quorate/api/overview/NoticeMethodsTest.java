@@ -13,7 +13,7 @@ import org.quorate.ha.files.HaFiles;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.tree.Tree;
 
-/** What an administrator is told of files that are not read as they may think. */
+/** Tests the notices about files that are not interpreted as an administrator may expect. */
 class NoticeMethodsTest {
   @TempDir private Path etcPve;
 

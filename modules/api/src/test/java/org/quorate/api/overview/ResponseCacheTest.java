@@ -27,7 +27,7 @@ import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 
-/** A long answer is made again when, and only when, the cluster file system counted a change. */
+/** A large response is rebuilt if and only if the cluster file system has counted a change. */
 final class ResponseCacheTest {
   private static final UserId ROOT = UserId.ROOT;
   private static final UserId ANNA = new UserId("anna", "pve");
@@ -109,7 +109,7 @@ final class ResponseCacheTest {
     named(100, "shop");
     named(101, "post");
     counted(1, 2, 1);
-    // Only the guest whose number grew was read again.
+    // Only the guest whose version increased was read again.
     assertThat(names(asked(ROOT))).isEqualTo(List.of("shop", "mail"));
   }
 

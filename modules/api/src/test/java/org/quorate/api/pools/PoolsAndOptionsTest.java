@@ -25,7 +25,7 @@ import org.quorate.cluster.options.OptionStore;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.Tasks;
 
-/** What an administrator keeps in user.cfg and datacenter.cfg beside users. */
+/** Tests the contents of user.cfg and datacenter.cfg other than users. */
 class PoolsAndOptionsTest {
   private static final Tasks NONE =
       (type, id, user, body) -> {

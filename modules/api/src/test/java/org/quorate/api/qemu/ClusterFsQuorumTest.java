@@ -14,7 +14,7 @@ import org.quorate.clusterfs.client.Durability;
 import org.quorate.guest.Quorum.State;
 import org.quorate.model.NodeName;
 
-/** When the files under /etc/pve tell who runs a guest. */
+/** Tests when the files under /etc/pve are authoritative for the owner of a guest. */
 class ClusterFsQuorumTest {
   private static final Durability OPEN = new Durability(true, true, 7, List.of(), "");
   private static final Durability FINDING = new Durability(true, true, 0, List.of(), "");

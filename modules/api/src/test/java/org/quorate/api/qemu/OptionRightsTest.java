@@ -27,7 +27,7 @@ import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.Tasks;
 
-/** Which options of VM 100 somebody may change who is not root@pam. */
+/** Tests which options of VM 100 a user other than root@pam may change. */
 class OptionRightsTest {
   private static final VmConfig PRESENT =
       VmConfig.parse(

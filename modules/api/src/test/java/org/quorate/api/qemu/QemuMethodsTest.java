@@ -40,7 +40,7 @@ import org.quorate.operations.tasks.Tasks;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Seeds;
 
-/** Guests over the API, none of them running; a task's body runs at once. */
+/** Tests stopped guests through the API; tasks run synchronously. */
 class QemuMethodsTest {
   private static final NodeName NODE = new NodeName("node1");
   private static final String GUESTS = "/nodes/node1/qemu";
@@ -218,7 +218,7 @@ class QemuMethodsTest {
     assertThat(log).anyMatch(line -> line.contains("under HA management"));
   }
 
-  /** Off, or empty, is what everybody has; anything else is refused with its reason. */
+  /** Off or empty is the default and is accepted; any other value is refused with a reason. */
   @Test
   void whatHasNoMeaningHereSaysWhy() {
     create(Map.of("live-restore", "0"));
@@ -262,7 +262,7 @@ class QemuMethodsTest {
     assertThat(map(GUESTS + "/100/config")).containsEntry("cores", 1L);
     call(Verb.DELETE, snapshots + "/first", Map.of());
     assertThat(log).last().isEqualTo("TASK OK");
-    // A stopped guest has no memory to keep.
+    // A stopped guest has no memory to save.
     call(Verb.POST, snapshots, Map.of("snapname", "second", "vmstate", "1"));
     assertThat(log).last().isEqualTo("TASK OK");
     assertThat(map(snapshots + "/second/config")).doesNotContainKey("vmstate");
@@ -540,7 +540,7 @@ class QemuMethodsTest {
             ApiException.class, error -> assertThat(error.errors()).containsKey("migration_type"));
   }
 
-  /** What another node asks that sends a guest. */
+  /** The request of a migration's source node. */
   private static final Map<String, String> ARRIVAL =
       Map.of(
           "id", "0123456789abcdef",

@@ -23,7 +23,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
-/** What a source makes of another node's answers, whatever they are. */
+/** Tests how a migration source handles arbitrary answers of the target node. */
 class RemoteTargetNodeTest {
   private static final NodeName NODE2 = new NodeName("node2");
   private static final Migration MIGRATION =

@@ -38,7 +38,7 @@ import tools.jackson.databind.json.JsonMapper;
 class ReleasedStateTest {
   private static final String API = "/api2/json";
 
-  /** These open nothing but the sample. */
+  /** These credentials are valid only for the sample. */
   private static final String PASSWORD = "sample-password";
 
   private static final String TOKEN = "35050a04-2e10-4774-b37d-c4a38561b401";

@@ -31,7 +31,7 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
-/** What a guest's node and the one that keeps its replica say to each other is understood. */
+/** A guest's node and its replication target understand each other's messages. */
 class RemoteReplicasTest {
   private static final VmId VM = new VmId(100);
   private static final NodeName NODE2 = new NodeName("node2");

@@ -40,7 +40,7 @@ import org.quorate.model.tree.Tree;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Seeds;
 
-/** Replication jobs over the API, and when they run; what copies the disks is played. */
+/** Tests replication jobs through the API, and their scheduling; the disk transfer is faked. */
 class ReplicationMethodsTest {
   private static final NodeName NODE = new NodeName("node1");
   private static final String JOBS = "/cluster/replication";

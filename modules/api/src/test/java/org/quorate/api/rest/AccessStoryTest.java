@@ -19,7 +19,7 @@ import org.quorate.api.Target;
 import org.quorate.api.Verb;
 import org.quorate.model.UserId;
 
-/** Users, tokens and what they may, as an administrator sets them up over REST. */
+/** An administrator sets up users, tokens and permissions over REST. */
 class AccessStoryTest {
   private static final String API = "/api2/json";
   private static final String ACCESS = API + "/access";
@@ -144,7 +144,7 @@ class AccessStoryTest {
     assertThat(token(id, "wrong").send("POST", START, "").status()).isEqualTo(401);
     assertThat(token("anna@pve", made.get("value")).get(API + "/access").status()).isEqualTo(401);
 
-    // With a token of its user's full privileges it would have them, too.
+    // A token with its user's full privileges would have them too.
     assertThat(ci.send("POST", ACCESS + "/users/anna@pve/token/more", "privsep=0").status())
         .isEqualTo(403);
     assertThat(

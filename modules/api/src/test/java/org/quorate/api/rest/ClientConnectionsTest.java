@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Idle connections of one address leave room for the others. */
+/** Idle connections from one address do not lock out other addresses. */
 class ClientConnectionsTest {
   @TempDir private Path directory;
 

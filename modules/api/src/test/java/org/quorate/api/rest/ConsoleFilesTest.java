@@ -19,7 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a browser gets from the real server; files of the same kinds stand for the console's. */
+/**
+ * Tests what a browser gets from the real server; files of the same types replace the console's.
+ */
 class ConsoleFilesTest {
   private static final Map<String, String> TYPES =
       Map.of(

@@ -34,7 +34,9 @@ import org.quorate.model.UserId;
 import org.quorate.testing.Patience;
 import org.quorate.testing.Suite;
 
-/** A browser opens the console of a guest, on the node that it asks and on another one. */
+/**
+ * A browser opens the console of a guest, on the node that it is connected to and on another one.
+ */
 class ConsoleWebSocketTest {
   private static final String GUEST = "/nodes/beta/qemu/100";
 
@@ -65,7 +67,7 @@ class ConsoleWebSocketTest {
           }
         }
       } catch (IOException gone) {
-        // The next one may come.
+        // Accept the next connection.
       }
     }
   }
@@ -210,7 +212,7 @@ class ConsoleWebSocketTest {
     WebSocket browser = open(alpha, console);
     browser.sendText("root@pam:" + console.ticket().reveal() + "\n1:101:31:", true).get();
     assertThat(next()).startsWith("OK");
-    awaitText("[#$] $"); // what is typed before is lost: agetty empties the line
+    awaitText("[#$] $"); // earlier input is lost: agetty flushes the line
     browser.sendText("0:15:stty size; tty\r", true).get();
     awaitText("31 101\\s+/dev/pts/.*[#$] $");
     browser.sendText("0:5:exit\r", true).get();

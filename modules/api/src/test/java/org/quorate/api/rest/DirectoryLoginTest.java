@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Logins of users whom OpenLDAP's server knows, on loopback. */
+/** Tests logins against an OpenLDAP server on loopback. */
 class DirectoryLoginTest {
   private static final Path SLAPD = Path.of("/usr/sbin/slapd");
   private static final String ACCESS = "/api2/json/access";
@@ -199,7 +199,8 @@ class DirectoryLoginTest {
         .contains("user:anna@corp:0:0:::anna@example.org:::", "user:bert@corp:0:")
         .contains("group:ops-corp:anna@corp:");
 
-    // Who is gone there goes here, with what was given to him; users of others stay.
+    // Users deleted in the directory are removed with their permissions; users of other realms
+    // stay.
     assertThat(send("PUT", "/acl", "path", "/vms", "roles", "PVEVMUser", "users", "bert@corp"))
         .isEqualTo(200);
     assertThat(send("POST", "/users/bert@corp/token/ci")).isEqualTo(200);
@@ -211,7 +212,7 @@ class DirectoryLoginTest {
         .content()
         .doesNotContain("bert@corp");
 
-    // A filter that matches nobody is a slip, and not the end of everybody.
+    // A filter that matches nobody is treated as a mistake and does not remove all users.
     assertThat(send("PUT", "/domains/corp", "filter", "uid=nobody")).isEqualTo(200);
     assertThat(sync("remove-vanished=entry")).contains("no users are removed");
     assertThat(Files.readString(file)).contains("anna@corp");
@@ -229,17 +230,17 @@ class DirectoryLoginTest {
     assertThat(send("PUT", "/domains/corp", "case-sensitive", "0")).isEqualTo(200);
     assertThat(login("Anna", "correct horse")).isEqualTo(200);
     assertThat(login("anna", "wrong horse")).isEqualTo(401);
-    // A directory says yes to a login without a password, as one of nobody.
+    // A directory accepts a bind without a password, as an anonymous bind.
     assertThat(login("anna", "")).isEqualTo(401);
     assertThat(Files.readString(directory.resolve("pve/domains.cfg"))).doesNotContain("searching");
 
-    // With STARTTLS the password travels encrypted too: this server takes no other.
+    // STARTTLS encrypts the password too: this server accepts only encrypted binds.
     assertThat(send("PUT", "/domains/corp", "mode", "ldap+starttls", "port", "" + plain))
         .isEqualTo(200);
     assertThat(login("anna", "correct horse")).as(node.failures.toString()).isEqualTo(200);
     assertThat(send("PUT", "/domains/corp", "mode", "ldap")).isEqualTo(200);
     assertThat(login("anna", "correct horse")).isEqualTo(401);
-    // Nobody vouches for the server's certificate.
+    // The server's certificate is not trusted.
     assertThat(send("PUT", "/domains/corp", "mode", "ldaps", "port", "" + encrypted, "verify", "1"))
         .isEqualTo(200);
     assertThat(login("anna", "correct horse")).isEqualTo(401);

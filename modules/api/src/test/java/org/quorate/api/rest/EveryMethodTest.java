@@ -83,7 +83,7 @@ import org.quorate.model.tree.Tree;
 import org.quorate.operations.journal.Journal;
 import org.quorate.testing.Seeds;
 
-/** Whatever a caller sends, he gets an answer or a reason, and a refusal changes nothing. */
+/** Any request gets a result or an error message, and a refusal changes nothing. */
 class EveryMethodTest {
   private static final int ROUNDS = 20;
 
@@ -172,7 +172,7 @@ class EveryMethodTest {
     }
   }
 
-  /** The search itself finds what it looks for. */
+  /** Verifies that the search detects defects. */
   @Test
   void defectsAreFound() {
     Path file = directory.resolve("state");

@@ -24,14 +24,16 @@ import org.jose4j.keys.EllipticCurves;
 import org.jose4j.lang.JoseException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A small OpenID provider on loopback: one client, and whoever is said to log in. */
+/**
+ * A small OpenID provider on loopback, with one client; it logs in the user that the test names.
+ */
 final class Issuer implements AutoCloseable {
   static final String CLIENT = "quorate";
   static final String SECRET = "the client's: 100% secret";
 
   final Map<String, Object> user = new HashMap<>();
 
-  /** What the next token says in spite of the truth. */
+  /** False claims for the next token. */
   final Map<String, Object> lies = new HashMap<>();
 
   private final HttpServer server;
@@ -68,7 +70,7 @@ final class Issuer implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  /** Somebody opens the address and logs in: the code, and the state to come back with. */
+  /** Simulates a user who opens the URL and logs in; returns the code and state of the redirect. */
   Map<String, String> login(String address) {
     asked = pairs(URI.create(address).getRawQuery());
     return Map.of("code", "the-code", "state", asked.get("state"));

@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.ApiException;
 
-/** Who guesses passwords keeps nobody else out. */
+/** Password guessing does not lock out other users. */
 class LoginThrottleTest {
   @Test
   void oneAddressHasSoManyPlacesAndGetsThemBack() throws InterruptedException {

@@ -126,7 +126,7 @@ final class MatrixCluster implements AutoCloseable {
         "quorate");
   }
 
-  /** The method without its work; a call gives only the parameters that its rule looks at. */
+  /** The method with an empty handler; a call passes only the parameters that its rule checks. */
   private static Method idle(Method method) {
     Parameters.Builder optional = Parameters.builder();
     for (Parameters.Declared one : method.parameters().declared()) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Logins of users for whom an OpenID provider vouches. */
+/** Tests logins through an OpenID provider. */
 class OpenIdLoginTest {
   private static final String ACCESS = "/api2/json/access";
   private static final String BACK = "https://node1.example.org:8006/";

@@ -12,7 +12,7 @@ import org.quorate.api.ApiException;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** Whatever arrives is understood or refused, never an accident. */
+/** Any input is parsed or refused, and never causes an unexpected exception. */
 class ParsersTest {
   @Property(tries = 300)
   void encodedFormsSurviveTheRoundTrip(@ForAll Map<String, String> given) {

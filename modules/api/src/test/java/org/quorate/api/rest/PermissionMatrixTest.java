@@ -50,7 +50,7 @@ class PermissionMatrixTest {
   private static MatrixCluster cluster;
   private static List<MatrixRow> rows;
 
-  /** One way to make a call; it tells {@link #ALLOWED}, {@link #DENIED} or what else happened. */
+  /** One way to make a call; it returns {@link #ALLOWED}, {@link #DENIED} or another outcome. */
   private interface Route {
     String outcome(MatrixRow row, Account account) throws Exception;
   }

@@ -13,7 +13,7 @@ import java.util.zip.GZIPInputStream;
 import javax.net.ssl.SSLContext;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Sends requests byte for byte, as clients do that are not careful, and shows the whole reply. */
+/** Sends raw requests, as sloppy clients do, and returns the complete reply. */
 public final class RawHttps {
   private final SSLContext tls;
   private final int port;
@@ -24,7 +24,7 @@ public final class RawHttps {
     this.port = port;
   }
 
-  /** A reply taken apart; header names in lower case. */
+  /** A parsed reply; header names are in lower case. */
   public record Reply(int status, String reason, Map<String, String> headers, String body) {
     public Map<?, ?> json() {
       return JsonMapper.shared().readValue(body, Map.class);

@@ -25,12 +25,12 @@ import org.quorate.api.Target;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 
-/** What clients were measured to send and to compare, against the real server. */
+/** Tests the real server with what clients were observed to send and to compare. */
 class RestServerTest {
   private static final String LOGIN = "/api2/json/access/ticket";
   private static final String UPID = "UPID:node1:000004D2:00000001:6560A1B2:qmstart:100:root@pam:";
 
-  /** Some pieces and a part of one. */
+  /** Several chunks and a partial one. */
   private static final String LONG = "0123456789".repeat(30_000);
 
   @TempDir private static Path directory;

@@ -25,13 +25,13 @@ import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Logins with something besides the password, as browsers and scripts make them. */
+/** Tests two-factor logins as browsers and scripts perform them. */
 class SecondFactorStoryTest {
   private static final String ACCESS = "/api2/json/access";
   private static final Totp APP = new Totp(Secret.of("GEZDGNBVGY3TQOJQ"), "SHA1", 6, 30);
   private static final String SHOWN = "otpauth://totp/anna?secret=" + APP.secret().reveal();
 
-  /** What fail2ban's filter for Proxmox VE has looked for since it was published. */
+  /** The pattern that fail2ban's filter for Proxmox VE has matched since it was published. */
   private static final Pattern FAIL2BAN =
       Pattern.compile("authentication failure; rhost=(\\S+) user=.* msg=.*");
 
@@ -67,7 +67,7 @@ class SecondFactorStoryTest {
     return out.toString();
   }
 
-  /** The code of so many steps from now; each counts once. */
+  /** The TOTP code that many time steps from now; each is valid once. */
   private static String code(int steps) {
     return APP.code(Instant.now().getEpochSecond() / APP.period() + steps);
   }
@@ -101,7 +101,7 @@ class SecondFactorStoryTest {
     RawHttps anna = node.client().with("Cookie", "PVEAuthCookie=" + whole.get("ticket"));
     assertThat(anna.get(ACCESS).status()).isEqualTo(200);
     assertThat(login(right, "tfa-challenge", ticket).status()).as("used").isEqualTo(401);
-    // A half ticket of one user is none of another's.
+    // A partial ticket of one user is not valid for another.
     String other = form("username", "root@pam", "password", right, "tfa-challenge", ticket);
     assertThat(node.client().send("POST", ACCESS + "/ticket", other).status()).isEqualTo(401);
     assertThat(node.failures).isNotEmpty().allMatch(line -> FAIL2BAN.matcher(line).matches());
@@ -199,7 +199,7 @@ class SecondFactorStoryTest {
     assertThat(root.get(ACCESS + "/tfa").data()).isEqualTo(List.of());
   }
 
-  /** However the file is built: what Proxmox VE's users have goes on counting. */
+  /** The factors of Proxmox VE's users stay valid, whatever the file's format. */
   @Test
   void factorsOfProxmoxVeCountUntilTheyAreChangedHere() throws IOException {
     Path file = Files.createDirectories(directory.resolve("pve/priv")).resolve("tfa.cfg");
@@ -223,8 +223,8 @@ class SecondFactorStoryTest {
   }
 
   /**
-   * Each parameter of a login with each other: without a proof of who it is nobody gets a ticket,
-   * and with a second factor nobody who has only the first.
+   * Tries all combinations of login parameters: no ticket is issued without authentication, or for
+   * the first factor alone if the user has a second.
    */
   @Test
   void noCombinationOfParametersIsAProof() {
@@ -254,7 +254,7 @@ class SecondFactorStoryTest {
       }
     }
     assertThat(tried).isEqualTo(720);
-    // With the password alone, and what is no second factor beside it.
+    // With the password alone, or with an invalid second factor.
     for (String challenge : List.of("", half, node.sessions.ticket(bert))) {
       for (String code : List.of("totp:000000", "recovery:0000", "000000", "u2f:{}")) {
         Map<String, String> given = new LinkedHashMap<>();

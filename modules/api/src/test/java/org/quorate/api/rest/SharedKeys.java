@@ -10,8 +10,8 @@ import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.model.NodeName;
 
 /**
- * Keys and certificates of clusters in tests. Making them takes a second of processor time, so all
- * clusters of this JVM that have none yet get the same.
+ * Keys and certificates for test clusters. Generating them takes a second of CPU time, so all
+ * clusters of this JVM that have none yet share one set.
  */
 final class SharedKeys {
   private static final String AUTHORITY = "pve-root-ca.pem";
@@ -19,7 +19,7 @@ final class SharedKeys {
 
   private SharedKeys() {}
 
-  /** Gives the cluster whatever of it is missing for that node. */
+  /** Adds the keys and certificates that the cluster lacks for that node. */
   static synchronized void into(Path etcPve, NodeName node) throws IOException {
     boolean fresh = !Files.exists(etcPve.resolve(AUTHORITY));
     if (!fresh && !isOurs(etcPve)) {

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.apache.commons.codec.digest.DigestUtils;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A security key made of software, with the browser that asks it (W3C, Web Authentication). */
+/** A software security key, and the browser that calls it (W3C, Web Authentication). */
 final class SoftKey {
   private static final int PRESENT = 1;
   private static final int WITH_CREDENTIAL = 0x40;
@@ -59,7 +59,7 @@ final class SoftKey {
     return out;
   }
 
-  /** The public key in COSE's words: type 2, algorithm -7, curve 1, x and y. */
+  /** The public key in COSE format: type 2, algorithm -7, curve 1, x and y. */
   private byte[] cose() {
     var point = ((ECPublicKey) pair.getPublic()).getW();
     return ByteBuffer.allocate(77)
@@ -70,7 +70,7 @@ final class SoftKey {
         .array();
   }
 
-  /** What a page gets when it asks for a new key. */
+  /** The response to a page that registers a new key. */
   String made(String challenge, String origin) {
     byte[] cose = cose();
     byte[] credential =
@@ -97,7 +97,7 @@ final class SoftKey {
             encoded(object.toByteArray())));
   }
 
-  /** What a page gets when it asks this key. */
+  /** The response to a page that authenticates with this key. */
   String answer(String challenge, String origin) throws GeneralSecurityException {
     byte[] client = client("webauthn.get", challenge, origin);
     byte[] data = data(PRESENT, new byte[0]);

@@ -36,7 +36,9 @@ import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.testing.Seeds;
 
-/** A user id names the same user after every trip as text, whatever characters it has. */
+/**
+ * A user id names the same user after every round trip through text, whatever characters it has.
+ */
 class UserIdJourneysTest {
   /** All printable ASCII punctuation that a new user's name may have, and text beyond ASCII. */
   private static final int[] ALPHABET =

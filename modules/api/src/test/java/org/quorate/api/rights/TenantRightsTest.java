@@ -197,7 +197,7 @@ class TenantRightsTest {
     call(ROOT, "PUT /access/acl path=/storage/local users=anna@pve,bert@pve roles=Upload");
     String upload = "POST /storage/local/upload content=iso filename=x/a?b.iso";
     denied(BERT, upload, "another guest uses");
-    // She is let through to the handler, which misses the file itself.
+    // The call reaches the handler, which then fails to find the file.
     assertThatThrownBy(() -> call(ANNA, upload))
         .isInstanceOfSatisfying(
             ApiException.class, e -> assertThat(e.errors()).containsKey("filename"));

@@ -25,7 +25,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
 import org.quorate.storage.node.Storages;
 
-/** Volumes that are copied, and descriptors of other products that are looked at. */
+/** Tests importing volumes and inspecting the descriptors of other products. */
 class ImportMethodsTest {
   private static final NodeName NODE = new NodeName("node1");
   private static final String CONTENT = "/nodes/node1/storage/local/content/";

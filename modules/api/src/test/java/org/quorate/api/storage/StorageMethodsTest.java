@@ -131,7 +131,7 @@ class StorageMethodsTest {
     assertThat(dir.resolve("data/template/iso/a.iso")).hasContent("abc");
     assertThat(rows(LOCAL + "/content?content=iso").toString())
         .contains("volid=local:iso/a.iso", "size=3", "format=iso");
-    // A boundary's beginning belongs to the content, however long it is.
+    // A prefix of the boundary is content, however long it is.
     String long_ = "x\r\n--X".repeat(200_000);
     assertThat(upload(form("b.iso", long_, "content", "iso")).status()).isEqualTo(200);
     assertThat(dir.resolve("data/template/iso/b.iso")).hasContent(long_);
@@ -218,7 +218,7 @@ class StorageMethodsTest {
     assertThat(Optional.ofNullable(client.get(LOCAL + "/status").data())).isPresent();
   }
 
-  /** All but those that would look for other hosts. */
+  /** All methods except those that would scan for other hosts. */
   @Test
   void noCallIsADefect() throws IOException {
     Path pve = dir.resolve("pve");

@@ -45,11 +45,11 @@ import org.quorate.operations.tasks.Tasks;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * One life of a node's API daemon, inside the test's process.
+ * One run of a node's API daemon, inside the test's process.
  *
- * <p>A killed daemon must run no {@code finally} block. So each of its threads stops for good at
- * its next checkpoint (a line of a task's log, a look at the clock, a call between nodes), and its
- * lock directory becomes unusable, which keeps its background work away from the guests.
+ * <p>A killed daemon must run no {@code finally} block. So each of its threads stops permanently at
+ * its next checkpoint (a line of a task's log, a clock read, a call between nodes), and its lock
+ * directory becomes unusable, which keeps its background work from touching the guests.
  */
 final class Daemon implements NodeForwarder, InstantSource {
   static final int CONNECT_FAILED = 595;

@@ -97,7 +97,7 @@ final class DiskOperations {
             .variant(c.guest().running ? "live" : "stopped")
             .writesTo(c.pool(c.guest().node))
             .mustSucceedIf(c.file().snapshots().isEmpty() && !c.file().isSet("protection"));
-    // What a concurrent write leaves in the old volume depends on its moment.
+    // What a concurrent write leaves in the old volume depends on its timing.
     return delete
         ? plan.under(Fault.CONCURRENT_WRITE).planned()
         : plan.effect(c.change(guest -> guest.unused.add(guest.disks.get(key)))).planned();

@@ -5,12 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * An ext4 on a loop device whose sparse file lies on a tmpfs of its own. While that tmpfs is full,
- * writes to unused blocks are accepted by the page cache and fail on write-back, as on a failing
- * disk or a full thin pool. Needs root.
+ * An ext4 on a loop device whose sparse file is stored on a dedicated tmpfs. While that tmpfs is
+ * full, writes to unused blocks are accepted by the page cache and fail on write-back, as on a
+ * failing disk or a full thin pool. Needs root.
  */
 final class FaultyFileSystem implements AutoCloseable {
-  /** One block group, so that all fixed metadata lies at the start. */
+  /** One block group, so that all fixed metadata is at the start. */
   private static final String SIZE = "128M";
 
   /** That metadata is allocated beforehand: only writes of data are to fail. */

@@ -31,7 +31,7 @@ final class Model {
   /** A volume on one node. */
   record Located(String node, Volume volume) {}
 
-  /** Data that only a failed node has: the guest went on from an older replica. */
+  /** Data that only a failed node has: the guest resumed from an older replica. */
   record Unreplicated(String node, Storage storage, Content content) {}
 
   /** One guest from its creation to its end; the next guest with the same id is another one. */

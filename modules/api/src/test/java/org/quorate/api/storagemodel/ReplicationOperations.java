@@ -42,7 +42,7 @@ final class ReplicationOperations {
             .anyMatch(job -> job.vmid() == c.vmid() && job.target().equals(target))) {
       return Optional.empty();
     }
-    // Half a day away: a job runs only when a command says so.
+    // Half a day ahead, so that a job runs only when a command triggers it.
     String schedule = "%02d:00".formatted(LocalTime.now().plusHours(12).getHour());
     Map<String, String> options =
         options("id", id, "type", "local", "target", target, "schedule", schedule);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.quorate.guest.qmp.QmpClient;
 
-/** Plays the operating system of a running guest, through its QEMU's monitor. */
+/** Simulates the operating system of a running guest, through its QEMU's monitor. */
 record RunningGuest(Path socket) {
   private static final Duration LIMIT = Host.LIMIT.dividedBy(10);
 

@@ -13,11 +13,11 @@ import org.quorate.api.ApiException;
 
 /** Runs commands on a fresh cluster, and checks the model after each. */
 final class Sequence {
-  /** How long the daemons may take to clean up after a fault; they look every 10 s. */
+  /** How long the daemons may take to clean up after a fault; they poll every 10 s. */
   private static final Duration AFTER_FAULT =
       Duration.ofSeconds(Long.getLong("quorate.model.patience", 90));
 
-  /** The same without a fault, when only the end of a migration is still under way. */
+  /** The same without a fault, when only the end of a migration is still in progress. */
   private static final Duration AFTER_SUCCESS = AFTER_FAULT.dividedBy(6);
 
   /** The transcript shows the time of steps that take longer. */
@@ -248,7 +248,7 @@ final class Sequence {
         }
       }
       if (lastTry) {
-        // The candidate that passed the most checks tells best what is wrong.
+        // The candidate that passed the most checks gives the best diagnosis.
         throw Collections.max(violations, Comparator.comparing(one -> one.invariant));
       }
       Thread.sleep(pauseMs);

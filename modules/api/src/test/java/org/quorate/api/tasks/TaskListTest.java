@@ -35,7 +35,7 @@ import org.quorate.operations.tasks.TaskScope;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** Tasks run, end, are stopped, and are told of after the daemon died. */
+/** Tasks run, finish, are stopped, and are still reported after the daemon has died. */
 class TaskListTest {
   private static final NodeName NODE = new NodeName("node1");
   private static final InstantSource CLOCK =
@@ -154,7 +154,7 @@ class TaskListTest {
         .containsExactly("OK", "unexpected status");
   }
 
-  /** As a browser or a client follows it: from the line after the last one that it has. */
+  /** Follows the log like a browser or a client: from the line after the last one received. */
   @Test
   void theLogIsReadWhileItGrows() throws Exception {
     Exchanger<String> turns = new Exchanger<>();

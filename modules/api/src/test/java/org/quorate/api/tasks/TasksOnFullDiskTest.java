@@ -22,7 +22,7 @@ import org.quorate.operations.tasks.TaskEnd;
 import org.quorate.operations.tasks.TaskList;
 import org.quorate.operations.tasks.TaskScope;
 
-/** The tasks that free space, or move guests away, have to run when no log can be written. */
+/** Tasks that free space or migrate guests must run even when no log can be written. */
 class TasksOnFullDiskTest {
   private static final NodeName NODE = new NodeName("node1");
   private static final long NOW = 0x6560A1B2L;

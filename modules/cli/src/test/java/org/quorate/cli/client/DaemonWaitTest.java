@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.local.LocalFrame;
 import org.quorate.model.local.LocalFrame.Kind;
 
-/** A command that meets no daemon. */
+/** Tests a command when no daemon is listening. */
 class DaemonWaitTest {
   private static final List<String> COMMAND = List.of("qm", "list");
 
@@ -35,7 +35,7 @@ class DaemonWaitTest {
         .run(COMMAND, new IOException(why));
   }
 
-  /** The daemon listens while the command looks whether it is still starting. */
+  /** The daemon starts listening while the command checks whether it is still starting. */
   @Test
   void oneThatStartsIsWaitedForWithAWord() throws Exception {
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.host.ProductVersion;
 
-/** What scripts cut out of {@code pveversion}. */
+/** Tests the parts of {@code pveversion} output that scripts parse. */
 class VersionTextTest {
   @Test
   void aScriptFindsTheVersionBetweenTheFirstTwoSlashes() {

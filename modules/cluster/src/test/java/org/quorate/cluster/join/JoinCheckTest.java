@@ -16,7 +16,7 @@ import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 
-/** What speaks against a join. */
+/** Tests the conditions that prevent a join. */
 class JoinCheckTest {
   private static final ClockOffset EXACT = new ClockOffset(0, 5);
   private static final JoinCheck.Cluster CLUSTER =

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Secret;
 
-/** The block of text that tells a node where to join, and the tokens in it. */
+/** Tests the join information text and the tokens in it. */
 class JoinInformationTest {
   private static final String FINGERPRINT = "AB" + ":AB".repeat(31);
   private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");

@@ -19,7 +19,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 
-/** Links of a cluster of two change; whatever happens, one that connects everybody is left. */
+/** The links of a two-node cluster change; one link that connects all nodes always remains. */
 class LinkChangeTest implements CorosyncConfiguration, Progress {
   private static final NodeName NODE1 = new NodeName("node1");
   private static final NodeName NODE2 = new NodeName("node2");
@@ -28,7 +28,7 @@ class LinkChangeTest implements CorosyncConfiguration, Progress {
       CorosyncConf.create(NewCluster.of("demo", NODE1, links("10.0.0.1")))
           .withNode(NODE2, 1, links("10.0.0.2"));
 
-  /** Links that everybody had at some moment. */
+  /** The sets of links that all nodes had at some point. */
   private final List<SortedMap<Integer, LinkAddress>> steps = new ArrayList<>();
 
   private boolean node2IsThere = true;

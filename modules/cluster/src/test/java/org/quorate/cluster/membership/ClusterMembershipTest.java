@@ -40,7 +40,9 @@ import org.quorate.model.tree.Tree;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Recovery;
 
-/** Making a cluster and letting nodes in, with the services and the file system's word faked. */
+/**
+ * Tests creating a cluster and admitting nodes, with fake services and a fake file system status.
+ */
 class ClusterMembershipTest {
   private static final NodeName NODE1 = new NodeName("node1");
   private static final NodeName NODE2 = new NodeName("node2");
@@ -52,7 +54,7 @@ class ClusterMembershipTest {
   private final List<ClusterNode> members =
       new ArrayList<>(List.of(new ClusterNode(NODE1, 1, true, true, "127.0.0.1")));
 
-  /** How often changes are still refused; negative when they were taken. */
+  /** How many more changes are refused; negative once they were accepted. */
   private int refusals;
 
   @BeforeEach
@@ -128,7 +130,7 @@ class ClusterMembershipTest {
     assertThat(host.services).containsExactly("restart corosync", "restart quorate-clusterfs");
   }
 
-  /** The groups hear of a new membership before everyone has counted its votes. */
+  /** The groups are notified of a new membership before all nodes have counted its votes. */
   @Test
   void aNewClusterIsReadyWhenItTakesChanges() throws Exception {
     refusals = 3;
@@ -158,7 +160,10 @@ class ClusterMembershipTest {
     assertThat(host.services).isEmpty();
   }
 
-  /** At each step once: the daemon that starts again ends it, or the node stands alone. */
+  /**
+   * Cuts the power at each step: the restarted daemon completes the creation, or the node stays
+   * standalone.
+   */
   @Test
   void afterAPowerCutAClusterIsMadeOrNotBegun() throws Exception {
     int cuts = 0;
@@ -168,7 +173,7 @@ class ClusterMembershipTest {
     assertThat(cuts).isGreaterThan(5);
   }
 
-  /** Returns whether the command came so far. */
+  /** Returns whether the command reached that step. */
   private boolean isMadeAfterAPowerCutAt(int step) throws Exception {
     files.removeLocal();
     Files.deleteIfExists(files.sharedConf());
@@ -298,7 +303,7 @@ class ClusterMembershipTest {
     assertThatThrownBy(() -> admission().remove(NODE1)).hasMessageContaining("still runs");
   }
 
-  /** At each step once: the same command removes the rest. */
+  /** Cuts the power at each step: repeating the command removes the rest. */
   @Test
   void afterAPowerCutTheSameCommandRemovesTheRestOfANode() throws Exception {
     createDemo();
@@ -357,7 +362,7 @@ class ClusterMembershipTest {
     assertThat(node2.resolveSibling("pve-ssl.pem")).doesNotExist();
   }
 
-  /** The witness breaks ties; a node that has no vote yet makes none. */
+  /** The witness breaks ties; a node that has no vote yet causes no tie. */
   @Test
   void theWitnessRestsWhileTheNumberOfNodesIsOdd() throws Exception {
     createDemo();

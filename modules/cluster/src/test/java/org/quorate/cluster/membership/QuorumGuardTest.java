@@ -37,7 +37,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.tree.Tree;
 
-/** No change of the votes takes quorum from the nodes that are online. */
+/** No vote change makes the online nodes lose quorum. */
 class QuorumGuardTest {
   @TempDir Path root;
   private ClusterFiles files;

@@ -22,7 +22,7 @@ import org.quorate.model.NodeName;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** An authority is renewed while every node goes on trusting every other. */
+/** The CA is renewed while every node continues to trust every other. */
 class CertificateAuthorityRenewalTest {
   private static final Path SOURCE =
       Path.of("src/main/java/org/quorate/cluster/pki/CertificateAuthorityRenewal.java");
@@ -79,7 +79,7 @@ class CertificateAuthorityRenewalTest {
     assertThat(decision.waitingFor()).containsExactly(NODE2);
   }
 
-  /** Files as all nodes share them, and nodes that take them up whenever they come to it. */
+  /** Shared files, and nodes that reload them at arbitrary times. */
   private static final class World {
     private Authorities files = new Authorities(OLD, Optional.empty(), Optional.empty());
     private int made;

@@ -26,7 +26,9 @@ import org.quorate.model.NodeName;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** A node alone makes everything; one that joins gets a certificate of the cluster's authority. */
+/**
+ * A standalone node generates all keys; a joining node gets a certificate from the cluster's CA.
+ */
 class ClusterKeysTest {
   private static final NodeName NODE = new NodeName("node1");
   private static final List<String> ADDRESSES = List.of("10.70.3.1", "fd00:0:0:0:0:0:0:1");
@@ -68,7 +70,7 @@ class ClusterKeysTest {
     assertThat(keys.isCaRenewalDue(Instant.now().plus(Duration.ofDays(2700)))).isFalse();
     assertThat(keys.isCaRenewalDue(Instant.now().plus(Duration.ofDays(2800)))).isTrue();
 
-    // A new address, or the end near: another certificate of the same authority.
+    // After an address change or near expiry, the same CA issues a new certificate.
     assertThat(keys.ensure(NODE, List.of("10.70.3.9"), Instant.now())).isNotEmpty();
     assertThat(keys.ensure(NODE, List.of("10.70.3.9"), Instant.now().plus(Duration.ofDays(725))))
         .isNotEmpty();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 
-/** An administrator looks at a node's certificates and brings one of his own. */
+/** An administrator views a node's certificates and uploads a custom one. */
 class NodeCertificatesTest {
   private static final NodeName NODE = new NodeName("node1");
 
@@ -26,7 +26,7 @@ class NodeCertificatesTest {
   private static ClusterKeys keys;
   private static NodeCertificates certificates;
 
-  /** Another authority's, as a company has one. */
+  /** A certificate from another CA, such as a company's. */
   private static String bought;
 
   private static String itsKey;

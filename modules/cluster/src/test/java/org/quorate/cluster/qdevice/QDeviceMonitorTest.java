@@ -19,7 +19,7 @@ import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
 import org.quorate.model.NodeName;
 
-/** The cluster log says when the witness stops voting, and when it votes again. */
+/** The cluster log reports when the witness stops voting, and when it votes again. */
 class QDeviceMonitorTest implements QDeviceMonitor.Cluster {
   private static final NodeName SELF = new NodeName("node1");
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.Tree;
 
-/** What is left of a node that was removed. */
+/** Tests the cleanup after a node's removal. */
 class NodeCleanupTest {
   private static final NodeName NODE3 = new NodeName("node3");
 

@@ -13,7 +13,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Only the rows that would differ are made anew. */
+/** Only the rows that would differ are rebuilt. */
 class GuestRowCacheTest {
   private static final Map<String, Object> RUNS = Map.of("status", "running");
   private static final Guest GUEST = guest();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
-/** A daemon that answers each line with what the test says; a watcher stays connected. */
+/** A fake daemon that answers each line as the test specifies; a watcher stays connected. */
 final class FakeClusterFs implements AutoCloseable {
   final List<String> requests = new CopyOnWriteArrayList<>();
   private final List<SocketChannel> peers = new CopyOnWriteArrayList<>();
@@ -31,7 +31,7 @@ final class FakeClusterFs implements AutoCloseable {
     accepting = Thread.ofVirtual().start(() -> accept(answers));
   }
 
-  /** How many connections it has taken. */
+  /** The number of accepted connections. */
   int connections() {
     return peers.size();
   }
@@ -59,7 +59,7 @@ final class FakeClusterFs implements AutoCloseable {
     }
   }
 
-  /** Gone as a process is: the kernel hears of a socket's end only when no thread waits on it. */
+  /** Simulates a process exit: the kernel closes a socket only when no thread is blocked on it. */
   @Override
   public void close() {
     try {

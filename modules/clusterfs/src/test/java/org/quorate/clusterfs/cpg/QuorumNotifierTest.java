@@ -9,14 +9,14 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** A loss of quorum that is over in a moment stops nobody; a real one is told at once. */
+/** A transient loss of quorum stops nothing; a real one is reported immediately. */
 class QuorumNotifierTest {
   private static final Duration FOREVER = Duration.ofDays(1);
   private static final Duration AT_ONCE = Duration.ofMillis(1);
 
   private final List<String> told = new CopyOnWriteArrayList<>();
 
-  /** Of two nodes that are together. */
+  /** For two connected nodes. */
   private QuorumNotifier news(boolean device, Duration moment) {
     QuorumNotifier news =
         new QuorumNotifier((quorate, members) -> told.add(quorate + " " + members.size()), moment);
@@ -48,7 +48,7 @@ class QuorumNotifierTest {
     }
   }
 
-  /** Told when it began, not when it was last heard of. */
+  /** A repeated notification does not restart the loss: its start is what counts. */
   @Test
   void aLossThatIsHeardOfAgainBeginsOnce() {
     try (QuorumNotifier news = news(false, FOREVER)) {
@@ -78,7 +78,7 @@ class QuorumNotifierTest {
     }
   }
 
-  /** Its vote may be the other side's now. */
+  /** The other partition may have its vote now. */
   @Test
   void theVoteOfAQuorumDeviceIsMissedAtOnce() {
     try (QuorumNotifier news = news(true, FOREVER)) {

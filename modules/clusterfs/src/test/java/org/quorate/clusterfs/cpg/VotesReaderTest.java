@@ -35,7 +35,7 @@ class VotesReaderTest {
         "");
   }
 
-  /** Corosync adds the device's vote to what it says about a node that has it, and only there. */
+  /** Corosync adds the device's vote only to its report about a node that has that vote. */
   @Test
   void theDevicesVoteIsThisNodesWhateverTheOthersHave() {
     TreeMap<Integer, VoteInfo> members =
@@ -67,7 +67,7 @@ class VotesReaderTest {
     assertThat(votes.isMajority(Set.of(2))).isFalse();
   }
 
-  /** A third node may have gone on alone with a device of two votes. */
+  /** A third node may have continued alone with a device that has two votes. */
   @Test
   void twoOfThreeNodesThatStartAreNoMajorityBesideADeviceOfTwoVotes() {
     assertThat(count(3, 2, 2, 3, 2, 2, 3).isMajority(Set.of(2, 3))).isFalse();

@@ -61,7 +61,10 @@ class CorosyncConfFileTest {
         new CorosyncProgram(
             List.of("true"),
             List.of("touch", ran.toString()),
-            () -> Files.exists(ran) ? 4 : 3); // since another node had all of them read their files
+            () ->
+                Files.exists(ran)
+                    ? 4
+                    : 3); // because another node made all nodes reload their files
     try (CorosyncConfFile file = new CorosyncConfFile(conf, running, reloads::incrementAndGet)) {
       file.follow(version(4, false));
       await().until(() -> Files.exists(ran));

@@ -29,7 +29,10 @@ import org.quorate.clusterfs.machine.ClusterFs;
 import org.quorate.model.NodeName;
 import org.quorate.testing.SharedData;
 
-/** Real SQLite files: what is a database opens, what is not is refused with why and what to do. */
+/**
+ * With real SQLite files: a valid database opens, and anything else is refused with a reason and a
+ * remedy.
+ */
 class DamagedDatabaseTest {
   private static final String SCHEMA =
       "CREATE TABLE tree (inode INTEGER PRIMARY KEY NOT NULL,"

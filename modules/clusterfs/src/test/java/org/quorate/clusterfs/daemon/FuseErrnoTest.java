@@ -29,8 +29,8 @@ import org.quorate.clusterfs.wire.TreeMessage;
 import org.quorate.testing.Suite;
 
 /**
- * The behaviour of a mounted pmxcfs, fact by fact, by system calls on a real mount; source: the
- * measured list of real pmxcfs nodes, sections Behaviour and Virtual files.
+ * Checks each behaviour of a mounted pmxcfs with system calls on a real mount. Source: the list
+ * measured on real pmxcfs nodes, sections Behaviour and Virtual files.
  */
 @Tag(Suite.CLUSTERFS)
 class FuseErrnoTest {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** When the heap is made small again. */
+/** Tests when the heap is shrunk. */
 class HeapTrimmerTest {
   private static final long MIB = 1 << 20;
   private long heap = 24 * MIB;

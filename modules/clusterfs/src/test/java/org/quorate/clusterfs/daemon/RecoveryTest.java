@@ -18,7 +18,7 @@ import org.quorate.clusterfs.RowChange;
 class RecoveryTest {
   private static final Duration SHORT = Duration.ofMillis(1);
 
-  /** Goes on at the third attempt. */
+  /** Succeeds at the third attempt. */
   private static final class ThirdTime implements Recovery.Work {
     private final List<String> told = new CopyOnWriteArrayList<>();
     private final AtomicInteger attempts = new AtomicInteger();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.wire.TreeMessage;
 import org.quorate.testing.Suite;
 
-/** What readers see of a file whose name goes to another, or is gone. */
+/** Tests what readers see of a file that is replaced or removed. */
 @Tag(Suite.CLUSTERFS)
 class ReplacedFilesTest {
   @TempDir Path dir;
@@ -40,7 +40,7 @@ class ReplacedFilesTest {
     node.close();
   }
 
-  /** Whoever reads absence as a fact would take a guest for removed, a status for empty. */
+  /** A reader that sees the file missing would consider a guest removed, or a status empty. */
   @Test
   void aFileThatIsReplacedAllTheTimeIsNeverAbsent() throws Exception {
     Path file = Files.writeString(pve.resolve("status"), "0");

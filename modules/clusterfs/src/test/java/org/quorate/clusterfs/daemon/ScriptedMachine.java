@@ -18,7 +18,7 @@ import org.quorate.clusterfs.Machine;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.View;
 
-/** A machine that answers as the test says and counts its steps in the view's version. */
+/** A state machine with scripted answers that counts its steps in the view's version. */
 public final class ScriptedMachine implements Machine {
   public final List<Input> inputs = new CopyOnWriteArrayList<>();
   private final Function<Input, List<Command>> script;

@@ -2,18 +2,18 @@ package org.quorate.clusterfs.epoch;
 
 import java.util.List;
 
-/** What members say of epochs, in plain text. */
+/** Formats epoch messages as plain text. */
 public final class EpochWords {
   private EpochWords() {}
 
-  /** A member's past. */
+  /** A member's epoch history. */
   public static String past(byte[] payload) {
     EpochState past = EpochState.parse(payload).orElseThrow();
     List<Long> epochs = past.record().eras().stream().map(Era::number).toList();
     return "PAST epochs " + epochs + ", has promised " + past.record().promised();
   }
 
-  /** The leader's word that an epoch begins. */
+  /** The leader's message that opens an epoch. */
   public static String opening(byte[] payload) {
     Opening opening = Opening.parse(payload).orElseThrow();
     return "OPEN epoch " + opening.number();

@@ -25,8 +25,8 @@ import org.quorate.clusterfs.wire.Index.IndexEntry;
 import org.quorate.clusterfs.wire.RoundId;
 
 /**
- * Node 1 of three (or of two and a quorum device), the leader of its rounds, and words for what
- * happens to it.
+ * Test fixture: node 1 of three (or of two and a quorum device), which leads its rounds, with
+ * helpers for its events.
  */
 class EpochsStage {
   static final Member SELF = new Member(1, 10);
@@ -45,10 +45,10 @@ class EpochsStage {
   /** The id of the last round. */
   RoundId last = RoundId.NONE;
 
-  /** What is to be sent again since the last OPEN. */
+  /** The requests to resend since the last OPEN. */
   List<SentRequest> again = List.of();
 
-  /** A round of these members, all of which have this node's tree and past. */
+  /** Runs a round of these members, all of which have this node's tree and epoch history. */
   RoundId round(Member... members) {
     return round(epochs.record(), true, members);
   }
@@ -72,7 +72,7 @@ class EpochsStage {
   }
 
   /**
-   * A round whose leader went on without this node, from the tree before its last change.
+   * Runs a round whose leader continued without this node, from the tree before its last change.
    *
    * @param number of its epochs since this node's last one
    */
@@ -86,7 +86,7 @@ class EpochsStage {
     round(others, true, SELF, TWO, THREE);
   }
 
-  /** As Corosync counts now, in answer to the last question. */
+  /** Answers the last query with Corosync's current vote count. */
   void count(Votes votes) {
     long asked =
         commands.stream()

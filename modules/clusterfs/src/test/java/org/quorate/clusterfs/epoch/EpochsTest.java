@@ -27,13 +27,13 @@ import org.quorate.clusterfs.sync.SentRequest;
 import org.quorate.clusterfs.wire.EpochMessage;
 import org.quorate.clusterfs.wire.RoundId;
 
-/** When an epoch opens, and what becomes of a request in it. */
+/** Tests when an epoch opens, and what happens to a request in it. */
 class EpochsTest extends EpochsStage {
   private static final Outcome NO_SUCH_FILE = new Outcome.Failed(Errno.ENOENT);
 
   private static final SentRequest SENT = new SentRequest(5, 1, new byte[0]);
 
-  /** How a request of three members comes into each state; its id is 5. */
+  /** The steps that bring request 5 into each state, with three members. */
   private static final Map<String, Consumer<EpochsStage>> BEFORE =
       Map.of(
           "sent", EpochsTest::together,
@@ -261,7 +261,7 @@ class EpochsTest extends EpochsStage {
     assertThat(epochs.durability(true).because()).contains("on nodes [1] only", "start it");
   }
 
-  /** Of six votes, one of them a device's, an operator expects five. */
+  /** There are six votes, one of them a device's; an operator sets the expected votes to five. */
   @Test
   void loweredExpectedVotesCountOnlyWhenCountedAfterTheRoundBegan() {
     Votes lowered = new Votes(5, 3, 0, 6, new TreeMap<>(Map.of(1, 1, 2, 1, 3, 1)));
@@ -322,7 +322,10 @@ class EpochsTest extends EpochsStage {
     assertThat(announced()).last().isEqualTo(EpochMessage.Kind.OPEN);
   }
 
-  /** A forced witness has two votes beside three nodes. Node 2 may hear late of the lost quorum. */
+  /**
+   * A forced witness has two votes in addition to three nodes. Node 2 may learn of the quorum loss
+   * late.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void twoOfThreeNodesWaitForTheOneThatMayHaveGoneOnWithTheDevice(boolean twoHearsLate) {
@@ -345,11 +348,11 @@ class EpochsTest extends EpochsStage {
     twoNodesAndDevice();
     assertThat(epochs.record().eras().getLast().majorityOf()).isEqualTo(3);
     epochs.quorum(false, true, NOW);
-    quorum(new Votes(1, 1, 0, 2, withDevice(SELF).nodes())); // the device was taken out
+    quorum(new Votes(1, 1, 0, 2, withDevice(SELF).nodes())); // the device was removed
     round(SELF);
     open();
     assertThat(epochs.record().eras().getLast().strong()).isFalse();
-    quorum(withDevice(SELF)); // and put back
+    quorum(withDevice(SELF)); // and added again
     round(SELF);
     open();
     assertThat(epochs.record().eras().getLast().strong()).as("after a restart").isFalse();

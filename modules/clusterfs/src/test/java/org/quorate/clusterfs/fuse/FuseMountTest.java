@@ -134,7 +134,7 @@ class FuseMountTest {
     }
   }
 
-  /** What a service sees that has something mounted over a directory, to hide what is in it. */
+  /** The view of a service that hides a directory's content by mounting over it. */
   @Test
   void whatIsMountedBelowStaysWhateverChangesAround() throws Exception {
     Path secrets = Files.createDirectories(pve.resolve("priv"));
@@ -164,7 +164,7 @@ class FuseMountTest {
     assertThat(Files.readString(secrets.resolve("key"))).isEqualTo("secret");
   }
 
-  /** The kernel keeps names of directories: what is made anew must be asked for all the same. */
+  /** The kernel caches directory entries, but must still look up a recreated directory. */
   @Test
   void aDirectoryThatAnotherNodeRemovesIsGoneAtOnceAndCanBeMadeAnew() throws Exception {
     Path lock = pve.resolve("lock");

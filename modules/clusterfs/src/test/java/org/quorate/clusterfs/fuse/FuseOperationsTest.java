@@ -31,7 +31,7 @@ class FuseOperationsTest {
   private final MemoryTree tree = new MemoryTree();
   private final FuseOperations operations = answersOf(tree);
 
-  /** Without a mount: nothing is given out to be kept. */
+  /** Runs without a mount, so nothing may be cached. */
   private static FuseOperations answersOf(MemoryTree tree) {
     Nodes nodes = new Nodes();
     return new FuseOperations(
@@ -122,7 +122,7 @@ class FuseOperationsTest {
     assertThat(ask(OPEN, a, new byte[8]).getInt(4)).isEqualTo(-Errno.ESTALE.number());
   }
 
-  /** Between the kernel's LOOKUP and its CREATE another node made the file. */
+  /** Another node created the file between the kernel's LOOKUP and its CREATE. */
   @Test
   void aFileThatWasMadeMeanwhileIsTruncatedWhenThatIsWanted() throws FsException {
     tree.create("a");

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What lies in the directory that is about to be mounted over. */
+/** Tests the handling of existing files in the mount point. */
 class MountPointTest {
   @TempDir Path dir;
 

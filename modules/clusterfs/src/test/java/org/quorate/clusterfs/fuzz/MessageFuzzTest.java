@@ -12,12 +12,12 @@ import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.sync.Mode;
 
 /**
- * Whatever a member sends, in whatever mode: this node reads it, ignores it or leaves the group to
- * synchronise again. It never fails otherwise, and takes changes again afterwards.
+ * Whatever a member sends, in any mode, this node parses it, ignores it or leaves the group to
+ * resynchronize. It never fails otherwise, and accepts changes again afterwards.
  *
- * <p>An input is a byte of modes (2 bits a group, bit 4 a peer that speaks of epochs), then
- * messages: a byte of flags (bit 0 the status group, bit 3 the acknowledgements', bit 1 sent by
- * this node, bit 2 left as it is instead of fitted to the round), a 16-bit length, bytes.
+ * <p>An input is a byte of modes (2 bits a group, bit 4 a peer that supports epochs), then
+ * messages: a byte of flags (bit 0 the status group, bit 3 the acknowledgement group, bit 1 sent by
+ * this node, bit 2 unmodified instead of fitted to the round), a 16-bit length, bytes.
  */
 class MessageFuzzTest {
   private static final int MESSAGES_MAX = 16;
@@ -46,7 +46,7 @@ class MessageFuzzTest {
     assertThat(scene.answersLater()).isTrue();
   }
 
-  /** The search is worth something only if the messages meet the modes. */
+  /** Fuzzing is useful only if the messages arrive in the intended modes. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void theScenesAreInTheModesTheyAreToBeIn(boolean pure) {

@@ -27,7 +27,7 @@ import org.quorate.clusterfs.wire.Message;
 import org.quorate.clusterfs.wire.RoundId;
 import org.quorate.model.NodeName;
 
-/** One node of a two-node cluster, brought into a mode, to which a peer may say anything. */
+/** One node of a two-node cluster in a chosen mode, to which a peer may send anything. */
 final class Scene {
   static final Member SELF = new Member(1, 10);
   static final Member PEER = new Member(2, 20);
@@ -44,8 +44,10 @@ final class Scene {
   private final boolean pure;
 
   /**
-   * @param pure whether the peer speaks of epochs too: it says what this node says, as one does
-   *     that has the same data
+   * Creates the node.
+   *
+   * @param pure whether the peer supports epochs too; it then echoes this node's messages, like a
+   *     peer with the same data
    */
   Scene(boolean pure) {
     this.pure = pure;
@@ -155,7 +157,7 @@ final class Scene {
     return out;
   }
 
-  /** Delivers what this node sends, stores what it stores, until nothing more comes of it. */
+  /** Delivers this node's messages and completes its writes until it is idle. */
   private List<Sent> run(List<Command> commands) {
     List<Sent> all = new ArrayList<>();
     Deque<Sent> open = new ArrayDeque<>(sent(commands));
@@ -185,7 +187,7 @@ final class Scene {
     run(give(new Input.Delivered(group, sender, message)));
   }
 
-  /** The bytes with this group's version and round in their places, so that more is read. */
+  /** Patches this group's version and round into the bytes, so that parsing gets further. */
   byte[] fitted(Group group, byte[] bytes) {
     if (bytes.length < Header.BYTES) {
       return bytes;
@@ -202,7 +204,7 @@ final class Scene {
     return log ? Arrays.copyOf(out, LOG_STATE_BYTES) : out;
   }
 
-  /** Later, alone in the groups and with all votes, the node is asked again: it must answer. */
+  /** Checks that the node still answers later, alone in the groups and with all votes. */
   boolean answersLater() {
     give(new Input.QuorumChanged(true, Set.of(1)));
     give(new Input.VotesTold(Votes.oneEach(1, Set.of(1)), 0));

@@ -1,6 +1,6 @@
 /**
- * Outside data searched for what breaks a node: messages, databases. A normal build plays the
- * committed inputs, {@code JAZZER_FUZZ=1} looks for new ones (CONTRIBUTING.md).
+ * Fuzz tests of a node's external input: messages and databases. A normal build replays the
+ * committed inputs; {@code JAZZER_FUZZ=1} searches for new ones (CONTRIBUTING.md).
  */
 @NullMarked
 package org.quorate.clusterfs.fuzz;

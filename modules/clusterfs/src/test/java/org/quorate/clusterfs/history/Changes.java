@@ -14,7 +14,7 @@ import org.quorate.clusterfs.tree.TreeLoader;
 import org.quorate.clusterfs.tree.TreeRules;
 import org.quorate.clusterfs.tree.VmList;
 
-/** A tree whose changes are told as the machine tells them. */
+/** A tree that reports its changes as the state machine does. */
 public final class Changes {
   private Tree tree =
       TreeLoader.load(
@@ -86,7 +86,7 @@ public final class Changes {
     return take(rules().rename(from, to));
   }
 
-  /** As most programs of this product write: beside the file, then renamed. */
+  /** Writes a temporary file and renames it, as most programs of this product do. */
   public List<FileChange> replace(String path, String text) {
     String temporary = path + ".tmp.4711";
     List<FileChange> out = new ArrayList<>(create(temporary));
@@ -95,7 +95,9 @@ public final class Changes {
     return out;
   }
 
-  /** The path as it is now, as if the node had missed it and a sync brought it. */
+  /**
+   * The current state of the path, as if the node had missed the change and received it in a sync.
+   */
   public FileChange synced(String path, Entry before) {
     Entry after = tree.find(path);
     return new FileChange(

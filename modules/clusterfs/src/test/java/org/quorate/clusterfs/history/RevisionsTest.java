@@ -11,7 +11,7 @@ import org.quorate.clusterfs.FileState;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.tree.Entry;
 
-/** How people count changes. */
+/** Tests how users refer to revisions. */
 class RevisionsTest {
   private static final Caller VIM = new Caller("root", "vim");
   private static final Caller SED = new Caller("root", "sed");

@@ -23,7 +23,7 @@ import org.quorate.clusterfs.View;
 import org.quorate.clusterfs.daemon.ScriptedMachine;
 import org.quorate.clusterfs.socket.NodeRequests;
 
-/** What is answered to whom, without libqb. */
+/** Tests the response to each request and caller, without libqb. */
 class IpcRequestsTest {
   private final TreeMap<String, String> files =
       new TreeMap<>(

@@ -11,8 +11,8 @@ import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.wire.StatusUpdate;
 
 /**
- * What nodes may say of themselves, and what becomes of it (docs/internals/pmxcfs-protocol.md,
- * section 10).
+ * Tests the status that nodes may publish, and how it is handled
+ * (docs/internals/pmxcfs-protocol.md, section 10).
  */
 class StatusTableTest {
   private static final Now NOW = new Now(1_800_000_000, 1000);

@@ -14,10 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.testing.Suite;
 
 /**
- * How many of four and more nodes may be lost at once: {@code /etc/pve} can be written after them,
- * and not after one more. All have a real Corosync. A daemon have those that survive; with a
- * witness all, for its vote counts only for nodes that Corosync and the daemons see alike. Two
- * nodes with a witness are in {@link QuorumDeviceTest}, three nodes in {@link ThreeNodesTest}.
+ * Tests how many simultaneous node failures clusters of four and more nodes tolerate: {@code
+ * /etc/pve} is writable after that many, and not after one more. All nodes run a real Corosync.
+ * Only the survivors run a daemon; with a witness all do, because its vote counts only for nodes on
+ * which Corosync and the daemons agree. Two nodes with a witness are in {@link QuorumDeviceTest},
+ * three nodes in {@link ThreeNodesTest}.
  */
 @Tag(Suite.CLUSTERFS)
 class FailuresSurvivedTest {
@@ -55,7 +56,7 @@ class FailuresSurvivedTest {
     }
   }
 
-  /** Until so many votes are there, and a change is acknowledged after that. */
+  /** Waits until that many votes are present and a subsequent change is acknowledged. */
   private static void await(RealCluster cluster, int votes) {
     Pattern counted = Pattern.compile("Total votes: +" + votes + "\\s");
     patiently()

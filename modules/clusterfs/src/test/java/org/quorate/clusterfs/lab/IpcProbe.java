@@ -23,11 +23,11 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A program that asks the service {@code pve2} by libqb's own client. It needs nothing but the JDK,
- * so that any user can run it. Arguments: the largest message in bytes, then requests as {@code
- * id:hex+zeros}, with {@code @size} when the header is to lie. Prints {@code connected} or {@code
- * refused ERRNO}, and for each request its answer's {@code id error hex}, or {@code failed ERRNO};
- * last {@code done}.
+ * A program that queries the service {@code pve2} through libqb's own client. It needs only the
+ * JDK, so that any user can run it. Arguments: the largest message in bytes, then requests as
+ * {@code id:hex+zeros}, with {@code @size} for a false size in the header. Prints {@code connected}
+ * or {@code refused ERRNO}, and for each request its answer's {@code id error hex}, or {@code
+ * failed ERRNO}; last {@code done}.
  */
 public final class IpcProbe {
   private static final Linker LINKER = Linker.nativeLinker();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.testing.Suite;
 
-/** Foreign programs ask a real daemon by libqb's own client. */
+/** Third-party programs query a real daemon through libqb's own client. */
 @Tag(Suite.CLUSTERFS)
 class IpcServiceTest {
   private static final int USUAL_MESSAGE_MAX = 2 << 20;
@@ -52,7 +52,7 @@ class IpcServiceTest {
     return new ClusterFsClient(dir.resolve(name).resolve("s"), Duration.ofSeconds(5));
   }
 
-  /** Another node for the same machine: its files lie in a directory of their own. */
+  /** Starts another node on the same machine, with its files in a separate directory. */
   private Process start(String name) throws IOException {
     Path own = Files.createDirectories(dir.resolve(name).resolve("pve")).getParent();
     Process daemon =
@@ -74,7 +74,7 @@ class IpcServiceTest {
     return daemon;
   }
 
-  /** What the probe prints when this user asks, line by line. */
+  /** The output lines of the probe when this user runs it. */
   private List<String> asked(String user, int messageMax, String... requests) throws Exception {
     String end =
         space.run(

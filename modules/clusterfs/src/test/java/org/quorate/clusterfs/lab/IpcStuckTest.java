@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.testing.Suite;
 
-/** While the cluster confirms nothing, who only asks is answered. */
+/** Read-only requests are answered while the cluster confirms nothing. */
 @Tag(Suite.CLUSTERFS)
 class IpcStuckTest {
   @TempDir Path dir;

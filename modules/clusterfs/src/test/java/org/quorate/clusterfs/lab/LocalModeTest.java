@@ -21,7 +21,7 @@ import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.testing.Patience;
 import org.quorate.testing.Suite;
 
-/** A member whose cluster is gone is repaired without it, and is a member again afterwards. */
+/** A member that has lost its cluster is repaired in local mode, and rejoins afterwards. */
 @Tag(Suite.CLUSTERFS)
 class LocalModeTest {
   @TempDir Path dir;

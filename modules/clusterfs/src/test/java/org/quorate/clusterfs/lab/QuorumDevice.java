@@ -12,8 +12,8 @@ import java.util.Map;
 /** A cluster's quorum device: corosync-qnetd on the witness, corosync-qdevice on the nodes. */
 final class QuorumDevice {
   /**
-   * Not in real time: until the device has voted Corosync turns its ring without a pause, and here
-   * other nodes, and other tests' clusters, need the same processors.
+   * No real-time priority: Corosync rotates its token continuously until the device has voted, and
+   * other nodes and other tests' clusters share the CPUs here.
    */
   static final List<String> COROSYNC =
       List.of(
@@ -35,7 +35,10 @@ final class QuorumDevice {
     this.witnessLog = dir.resolve("qnetd.log");
   }
 
-  /** What stands in the section {@code quorum} of corosync.conf; without TLS, no certificates. */
+  /**
+   * The content of the section {@code quorum} of corosync.conf; without TLS, so no certificates are
+   * needed.
+   */
   static String configuration(String host) {
     return """
       device {
@@ -60,7 +63,7 @@ final class QuorumDevice {
     witness.destroyForcibly().waitFor();
   }
 
-  /** Once Corosync answers: the device ends when it does not. */
+  /** Starts the device once Corosync responds; otherwise the device would exit. */
   void start(int node) throws IOException, InterruptedException {
     Space space = cluster.space(node);
     await()

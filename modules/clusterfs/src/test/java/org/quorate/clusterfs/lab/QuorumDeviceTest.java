@@ -161,12 +161,12 @@ class QuorumDeviceTest {
     cluster.killDaemon(node);
   }
 
-  /** What node 2's Corosync counts. */
+  /** The votes that node 2's Corosync counts. */
   private String votes() throws Exception {
     return cluster.space(2).run("corosync-quorumtool", "-s");
   }
 
-  /** What {@code pvecm expected 1} asks of Corosync. */
+  /** Sends Corosync the request of {@code pvecm expected 1}. */
   private String expectOne() throws Exception {
     return cluster.space(2).run("corosync-quorumtool", "-e", "1");
   }
@@ -180,7 +180,7 @@ class QuorumDeviceTest {
     return cluster.pve(node).resolve(path);
   }
 
-  /** Until it is acknowledged. */
+  /** Writes until the change is acknowledged. */
   private void write(int node, String file) {
     patiently()
         .until(

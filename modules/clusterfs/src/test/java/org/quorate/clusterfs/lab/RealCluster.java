@@ -14,8 +14,8 @@ import java.util.Map;
 import org.quorate.clusterfs.client.ClusterFsClient;
 
 /**
- * Nodes pve1..pveN with two links, Corosync and the daemon in each, in namespaces of their own; if
- * wished one more space beside them, without either, for the quorum device's witness.
+ * Nodes pve1..pveN in separate namespaces, each with two links, Corosync and the daemon. An
+ * optional extra namespace, which runs neither, hosts the quorum device's witness.
  */
 final class RealCluster implements AutoCloseable {
   static final int LINKS = 2;
@@ -233,7 +233,7 @@ final class RealCluster implements AutoCloseable {
     }
   }
 
-  /** Until each node says that all are online, quorate and in step. */
+  /** Waits until each node reports all nodes online, quorate and in sync. */
   void awaitHealthy() {
     await()
         .atMost(Duration.ofSeconds(60))

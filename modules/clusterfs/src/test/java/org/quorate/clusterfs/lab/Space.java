@@ -26,12 +26,12 @@ final class Space implements AutoCloseable {
     return unshared("--mount");
   }
 
-  /** Mounts and a network of its own, without any connection. */
+  /** Private mount and network namespaces, without any connection. */
   static Space ofMountsAndNetwork() throws IOException {
     return unshared("--mount", "--net");
   }
 
-  /** Returns when the namespaces are there: whoever enters before would be outside. */
+  /** Returns once the namespaces exist: a process that entered earlier would run outside them. */
   private static Space unshared(String... kinds) throws IOException {
     List<String> argv = new ArrayList<>(List.of("unshare", "--propagation", "private"));
     argv.addAll(List.of(kinds));
@@ -43,7 +43,7 @@ final class Space implements AutoCloseable {
     return new Space(holder);
   }
 
-  /** A node: the network namespace's, and mounts, host name and IPC of its own. */
+  /** A node: the given network namespace, with private mounts, host name and IPC. */
   static Space ofNode(String network, List<String> init) throws IOException {
     return new Space(
         background(
@@ -80,7 +80,7 @@ final class Space implements AutoCloseable {
     return all;
   }
 
-  /** Runs a command to its end: exit code, a space, what it printed. */
+  /** Runs a command to completion; returns its exit code, a space and its output. */
   String run(String... argv) throws IOException, InterruptedException {
     return runToEnd(inside(Arrays.asList(argv)));
   }

@@ -132,7 +132,7 @@ class StandaloneDaemonTest {
         .isEqualTo("0 700");
   }
 
-  /** Its mount stays, and so does its process. */
+  /** The mount and the process both survive. */
   @Test
   void aFullDiskMakesTheNodeReadOnlyUntilThereIsRoomAgain() throws Exception {
     Path database = Files.createDirectories(dir.resolve("db"));

@@ -243,7 +243,7 @@ class ThreeNodesTest {
                 int count = 0;
                 while (!over.get()) {
                   Files.writeString(file, "line " + count++);
-                  Thread.sleep(20); // changes go before everything else that runs on the host
+                  Thread.sleep(20); // changes have priority over everything else on the host
                 }
                 return count;
               });

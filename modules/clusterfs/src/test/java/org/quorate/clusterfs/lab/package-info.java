@@ -1,4 +1,4 @@
-/** The daemon as it is, under a real kernel and a real Corosync; needs root. */
+/** Tests the unmodified daemon with a real kernel and a real Corosync; needs root. */
 @NullMarked
 package org.quorate.clusterfs.lab;
 

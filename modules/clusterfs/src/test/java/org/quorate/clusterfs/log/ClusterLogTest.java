@@ -12,7 +12,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** Logs of several nodes become one, in time's order, without doubles. */
+/** The logs of several nodes are merged chronologically, without duplicates. */
 class ClusterLogTest {
   private static LogEntry entry(long uid, long time, String node) {
     return LogEntry.create(uid, time, 6, node, "root@pam", "test", 1, "message " + uid);
@@ -69,7 +69,7 @@ class ClusterLogTest {
     assertThat(LogText.inJson("a\"b\n")).isEqualTo("a\\\"b#010");
   }
 
-  /** Sections 10.2: lengths that lie must not make this node hold more than the ring. */
+  /** Section 10.2: false lengths must not make this node hold more than the ring. */
   @Test
   void anEntryInARingMayNotBeLongerThanAnEntry() {
     byte[] ring = LogRing.encode(List.of(entry(1, 10, "n1")));

@@ -38,7 +38,7 @@ import org.quorate.clusterfs.wire.Message;
 import org.quorate.clusterfs.wire.TreeMessage;
 import org.quorate.model.NodeName;
 
-/** One node's rules: what it refuses, what locks do, what the virtual files say. */
+/** Tests one node's rules: refusals, locks and the content of the virtual files. */
 class ClusterFsTest {
   private static final Member SELF = new Member(1, 10);
   private static final Member PEER = new Member(2, 20);
@@ -84,7 +84,7 @@ class ClusterFsTest {
     return machine;
   }
 
-  /** What follows from an input, once all of it is on the disk. */
+  /** Returns the commands that follow from an input, once everything is on disk. */
   private List<Command> give(ClusterFs machine, Input input) {
     List<Command> now = new ArrayList<>(machine.step(input, now()));
     now.addAll(machine.step(new Input.Stored(), now()));
@@ -92,7 +92,7 @@ class ClusterFsTest {
     return now;
   }
 
-  /** Asks, lets the group deliver what was sent, and says how it ended. */
+  /** Submits a request, delivers the resulting messages, and returns the outcome. */
   private Outcome ask(ClusterFs machine, Operation operation) {
     return outcome(machine, new Input.LocalRequest(77, operation));
   }
@@ -367,7 +367,9 @@ class ClusterFsTest {
     }
   }
 
-  /** Two appended to the same end, and both are answered: neither may be overwritten. */
+  /**
+   * Two members appended at the same offset and both succeed: neither append may be overwritten.
+   */
   @Test
   void whatTwoMembersAppendAtTheSameMomentIsThereTwice() {
     ClusterFs machine = member();
@@ -413,7 +415,7 @@ class ClusterFsTest {
     }
   }
 
-  /** A version counted for it by some members only would let their older tree win a merge. */
+  /** If only some members incremented the version for it, their older tree could win a merge. */
   @Test
   void theTimeOfTheRootIsNeitherSetNorTakenFromOthers() {
     for (ClusterFs machine : List.of(standalone(), member())) {
@@ -434,7 +436,7 @@ class ClusterFsTest {
     assertThat(machine.tree().checksum()).as("others are still heard").isNotEqualTo(before);
   }
 
-  /** In step with a member that knows no epochs, before Corosync said whether there is quorum. */
+  /** In sync with a member without epoch support, before Corosync has reported the quorum state. */
   private ClusterFs besidePmxcfs() {
     ClusterFs machine = machine(true);
     give(machine, new Input.Tick());

@@ -32,10 +32,9 @@ import org.quorate.clusterfs.tree.TreeLoader;
 import org.quorate.model.NodeName;
 
 /**
- * The members of one cluster in one thread. What they say reaches all of them in one order, as by
- * CPG, each member's disk is as fast as its thoughts, and everything is written down: a line for
- * each message, and below it what the members do because of it. Of the status group nothing is
- * told.
+ * Runs the members of one cluster in one thread. Messages reach all members in the same order, as
+ * with CPG, and disk writes complete immediately. The transcript has a line for each message,
+ * followed by the members' reactions. It omits the status group.
  */
 final class Conversation {
   private static final long SECONDS = 1_800_000_000;
@@ -56,7 +55,7 @@ final class Conversation {
   private final Map<Long, String> asked = new TreeMap<>();
   private final StringBuilder told = new StringBuilder();
 
-  /** Of a cluster with so many configured nodes, none of which runs yet. */
+  /** Creates a cluster with that many configured nodes, none of which runs yet. */
   Conversation(int size) {
     this.size = size;
     for (Group group : Group.values()) {
@@ -64,12 +63,12 @@ final class Conversation {
     }
   }
 
-  /** What was told since the last {@link #forget}. */
+  /** The transcript since the last {@link #forget}. */
   String told() {
     return told.toString();
   }
 
-  /** What was told so far is of no interest. */
+  /** Discards the transcript so far. */
   void forget() {
     told.setLength(0);
   }
@@ -103,7 +102,7 @@ final class Conversation {
     give(node, new Input.Tick());
   }
 
-  /** A node is gone at once, and what it said last reaches nobody. */
+  /** A node fails abruptly, and its last messages are lost. */
   void lose(int node) {
     machines.remove(node);
     coming.removeIf(
@@ -141,7 +140,7 @@ final class Conversation {
     coming.removeIf(next -> says(next, node, start));
   }
 
-  /** Goes on until a node has sent such a message, which is not delivered yet. */
+  /** Runs until a node has sent such a message, which is not delivered yet. */
   void untilSent(int node, String start) {
     while (coming.stream().noneMatch(next -> says(next, node, start))) {
       next();
@@ -164,7 +163,7 @@ final class Conversation {
     return contents;
   }
 
-  /** Corosync tells everybody who is there. */
+  /** Corosync reports the membership to all nodes. */
   private void count() {
     boolean quorate = 2 * machines.size() > size;
     for (int node : List.copyOf(machines.keySet())) {
@@ -173,7 +172,7 @@ final class Conversation {
     }
   }
 
-  /** Somebody on a node wants a change. */
+  /** A client on a node requests a change. */
   void ask(int node, String what, Operation operation) {
     long id = asked.size() + 1;
     asked.put(id, what);
@@ -181,14 +180,14 @@ final class Conversation {
     give(node, new Input.LocalRequest(id, operation));
   }
 
-  /** Goes on until nobody has anything to say. */
+  /** Runs until no messages are pending. */
   void finish() {
     while (!coming.isEmpty()) {
       next();
     }
   }
 
-  /** What comes next reaches everybody. */
+  /** Delivers the next item to all members. */
   void next() {
     Delivery next = coming.remove();
     List<Member> present = List.copyOf(groups.get(next.group()));

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.Operation;
 
 /**
- * What three members say to each other, as anybody can read it: the file is the expected
- * conversation. After a change that is meant, {@code -Dtranscript=write} writes it anew.
+ * Compares the messages of three members with a readable transcript file. After an intended change,
+ * {@code -Dtranscript=write} regenerates the file.
  */
 class TranscriptTest {
   private static final Path EXPECTED =

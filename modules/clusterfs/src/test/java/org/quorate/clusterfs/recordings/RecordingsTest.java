@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.recordings.Tally.Kind;
 import org.quorate.testing.SharedData;
 
-/** What a real three-node cluster sent and stored, the machine sends and stores too. */
+/** The state machine sends and stores the same as a recorded real three-node cluster. */
 class RecordingsTest {
   @TempDir Path temp;
 

@@ -28,9 +28,9 @@ import org.quorate.clusterfs.tree.Tree;
 import org.quorate.clusterfs.tree.TreeLoader;
 
 /**
- * What a released version stored opens whole: the databases of a used cluster's node, its keys
- * replaced by a text. Each release has a directory of resources, named by its commit. The nodes'
- * configuration databases were identical, so there is one of each release.
+ * Data stored by a released version opens completely: the databases of a used cluster's node, with
+ * its keys replaced by a text. Each release has a directory of resources, named by its commit. The
+ * nodes' configuration databases were identical, so there is one for each release.
  */
 class ReleasedDataTest {
   @TempDir private Path directory;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.Row;
 import org.quorate.clusterfs.RowChange;
 
-/** The kept blocks of a log never bring its content back, and never damage it. */
+/** The reserved blocks of a log never resurrect or damage its content. */
 class LogReserveTest {
   private static final Reserve TARGET = new Reserve(64 << 10, 256 << 10);
 

@@ -38,7 +38,7 @@ class GroupMachineTableTest {
       new Digest("x".repeat(32).getBytes(StandardCharsets.US_ASCII));
   private static final byte[] NOTHING = new byte[0];
 
-  /** What a row's first column needs. */
+  /** The setup for a row's first column. */
   private static final Map<String, Consumer<Stage>> BEFORE =
       Map.of(
           "START",
@@ -117,7 +117,10 @@ class GroupMachineTableTest {
         .map(row -> DynamicTest.dynamicTest(row[0] + ": " + row[1], () -> play(row)));
   }
 
-  /** Each attempt is a round for everybody, and only an administrator can mend such data. */
+  /**
+   * Each attempt causes a sync round on all members, and only an administrator can repair such
+   * data.
+   */
   @Test
   void whoRefusesTheClustersDataAgainAndAgainJoinsLessOften() {
     Stage stage = new Stage();
@@ -143,7 +146,7 @@ class GroupMachineTableTest {
     assertThat(stage.secondsUntilItJoins()).as("after it could take the data").isEqualTo(6);
   }
 
-  /** Nobody else is disturbed by an attempt while Corosync is away. */
+  /** An attempt disturbs no other member while Corosync is down. */
   @Test
   void whoseCorosyncWentAwayTriesAgainAtOnce() {
     Stage stage = new Stage();
@@ -163,7 +166,7 @@ class GroupMachineTableTest {
     assertThat(stage.machine.mode()).hasToString(row[2]);
   }
 
-  /** A machine with a member beside it, and short words for what that member sends. */
+  /** A state machine with one peer, and helpers for the peer's messages. */
   private static final class Stage {
     final TestApplication application = new TestApplication();
     final List<Command> commands = new ArrayList<>();
@@ -284,7 +287,7 @@ class GroupMachineTableTest {
     public void unknown(long id) {}
   }
 
-  /** Everybody is equal unless told otherwise; subtype 66 cannot be applied. */
+  /** All members have equal state by default; subtype 66 cannot be applied. */
   private static final class TestApplication extends QuietApplication {
     Round round = new Round(Set.of(SELF, PEER), Optional.of(PEER), List.of(), false);
     boolean commits = true;

@@ -23,8 +23,8 @@ import org.quorate.clusterfs.wire.Message;
 import org.quorate.clusterfs.wire.RoundId;
 
 /**
- * In a group with epochs nothing is applied before the leader has told its order: when a ring
- * breaks, Corosync delivers also what stands behind a message that this node never got.
+ * In a group with epochs nothing is applied before the leader has announced its order: when a ring
+ * breaks, Corosync also delivers messages that follow one that this node never received.
  */
 class OrderTest {
   private static final Member SELF = new Member(1, 10);

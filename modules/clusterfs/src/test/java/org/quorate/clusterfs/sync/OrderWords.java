@@ -1,6 +1,6 @@
 package org.quorate.clusterfs.sync;
 
-/** What a leader says of the order of changes, in plain text. */
+/** Formats a leader's ordering messages as plain text. */
 public final class OrderWords {
   private OrderWords() {}
 

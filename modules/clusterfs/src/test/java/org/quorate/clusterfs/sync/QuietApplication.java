@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.quorate.clusterfs.Now;
 
-/** Knows no past, has nothing to say, and lets everything happen. */
+/** An application that has no history, sends nothing and accepts everything. */
 abstract class QuietApplication implements Application {
   @Override
   public void membership(Set<Integer> nodeids) {}

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.DiscardedFile;
 import org.quorate.clusterfs.DiscardedFile.Kind;
 
-/** Two sides that came from the same tree and went different ways. */
+/** Tests two sides that diverged from the same tree. */
 class DiscardFinderTest {
   private Tree own = TreeLoader.load(rows());
   private final Tree other;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a path is for follows from the path alone. */
+/** The purpose of a path follows from the path alone. */
 class PathTest {
   @ParameterizedTest
   @CsvSource(

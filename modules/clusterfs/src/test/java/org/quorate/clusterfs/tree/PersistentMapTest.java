@@ -10,7 +10,7 @@ import org.quorate.testing.property.IntRange;
 import org.quorate.testing.property.Property;
 import org.quorate.testing.property.Size;
 
-/** A persistent map does what a HashMap does, and its past stays as it was. */
+/** A persistent map behaves like a HashMap, and its earlier versions stay unchanged. */
 class PersistentMapTest {
   /** Few hash values, so that collisions happen. */
   private record Key(int value) {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.Row;
 import org.quorate.model.InvalidInput;
 
-/** A database that is no tree is refused, and the message says why. */
+/** A database that is not a valid tree is refused, and the message says why. */
 class TreeLoaderTest {
   private static final Row ROOT = new Row(0, 0, 9, 1, 1, 8, "__version__", null);
 

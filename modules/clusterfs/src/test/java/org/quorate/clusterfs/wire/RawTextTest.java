@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** A name of any bytes keeps them. */
+/** A name preserves arbitrary bytes. */
 class RawTextTest {
   @Property(tries = 500)
   void anyBytesComeBack(@ForAll byte[] bytes) {

@@ -14,7 +14,10 @@ import org.quorate.testing.property.IntRange;
 import org.quorate.testing.property.Property;
 import org.quorate.testing.property.Size;
 
-/** Any bytes are read or refused, with InvalidInput and nothing else; what is read writes back. */
+/**
+ * Arbitrary bytes are parsed, or refused with InvalidInput only; what is parsed can be serialized
+ * again.
+ */
 class WireFuzzTest {
   private interface Parser {
     byte[] parseAndEncode(byte[] bytes);
@@ -47,7 +50,7 @@ class WireFuzzTest {
     readOrRefused(any -> LogEntry.parse(any).encode(), b);
   }
 
-  /** Lengths that lie: small fields, so that many get past the first checks. */
+  /** False lengths; the fields are small, so that many inputs pass the first checks. */
   @Property(tries = 500)
   void lyingLengths(
       @ForAll @IntRange(min = 1, max = 6) int subtype,

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** Nothing in cmap's keys keeps the readable nodes from being read. */
+/** No cmap key prevents the valid nodes from being read. */
 class NodeListKeysFuzzTest {
   @Property(tries = 300)
   void noKeyOrValueIsTooStrange(@ForAll String tail, @ForAll String value) {

@@ -6,8 +6,8 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import org.quorate.model.InvalidInput;
 
 /**
- * Any bytes as corosync.conf are kept to the byte or refused with a sentence. Plays the committed
- * inputs; {@code JAZZER_FUZZ=1} searches for new ones (CONTRIBUTING.md).
+ * Arbitrary bytes as corosync.conf are preserved exactly or refused with a message. Replays the
+ * committed inputs; {@code JAZZER_FUZZ=1} searches for new ones (CONTRIBUTING.md).
  */
 class ConfBytesFuzzTest {
   @FuzzTest(maxDuration = "5m")

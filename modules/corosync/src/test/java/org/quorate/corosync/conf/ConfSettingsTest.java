@@ -11,7 +11,7 @@ import org.quorate.testing.property.Generator;
 import org.quorate.testing.property.Generators;
 import org.quorate.testing.property.Property;
 
-/** Any text tells what it can. */
+/** Any text yields the settings that can be read from it. */
 class ConfSettingsTest {
   @Test
   void sectionsOfOneNameCountAsOneAndLaterValuesWin() {

@@ -12,7 +12,7 @@ import org.quorate.testing.property.Generator;
 import org.quorate.testing.property.Generators;
 import org.quorate.testing.property.Property;
 
-/** Whatever is in the file: it is read and written unchanged, or refused with a sentence. */
+/** Any file is read and written unchanged, or refused with a message. */
 class CorosyncConfFuzzTest {
   private static final String VALID =
       CorosyncConf.create(

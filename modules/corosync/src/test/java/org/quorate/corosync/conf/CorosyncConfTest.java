@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 
-/** A corosync.conf from its creation through joins and removals, and how it refuses nonsense. */
+/**
+ * Tests a corosync.conf from its creation through joins and removals, and the refusal of invalid
+ * input.
+ */
 class CorosyncConfTest {
   private static final NodeName NODE1 = new NodeName("node1");
   private static final NodeName NODE2 = new NodeName("node2");

@@ -22,15 +22,15 @@ import org.quorate.model.NodeName;
 import org.quorate.testing.Seeds;
 
 /**
- * Whatever Corosync takes, Quorate reads, and finds this node's number in it; {@code corosync -t}
- * has the word where it is installed.
+ * Quorate parses every file that Corosync accepts, and finds this node's id in it; {@code corosync
+ * -t} decides where it is installed.
  */
 class CorosyncItselfTest {
   private static final Path PROGRAM = Path.of("/usr/sbin/corosync");
   private static final int TRIES = 25;
   private static final NodeName HOST = new NodeName("pve1");
 
-  /** Corosync wants this host in the list, by name or address. */
+  /** Corosync requires this host in the node list, by name or address. */
   private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "localhost");
 
   private static final String USUAL =
@@ -65,7 +65,7 @@ class CorosyncItselfTest {
     assumeTrue(Files.isExecutable(PROGRAM), "corosync is not installed: install the package");
   }
 
-  /** Files as they come from other clusters and other hands. */
+  /** Files as other clusters and other authors write them. */
   static Stream<String> files() {
     String device = "  device {\n    model: net\n    net {\n      host: 10.0.0.9\n    }\n  }\n}\n";
     String votequorum = "  provider: corosync_votequorum\n";
@@ -131,7 +131,7 @@ class CorosyncItselfTest {
               .mapToObj(c -> letters.substring(c, c + 1))
               .collect(Collectors.joining());
       String damaged = USUAL.substring(0, at) + inserted + USUAL.substring(at + random.nextInt(2));
-      String file = i == 0 ? USUAL : damaged; // Corosync works, and takes at least one
+      String file = i == 0 ? USUAL : damaged; // Corosync works, and accepts at least one
       boolean corosync = corosyncTakes(file);
       refused += corosync ? 0 : 1;
       if (corosync) {

@@ -13,7 +13,10 @@ import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.IntRange;
 import org.quorate.testing.property.Property;
 
-/** Who goes on when nodes are lost, by the examples of votequorum(5) and corosync-qdevice(8). */
+/**
+ * Tests which nodes stay quorate after node failures, with the examples of votequorum(5) and
+ * corosync-qdevice(8).
+ */
 class QuorumRulesTest {
   /** Nodes node1 to nodeN with node ids 1 to N. */
   private static Votes votes(int nodes, String quorum) {
@@ -102,7 +105,7 @@ class QuorumRulesTest {
         .isFalse();
   }
 
-  /** Whatever is configured, two parts of a cluster go on together only with two_node. */
+  /** In any configuration, two partitions can both be quorate only with two_node. */
   @Property(tries = 500)
   void neverDoBothPartsGoOn(
       @ForAll @IntRange(min = 1, max = 8) int size,

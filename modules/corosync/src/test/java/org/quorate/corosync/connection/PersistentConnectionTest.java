@@ -8,14 +8,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.quorate.corosync.CorosyncUnavailable;
 
-/** One connection serves many questions, and another one when corosync was started again. */
+/** One connection serves many queries, and is replaced after Corosync restarts. */
 class PersistentConnectionTest {
   private final List<String> story = new ArrayList<>();
 
-  /** Which life of corosync answers; 0 while it does not run. */
+  /** Which run of Corosync answers; 0 while it is down. */
   private int life = 1;
 
-  /** A connection to one life of corosync. */
+  /** A connection to one run of Corosync. */
   private final class Line implements AutoCloseable {
     private final int of = life;
 

@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.testing.Patience;
 
-/** A connection is made as soon as corosync is there, and made again after each loss. */
+/** The client connects as soon as Corosync is up, and reconnects after each disconnect. */
 class ReconnectTest {
   private final BlockingQueue<String> story = new LinkedBlockingQueue<>();
   private final AtomicInteger tries = new AtomicInteger();
 
-  /** A connection that writes down when it is closed. */
+  /** A connection that records when it is closed. */
   private record Line(int number, Consumer<String> lost, BlockingQueue<String> story)
       implements AutoCloseable {
     @Override

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.testing.Patience;
 
-/** The loop delivers, tells a loss once, and releases the connection exactly once. */
+/** The loop dispatches, reports a disconnect once, and releases the connection exactly once. */
 class DispatchLoopTest {
   private final int events = LibC.eventDescriptor();
   private final UpcallGuard guard = new UpcallGuard();

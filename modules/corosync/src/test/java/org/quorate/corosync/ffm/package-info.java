@@ -1,4 +1,4 @@
-/** What can be shown without a corosync. */
+/** Tests that need no running Corosync. */
 @NullMarked
 package org.quorate.corosync.ffm;
 

@@ -24,8 +24,9 @@ import org.quorate.corosync.quorum.QuorumWatch;
 import org.quorate.model.NodeName;
 
 /**
- * Two nodes, joined by a veth pair, of which the first has most votes: it must hear that the other
- * is lost although quorum stays. Prints one line per fact for {@link CorosyncLabTest}.
+ * Two nodes joined by a veth pair; the first has the majority of votes and must be notified that
+ * the other has failed, although it keeps quorum. Prints one line per fact for {@link
+ * CorosyncLabTest}.
  */
 final class MembershipProbe {
   static final String PEER = "10.99.0.2";
@@ -68,7 +69,7 @@ final class MembershipProbe {
             .start();
     new MembershipProbe(peer).run(corosync);
     System.out.println("done");
-    System.exit(0); // the namespace's end kills what still runs
+    System.exit(0); // remaining processes are killed with the namespace
   }
 
   private void run(RealCorosync corosync) throws Exception {

@@ -37,9 +37,9 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 
 /**
- * Runs inside namespaces of its own, where libqb's abstract sockets and ring buffers are nobody
- * else's: starts a real corosync, uses every library against it, kills and restarts it. Prints one
- * line per fact; {@link CorosyncLabTest} reads them.
+ * Starts a real Corosync, uses every library against it, then kills and restarts it. Runs in
+ * private namespaces, which isolate libqb's abstract sockets and ring buffers. Prints one line per
+ * fact; {@link CorosyncLabTest} reads them.
  */
 final class Probe {
   private static final long PATIENCE_SECONDS = 20;
@@ -157,7 +157,7 @@ final class Probe {
     return status.replaceAll("Date: .*", "Date:");
   }
 
-  /** Prints what a message to oneself costs, one at a time; the first half only warms up. */
+  /** Prints the latency of messages to this node, sent one at a time; the first half is warm-up. */
   private void latency() throws InterruptedException {
     long[] nanos = new long[LATENCY_MESSAGES];
     for (int round = 0; round < 2; round++) {

@@ -35,7 +35,7 @@ final class RealCorosync {
             .start();
   }
 
-  /** As sudden as a crash. */
+  /** Kills Corosync to simulate a crash. */
   void kill() throws InterruptedException {
     if (running != null) {
       running.destroyForcibly().waitFor();

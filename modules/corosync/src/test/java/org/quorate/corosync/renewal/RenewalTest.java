@@ -18,7 +18,7 @@ import org.quorate.testing.property.Generator;
 import org.quorate.testing.property.Generators;
 import org.quorate.testing.property.Property;
 
-/** A node comes back from repair; which corosync.conf does it take? */
+/** Tests which corosync.conf a node adopts when it returns from repair. */
 class RenewalTest {
   private static final int SELF = 5;
 
@@ -111,7 +111,10 @@ class RenewalTest {
     assertThat(judge(conf(5, 1, 2, 5))).isEqualTo(new Verdict.Current());
   }
 
-  /** Whatever the others say: the node never goes back, and never joins who does not list it. */
+  /**
+   * Whatever the others answer, the node never adopts an older version, or one that does not list
+   * it.
+   */
   @Property(tries = 1000)
   void whatIsTakenIsNewerHasThisNodeAndIsNotContradictedByQuorum(
       @ForAll("reports") List<NodeReport> reports) {

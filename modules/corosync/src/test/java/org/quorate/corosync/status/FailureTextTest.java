@@ -81,7 +81,7 @@ class FailureTextTest {
         .contains("It loses quorum if the QDevice fails.");
   }
 
-  /** Corosync keeps a quorum device registered, without votes, after it was removed. */
+  /** Corosync keeps a removed quorum device registered, without votes. */
   @Test
   void aRemovedWitnessIsNotMissed() {
     assertThat(FailureText.of(status(1, 1, 0, Set.of(VoteFlag.DEVICE_REGISTERED))))

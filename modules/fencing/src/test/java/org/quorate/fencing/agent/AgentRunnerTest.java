@@ -26,11 +26,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.FenceAction;
 
-/** Small scripts play agents: what they are given, and what is made of their end. */
+/** Small scripts act as agents, to test their input and the interpretation of their exit. */
 class AgentRunnerTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
-  /** An agent of somebody's own: it knows "off" and "status" and nothing else. */
+  /** A custom agent that supports only "off" and "status". */
   private static final String NO_METADATA = "grep -q 'action=[os]' || exit 1\n";
 
   static final Path LIBEXEC = Path.of("src/main/libexec").toAbsolutePath();
@@ -274,7 +274,7 @@ class AgentRunnerTest {
     }
   }
 
-  /** The agents only look whether these are present, and exit with 0 for the last two. */
+  /** The agents check only whether these are present, and exit with 0 for the last two. */
   @ParameterizedTest
   @ValueSource(
       strings = {

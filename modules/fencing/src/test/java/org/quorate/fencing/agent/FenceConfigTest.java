@@ -10,7 +10,7 @@ import org.quorate.testing.property.Generator;
 import org.quorate.testing.property.Generators;
 import org.quorate.testing.property.Property;
 
-/** fence.cfg as administrators write it, well and badly. */
+/** Tests valid and invalid fence.cfg files as administrators write them. */
 class FenceConfigTest {
   private static final NodeName NODE1 = new NodeName("node1");
   private static final NodeName NODE2 = new NodeName("node2");

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.testing.Suite;
 
 /**
- * The agents of the package fence-agents: which of them prove that a node is off, by the actions
- * that each one names.
+ * Tests which agents of the package fence-agents can prove that a node is off, by the actions that
+ * each declares.
  */
 class PackagedAgentsTest {
   private static final Path AGENTS = Path.of("/usr/sbin");
@@ -89,7 +89,7 @@ class PackagedAgentsTest {
     assertThat(silent).isSubsetOf("fence_ack_manual");
   }
 
-  /** The package's own library reads what is given to it: every value arrives as it is. */
+  /** The package's own library parses the input: every value arrives unchanged. */
   @Test
   @Tag(Suite.HA)
   void valuesThatAgentsWouldTrimArriveWhole() throws Exception {

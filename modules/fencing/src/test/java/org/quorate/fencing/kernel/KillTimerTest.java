@@ -10,11 +10,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.kernel.SystemCalls;
 
-/** Against this machine's kernel: processes are ended by the time that they set themselves. */
+/** With this machine's kernel: processes are killed at the deadline that they set themselves. */
 class KillTimerTest {
   private static final int KILLED = 128 + SystemCalls.SIGKILL;
 
-  /** A process that sets its end, and then sets it later, off, or nothing more. */
+  /** A process that sets its deadline, and then extends it, cancels it, or leaves it. */
   static final class Feeder {
     private Feeder() {}
 

@@ -11,7 +11,7 @@ import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** Nobody acts in a node's place before that node surely acts no more. */
+/** No node takes over from another before that one has certainly stopped acting. */
 class LeaseTest {
   private static final long DEVICE_MS = 10_000;
   private static final List<Lease> LEASES =
@@ -64,11 +64,11 @@ class LeaseTest {
   }
 
   /**
-   * One life of a node from its last refresh on, in true time: its loop looks and feeds with pauses
-   * anywhere, its clock and its hardware's are off by up to 200 ppm, and the device resets it when
-   * unfed. Its process may be killed at any moment, and the kernel kills it when its time is over:
-   * then the device is fed once more, and another process may take over. The others' clock is off
-   * as well.
+   * Simulates a node from its last refresh on, in true time. Its loop checks and feeds with pauses
+   * anywhere, its clock and its hardware's drift by up to 200 ppm, and the device resets it when
+   * not fed. Its process may be killed at any moment, and the kernel kills it at its deadline; then
+   * the device is fed once more, and another process may take over. The other nodes' clock drifts
+   * too.
    */
   @Property(tries = 6_000)
   void whateverIsPausedOrKilledTheVictimIsPastItsEndBeforeTheDeadline(@ForAll long seed) {
@@ -93,7 +93,7 @@ class LeaseTest {
 
     private final double killAt;
 
-    /** Whether the process that lives now has opened the device. */
+    /** Whether the current process has opened the device. */
     private boolean held = true;
 
     private double now;
@@ -122,7 +122,7 @@ class LeaseTest {
         if (look.duty() == Duty.OVER) {
           return ownDevice && held ? letsGo() : resetAt;
         }
-        // Behind the multiplexer nothing but the lease's own number bounds this pause.
+        // Behind the multiplexer only the lease's own value bounds this pause.
         double late = pause(random, lease);
         if (!passes(ownDevice ? late : Math.min(late, lease.pauseMs()))) {
           return resetAt;
@@ -136,7 +136,7 @@ class LeaseTest {
       return resetAt;
     }
 
-    /** Whether the process lives on for so long; if the kernel kills it, that feeds the device. */
+    /** Whether the process survives that long; if the kernel kills it, that feeds the device. */
     private boolean passes(double ms) {
       now += ms;
       if (now < Math.min(resetAt, killAt)) {
@@ -148,7 +148,7 @@ class LeaseTest {
       return false;
     }
 
-    /** Closing feeds; the loop may be paused before, or die. */
+    /** Closing feeds the device; the loop may be paused or die before that. */
     private double letsGo() {
       if (passes(random.nextBoolean() ? 0 : pause(random, lease))) {
         resetAt = now + grantMs;
@@ -156,7 +156,7 @@ class LeaseTest {
       return resetAt;
     }
 
-    /** At any moment before the reset; who takes over looks before it feeds. */
+    /** The process dies at any moment before the reset; its successor checks before it feeds. */
     private void dies() {
       now += random.nextDouble() * (Math.min(resetAt, killAt) - now);
       closed(now);

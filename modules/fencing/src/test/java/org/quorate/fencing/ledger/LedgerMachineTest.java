@@ -15,7 +15,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.quorate.fencing.lease.Lease;
 
-/** What it takes to hold a node dead, told as stories of one lost node. */
+/** Scenarios of one lost node that show what is required to consider it dead. */
 class LedgerMachineTest {
   private static final FenceDevice BMC = new FenceDevice("bmc", 1);
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** Random lives of a ledger: only the documented transitions, only complete proofs. */
+/** Random runs of a ledger make only the documented transitions and only complete proofs. */
 class LedgerTransitionsTest {
   private static final Path MACHINE =
       Path.of("src/main/java/org/quorate/fencing/ledger/LedgerMachine.java");
@@ -42,7 +42,7 @@ class LedgerTransitionsTest {
     live(seed);
   }
 
-  /** One random life; checks after every input. */
+  /** One random run, with checks after every input. */
   private static World live(long seed) {
     Random random = new Random(seed);
     World world = new World();
@@ -105,11 +105,13 @@ class LedgerTransitionsTest {
     };
   }
 
-  /** Keeps its own, simpler account of what the agents truly said. */
+  /** Keeps an independent, simpler record of what the agents reported. */
   private static final class Oracle {
     private final Map<Long, LedgerCommand.RunAgent> open = new TreeMap<>();
 
-    /** Per device: 0 nothing, 1 the agent said off, 2 and 3 read-backs in a row after that. */
+    /**
+     * Per device: 0 nothing, 1 the agent reported off, 2 and 3 consecutive read-backs after that.
+     */
     private final Map<String, Integer> steps = new TreeMap<>();
 
     void check(World world, LedgerInput input, List<LedgerCommand> commands) {

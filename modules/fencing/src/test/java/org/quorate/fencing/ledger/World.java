@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.NodeName;
 
-/** One ledger, its clock, and what it asked for: the stories' stage. */
+/** Test fixture: one ledger, its clock, and the commands that it issued. */
 final class World {
   static final FencePolicy POLICY = FencePolicy.DEFAULT;
   private final LedgerMachine machine = new LedgerMachine(new NodeName("node2"), POLICY);

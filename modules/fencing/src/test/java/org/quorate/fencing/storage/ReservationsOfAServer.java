@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Two nodes on a real iSCSI server's disk, each with an initiator of its own; bin/test-reservations
  * runs it.
  */
-@SuppressWarnings("SystemOut") // a program of its own
+@SuppressWarnings("SystemOut") // a standalone program
 final class ReservationsOfAServer {
   private static final Map<String, Integer> NODES = Map.of("node1", 1, "node2", 2);
 

@@ -24,7 +24,7 @@ final class SharedDisk {
     return holder == null || keys.containsKey(path);
   }
 
-  /** What a host's programs do to it. */
+  /** The programs through which a host accesses the disk. */
   StoragePrograms from(String path) {
     return argv -> {
       UnaryOperator<String> option =

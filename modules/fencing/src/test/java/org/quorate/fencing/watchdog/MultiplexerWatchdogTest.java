@@ -14,7 +14,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The multiplexer's side is a plain socket: any byte feeds, a V before the end is orderly. */
+/**
+ * The multiplexer's side is a plain socket: any byte feeds, and a V before closing is a clean
+ * close.
+ */
 class MultiplexerWatchdogTest {
   @TempDir Path directory;
 

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.kernel.DeviceCalls;
 
-/** A watchdog driver that answers as linux/watchdog.h says, and remembers what it was told. */
+/** A fake watchdog driver that follows linux/watchdog.h and records its calls. */
 final class PlayedDriver implements DeviceCalls {
   private static final int FD = 7;
   private final List<String> story = new ArrayList<>();
@@ -32,14 +32,14 @@ final class PlayedDriver implements DeviceCalls {
     return this;
   }
 
-  /** Other times are invalid, as the kernel's watchdog core has it. */
+  /** Other timeouts are invalid, as in the kernel's watchdog core. */
   PlayedDriver range(int from, int to) {
     shortest = from;
     longest = to;
     return this;
   }
 
-  /** It takes any time and rounds it up, to whole minutes for example. */
+  /** The driver accepts any timeout and rounds it up, to whole minutes for example. */
   PlayedDriver inStepsOf(int seconds) {
     step = seconds;
     return this;

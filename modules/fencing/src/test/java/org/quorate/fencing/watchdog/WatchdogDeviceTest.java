@@ -14,8 +14,8 @@ import org.quorate.model.kernel.DeviceCalls;
 import org.quorate.model.kernel.SystemCalls;
 
 /**
- * The device as a plain file on the real kernel: whoever watches it sees feeding, and an orderly
- * close. As a driver with a played kernel that answers as linux/watchdog.h says.
+ * Tests the device as a plain file on the real kernel, where feeding and a clean close are
+ * observable, and as a driver on a fake kernel that follows linux/watchdog.h.
  */
 class WatchdogDeviceTest {
   @TempDir Path directory;
@@ -118,7 +118,9 @@ class WatchdogDeviceTest {
     assertThat(driver.story()).isEqualTo("open 1");
   }
 
-  /** HPE's driver: an interrupt 9 s before the end makes the kernel panic, 1 s after each feed. */
+  /**
+   * HPE's driver: an interrupt 9 s before the timeout makes the kernel panic, 1 s after each feed.
+   */
   @Test
   void nothingHappensBeforeTheTimeIsOver() throws IOException {
     driver
@@ -148,7 +150,7 @@ class WatchdogDeviceTest {
     assertThat(driver.story()).endsWith("V close");
   }
 
-  /** On some boards Intel's timer resets the host when it has run out twice. */
+  /** On some boards Intel's timer resets the host only when it has expired twice. */
   @Test
   void aTimerThatMayRunOutTwiceIsSetToHalfTheTime() throws IOException {
     driver.named("iTCO_wdt").range(4, 600);
@@ -195,7 +197,10 @@ class WatchdogDeviceTest {
     assertThat(driver.story()).doesNotContain("V");
   }
 
-  /** It answers by itself: the first of the class is another driver. */
+  /**
+   * The IPMI driver has its own nowayout parameter: the first device of the class is another
+   * driver's.
+   */
   @Test
   void theDriverOfBmcsHasItsOwnWord() throws IOException {
     driver.named("IPMI").options(0);

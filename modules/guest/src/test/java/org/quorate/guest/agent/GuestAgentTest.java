@@ -18,14 +18,14 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An agent answers, is silent, or talks nonsense. */
+/** Tests an agent that answers, stays silent, or sends garbage. */
 class GuestAgentTest {
   private static final Duration LIMIT = Duration.ofMillis(400);
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   @TempDir Path temp;
 
-  /** An agent that answers each call as told; null = never. */
+  /** An agent with a scripted answer for each call; null = no answer. */
   private Path agent(UnaryOperator<String> answer) throws IOException {
     Path path = temp.resolve("100.qga");
     ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);

@@ -36,7 +36,7 @@ import org.quorate.model.process.Program;
 import org.quorate.storage.VolumeId;
 import org.quorate.testing.Suite;
 
-/** Guests that are saved and come back, with what was on their disks. */
+/** Guests are backed up and restored with the content of their disks. */
 class BackupsTest {
   private static final VmId VM = new VmId(900_102);
   private static final VmId COPY = new VmId(900_103);
@@ -44,7 +44,7 @@ class BackupsTest {
   private static final Restores.Request AS_IT_WAS =
       new Restores.Request(Optional.empty(), false, false);
 
-  /** A node tidies up after a guest that ended, also while the test's files are being removed. */
+  /** A node cleans up after a guest that exited, even while the test's files are being removed. */
   @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
   Path dir;
 
@@ -181,7 +181,7 @@ class BackupsTest {
       assertThatThrownBy(() -> node.guests.restores().check(broken, COPY, AS_IT_WAS))
           .isInstanceOf(org.quorate.model.InvalidInput.class);
     }
-    // A disk that would show its guest a file of the host.
+    // A disk that would expose a host file to its guest.
     Files.copy(archive, broken, StandardCopyOption.REPLACE_EXISTING);
     int disk = new String(whole, StandardCharsets.ISO_8859_1).indexOf("QFI\u00fb");
     whole[disk + 15] = 1;
@@ -198,7 +198,7 @@ class BackupsTest {
     Path archive = saved("");
     byte[] bytes = Files.readAllBytes(archive);
     int last = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("QFI\u00fb");
-    bytes[last + 47] = 1; // the second disk's table begins within a cluster, which none does
+    bytes[last + 47] = 1; // the second disk's table is not cluster-aligned, which is invalid
     Files.write(archive, bytes);
     // Repacked without digests, so that the damage is met only while the disks are written.
     FailingTargets.run("tar", "-C", dir.toString(), "-xf", archive.toString());

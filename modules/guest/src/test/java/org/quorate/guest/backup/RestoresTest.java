@@ -25,7 +25,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 
-/** A restore brings back exactly what was saved, or changes nothing. */
+/** A restore reproduces exactly what was backed up, or changes nothing. */
 class RestoresTest {
   private static final VmId VM = new VmId(900_132);
   private static final VmId COPY = new VmId(900_133);

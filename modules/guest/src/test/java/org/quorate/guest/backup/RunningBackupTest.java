@@ -117,7 +117,7 @@ class RunningBackupTest {
     FailingTargets.run("qemu-io", "-f", "raw", "-c", "read " + range, raw.toString());
   }
 
-  /** A guest whose 64 MiB of data lie elsewhere than the 40 MiB that fleecing can use. */
+  /** A guest whose 64 MiB of data are stored outside the 40 MiB that fleecing can use. */
   private Path guestWithLittleFleecingSpace(String options) throws Exception {
     Path small = targets.tmpfs(dir.resolve("store/images/" + VM), 40);
     create(Map.of("scsi0", "store:0.0625,cache=writeback" + options));

@@ -14,7 +14,7 @@ import org.quorate.testing.property.IntRange;
 import org.quorate.testing.property.Property;
 import org.quorate.testing.property.Size;
 
-/** A host of 100 GiB that is to be used to 80 percent. */
+/** Uses a host with 100 GiB and a target memory usage of 80 percent. */
 class BalloonPolicyTest {
   private static final long GIB = 1L << 30;
 

@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What goes to another node goes at the rate that was asked for, and arrives as it was. */
+/** Data is sent to another node at the requested rate, and arrives unchanged. */
 class RateLimitedRelayTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 

@@ -21,7 +21,7 @@ import org.quorate.testing.property.Generator;
 import org.quorate.testing.property.Generators;
 import org.quorate.testing.property.Property;
 
-/** Who begins when, as a node's guests are started or shut down together. */
+/** Tests the order in which a node's guests are started or shut down in bulk. */
 class BulkSchedulerTest {
   private BulkScheduler turns = new BulkScheduler(List.of(), 0);
   private OptionalLong lookAtMs = OptionalLong.empty();
@@ -79,7 +79,7 @@ class BulkSchedulerTest {
   /** The table of {@link BulkScheduler}. */
   @ParameterizedTest
   @CsvSource({
-    // before, after it is: under way, failed, done and in its pause, done and past its pause
+    // before, after it is: in progress, failed, done and within its delay, done and past its delay
     "order=1,       order=1, true,  true, true,  true",
     "'order=1,up=9', order=1, false, true, false, true",
     "order=1,       order=2, false, true, true,  true",
@@ -116,7 +116,7 @@ class BulkSchedulerTest {
         .map(texts -> guests(texts.toArray(String[]::new)));
   }
 
-  /** Whatever the orders and whoever fails, every guest gets exactly one turn. */
+  /** Every guest gets exactly one turn, whatever the order values and failures. */
   @Property(tries = 300)
   void everyGuestHasOneTurn(
       @ForAll("anyGuests") SortedMap<VmId, Startup> guests,

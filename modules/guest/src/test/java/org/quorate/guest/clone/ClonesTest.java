@@ -29,7 +29,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
 import org.quorate.storage.DiskFormat;
 
-/** Guests made from stopped ones, with real disks. */
+/** Tests clones of stopped guests, with real disks. */
 class ClonesTest {
   private static final VmId VM = new VmId(100);
   private static final VmId COPY = new VmId(101);
@@ -123,7 +123,7 @@ class ClonesTest {
     assertThatThrownBy(() -> copy(SAME)).hasMessage("VM 101 already exists: choose another number");
   }
 
-  /** What a disk begins with. */
+  /** The first bytes of a disk. */
   private static String begins(Path disk, String format) throws Exception {
     List<String> argv = List.of("qemu-io", "-r", "-f", format, "-c", "read -v 0 16", "" + disk);
     return Program.run(argv, Duration.ofSeconds(20)).output();
@@ -245,7 +245,7 @@ class ClonesTest {
   @Test
   void aCloneThatFailsHalfWayLeavesNothing() throws Exception {
     byte[] bytes = Files.readAllBytes(disk("store", "100/vm-100-disk-1.qcow2"));
-    bytes[7] = 99; // a version of the format that nobody knows
+    bytes[7] = 99; // an unknown format version
     Files.write(disk("store", "100/vm-100-disk-1.qcow2"), bytes);
     String before = node.guests.config(VM).text();
     assertThatThrownBy(() -> copy(SAME))

@@ -15,7 +15,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
-/** What a guest reads on its cloud-init drive, told and written anew. */
+/** Tests showing and regenerating the content of a guest's cloud-init drive. */
 class CloudInitTest {
   private static final VmId VM = new VmId(100);
 

@@ -15,7 +15,7 @@ import org.quorate.model.VmId;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What cloud-init is told, read back as it reads it. */
+/** Reads the generated seed back as cloud-init does. */
 class SeedTest {
   private static final VmId VM = new VmId(100);
   private static final String CONFIG =

@@ -14,7 +14,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.MappingFile;
 
-/** One name in a guest's configuration means another device on each node. */
+/** One name in a guest's configuration maps to a different device on each node. */
 class MappingsTest {
   private static final String PCI =
       """

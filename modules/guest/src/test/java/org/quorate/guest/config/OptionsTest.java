@@ -21,7 +21,7 @@ import org.quorate.testing.property.Generator;
 import org.quorate.testing.property.Generators;
 import org.quorate.testing.property.Property;
 
-/** The values of options: what is understood, and what is refused with a sentence. */
+/** Tests which option values are accepted, and which are refused with a message. */
 class OptionsTest {
   @ParameterizedTest
   @CsvSource(

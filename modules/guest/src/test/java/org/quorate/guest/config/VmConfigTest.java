@@ -17,7 +17,7 @@ import org.quorate.testing.property.Generator;
 import org.quorate.testing.property.Generators;
 import org.quorate.testing.property.Property;
 
-/** Configuration files are served as far as they can be read, and written back without loss. */
+/** Configuration files are parsed as far as possible, and written back without loss. */
 class VmConfigTest {
   private static final String WEB =
       """

@@ -78,7 +78,7 @@ class DisksTest {
     String before = node.guests.config(VM).text();
     Path disk = dir.resolve("store/images/100/vm-100-disk-0.qcow2");
     byte[] bytes = Files.readAllBytes(disk);
-    bytes[7] = 99; // a version of the format that nobody knows
+    bytes[7] = 99; // an unknown format version
     Files.write(disk, bytes);
     assertThatThrownBy(() -> resize("scsi0", "+1G"))
         .isInstanceOf(IOException.class)
@@ -249,7 +249,7 @@ class DisksTest {
     node.create(VM, Map.of("scsi0", "store:0.01,format=qcow2"));
     Path disk = dir.resolve("store/images/100/vm-100-disk-0.qcow2");
     byte[] bytes = Files.readAllBytes(disk);
-    bytes[7] = 99; // a version of the format that nobody knows
+    bytes[7] = 99; // an unknown format version
     Files.write(disk, bytes);
     String before = node.guests.config(VM).text();
     assertThatThrownBy(() -> move("scsi0", "other", Optional.empty(), true))

@@ -45,7 +45,7 @@ import org.quorate.testing.Suite;
 class RunningDisksTest {
   private static final VmId VM = new VmId(900_101);
 
-  /** A node tidies up after a guest that ended, also while the test's files are being removed. */
+  /** A node cleans up after a guest that exited, even while the test's files are being removed. */
   @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
   Path dir;
 
@@ -396,7 +396,7 @@ class RunningDisksTest {
     for (String disk : new String[] {"scsi0", "virtio1"}) {
       write(disk, "-P 6 1M 1M");
     }
-    // Nothing is kept of one disk when the other one cannot be.
+    // No disk gets a snapshot if the snapshot of the other one fails.
     SortedMap<String, VolumeId> disks = DiskSnapshots.disks(node.guests.config(VM).values());
     node.wiring().runtime.storages.snapshots(disks.get("virtio1")).orElseThrow().delete("first");
     assertThatThrownBy(() -> node.wiring().volumes.diskSnapshots.take(VM, disks, "first"))

@@ -15,14 +15,14 @@ import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 import org.quorate.testing.property.Size;
 
-/** A guest writes while its disk moves, daemons die, quorum goes, and the mirror breaks. */
+/** A guest writes while its disk is moved, daemons die, quorum is lost, and the mirror fails. */
 class SwitchoverTest {
   enum Fault {
     NONE,
     DAEMON_DIES,
     NO_QUORUM,
     QUORUM,
-    /** The next write is done among the others, and this node neither hears nor sees that. */
+    /** The other nodes commit the next write, and this node never learns of it. */
     CUT_OFF_WHILE_WRITING,
     MIRROR_BREAKS,
     QEMU_SILENT

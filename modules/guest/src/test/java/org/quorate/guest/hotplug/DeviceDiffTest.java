@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.hotplug.DeviceDiff.Part;
 
-/** What a running guest has to get and to lose follows from two command lines. */
+/** The devices to plug and unplug follow from two command lines. */
 class DeviceDiffTest {
   private static final List<String> NOW =
       List.of("qemu", "-S", "-m", "size=1k", "-device", "virtio-net-pci,id=net0,bootindex=100");

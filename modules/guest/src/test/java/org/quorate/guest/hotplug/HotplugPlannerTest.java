@@ -16,7 +16,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** What a running guest takes at once, and what waits for its next start. */
+/** Tests which changes are hot-plugged, and which stay pending until the next start. */
 class HotplugPlannerTest {
   private static final String CARD = "virtio=BC:24:11:00:00:01,bridge=vmbr0";
   private static final String DISK = "store:100/vm-100-disk-0.raw";

@@ -22,7 +22,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.testing.Suite;
 
-/** The variables of a 2 MB EFI disk are converted, and the 4 MB firmware goes on with them. */
+/** The variables of a 2 MB EFI disk are converted, and the 4 MB firmware continues to use them. */
 @Tag(Suite.GUESTS)
 class EfiImportTest {
   private static final VmId VM = new VmId(900_311);

@@ -14,7 +14,7 @@ import org.quorate.guest.StoppedGuests;
 import org.quorate.model.VmId;
 import org.quorate.testing.SharedData;
 
-/** A guest from elsewhere shows how it would be started, and what this node lacks for it. */
+/** The preview shows how a foreign guest would be started, and what this node lacks for it. */
 class CommandPreviewTest {
   private static final VmId VM = new VmId(100);
 

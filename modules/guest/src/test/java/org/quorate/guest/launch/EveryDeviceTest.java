@@ -84,7 +84,7 @@ class EveryDeviceTest {
     assertThat(result.output()).contains("id \"iommu\"");
   }
 
-  /** Puts something that needs nothing of the host in the place of what does. */
+  /** Replaces whatever depends on the host with a host-independent equivalent. */
   private String withoutTheHost(String word) {
     return word.replaceFirst("^vfio-pci,host=[^,]+", "pci-testdev")
         .replaceFirst("^vhost-user-fs-pci,(id=[^,]+).*,tag=[^,]+", "pci-testdev,$1")

@@ -28,7 +28,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.testing.Suite;
 
-/** A guest keeps its hardware through everything that is done with it. */
+/** A guest keeps its hardware layout through every operation. */
 @Tag(Suite.GUESTS)
 class LayoutTest extends TwoNodes {
   private void set(Guests node, Map<String, String> options) throws Exception {

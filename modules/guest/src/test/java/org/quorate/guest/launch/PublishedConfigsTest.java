@@ -46,16 +46,16 @@ import org.quorate.testing.SharedData;
 import org.quorate.testing.Suite;
 
 /**
- * Configurations that people published are taken by the installed QEMU: each machine is built and
- * answers, paused, with empty disks and without what only its owner's host has (PCI devices,
- * bridges, so much memory).
+ * The installed QEMU accepts published configurations: each machine is built and responds, paused,
+ * with empty disks and without the resources of its owner's host (PCI devices, bridges, the amount
+ * of memory).
  */
 @Tag(Suite.GUESTS)
 class PublishedConfigsTest {
   private static final HostProbe PROBE = HostProbe.of(TestedQemu.BINARY);
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** Those whose own 'args' no QEMU takes here, and what it says. */
+  /** The configurations whose 'args' QEMU rejects here, with its error message. */
   private static final Map<String, String> REFUSED =
       Map.of(
           "110.conf", "Could not open 'Cascadelake-Server",
@@ -93,7 +93,7 @@ class PublishedConfigsTest {
     }
   }
 
-  /** Where the options are such that a VM starts, and this machine has what they need. */
+  /** Covers the options with which a VM starts and whose requirements this machine meets. */
   @Test
   void eachOptionIsTaken() throws Exception {
     int started = 0;
@@ -114,7 +114,7 @@ class PublishedConfigsTest {
     assertThat(started).isGreaterThan(90);
   }
 
-  /** What QEMU says against the machine; empty when it is built and answers. */
+  /** QEMU's error message; empty if the machine is built and responds. */
   private Optional<String> refusal(VmId vmid, SortedMap<String, String> values) throws Exception {
     RunFiles files = new RunFiles(directory.toString());
     Host host = PROBE.host();
@@ -142,7 +142,7 @@ class PublishedConfigsTest {
     }
   }
 
-  /** Its owner's devices, networks and keys; on a machine without KVM also the host's own CPU. */
+  /** Removes the owner's devices, networks and keys; without KVM also the host CPU type. */
   private static void withoutWhatThisMachineLacks(SortedMap<String, String> values)
       throws Exception {
     values.remove("balloon");

@@ -51,7 +51,7 @@ class RunningGuestTest {
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final String BRIDGE = "qtest" + ProcessHandle.current().pid() % 100000;
 
-  /** A node tidies up after a guest that ended, also while the test's files are being removed. */
+  /** A node cleans up after a guest that exited, even while the test's files are being removed. */
   @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
   Path dir;
 
@@ -78,7 +78,7 @@ class RunningGuestTest {
         new Storages(dir.resolve("pve/storage.cfg"), NODE));
   }
 
-  /** Its parent, the machine's first process, may take a moment to collect it. */
+  /** Its parent, the init process, may take a moment to reap it. */
   private static void ended(long pid) {
     await().until(() -> ProcessHandle.of(pid).isEmpty());
   }
@@ -101,8 +101,7 @@ class RunningGuestTest {
   void aGuestSleepsOnAVolumeAndGoesOnWhereItWas() throws Exception {
     guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     monitor("stop");
-    // An address of the clock's memory, which a reset would forget. The firmware uses the same
-    // ports.
+    // An address in the RTC's memory, which a reset would clear. The firmware uses the same ports.
     monitor("o /b 0x70 0x50");
     monitor("o /b 0x71 0x2a");
     guests.machines().pause(VM, false, false);
@@ -158,7 +157,7 @@ class RunningGuestTest {
     assertThat(state).doesNotExist();
   }
 
-  /** Whether QEMU has begun to write behind the head. */
+  /** Whether QEMU has started to write past the header. */
   private static boolean streams(Path state) throws IOException {
     try (InputStream in = Files.newInputStream(state)) {
       in.skipNBytes(64 * 1024);
@@ -251,7 +250,7 @@ class RunningGuestTest {
             log.add(text);
           }
         };
-    // A file system's server would know the lock, this node's kernel would not.
+    // Simulates a lock that the file server knows and this node's kernel does not.
     Path none = Files.createFile(dir.resolve("locks"));
     GuestStart another = wiring.lifecycle.guestStart(new KernelFileLocks(none));
     assertThatThrownBy(
@@ -439,7 +438,7 @@ class RunningGuestTest {
     long again = guests.driver().status(VM).run().orElseThrow().pid();
     Program.run(List.of("kill", "-STOP", Long.toString(again)), LIMIT);
     for (int look = 0; look < 2; look++) {
-      // Each one stays in the queue of its socket, which has no room for a third.
+      // Each connection stays in its socket's backlog, which is too small for a third.
       assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("unknown");
     }
     Guests impatient =
@@ -522,7 +521,8 @@ class RunningGuestTest {
     Path carries = Path.of("/sys/class/net", BRIDGE, "mtu");
     assertThat(Files.readString(carries)).isEqualTo("9000\n");
     String card = "virtio,link_down=1,mtu=1,bridge=" + BRIDGE;
-    // The host's interfaces bear the guest's number: an earlier test's node may still remove VM's.
+    // Host interfaces are named after the VMID: an earlier test's node may still remove those of
+    // VM.
     VmId wired = new VmId(VM.value() + 1);
     guests.creation().create(wired, Map.of("memory", "16", "net0", card), Progress.SILENT);
     guests.driver().start(wired, StartOptions.DEFAULT, Progress.SILENT);
@@ -578,7 +578,9 @@ class RunningGuestTest {
     }
   }
 
-  /** No system runs in the guest: nobody answers, which is not known while another one waits. */
+  /**
+   * The guest has no OS, so the agent is silent; that is unknown while another client is connected.
+   */
   @Test
   void anAgentThatSomebodyElseTalksWithIsNotCalledSilent() throws Exception {
     guests.changes().set(VM, ConfigChange.set(Map.of("agent", "1")), Progress.SILENT);

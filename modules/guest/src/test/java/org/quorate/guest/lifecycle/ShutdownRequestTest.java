@@ -112,7 +112,7 @@ class ShutdownRequestTest {
   void neitherAGuestNorAProgramInheritsTheDaemonsOomScore() throws Exception {
     Path own = Path.of("/proc/self/oom_score_adj");
     String before = Files.readString(own);
-    Files.writeString(own, "123"); // a negative one takes CAP_SYS_RESOURCE
+    Files.writeString(own, "123"); // a negative value requires CAP_SYS_RESOURCE
     try {
       start("ebfe", "0");
       assertThat(Path.of("/proc/" + qemu().pid() + "/oom_score_adj")).content().isEqualTo("0\n");

@@ -7,7 +7,7 @@ import org.quorate.guest.migration.IncomingState.Decision;
 import org.quorate.guest.migration.IncomingState.Observation;
 import org.quorate.guest.migration.IncomingState.Qemu;
 
-/** What the target does with a guest that is on its way, when nobody tells it anything. */
+/** Tests what the target does with an incoming guest when it receives no instructions. */
 class IncomingStateTest {
   private static final long SILENCE = IncomingState.SILENCE_MAX.toMillis();
   private static final long SETTLED = IncomingState.SETTLED.toMillis();

@@ -11,13 +11,13 @@ final class PairDisks {
   private static final int NONE = -2;
   private static final int EMPTY = -1;
 
-  /** How many writes the guest was told are done, and how many of them each volume has. */
+  /** The number of writes acknowledged to the guest, and how many of them each volume has. */
   private int written;
 
   private int source;
   private int copy = NONE;
 
-  /** The notes on the two nodes' disks. */
+  /** The records on the two nodes' disks. */
   private boolean leaving;
 
   private boolean arriving;
@@ -32,7 +32,7 @@ final class PairDisks {
     arriving = true;
   }
 
-  /** The guest stands still, and the mirror ends. */
+  /** The guest is paused, and the mirror completes. */
   void finish() {
     copy = copy == NONE ? NONE : source;
   }
@@ -95,7 +95,7 @@ final class PairDisks {
   }
 
   void sourceLooks(boolean fileThere) {
-    locked &= fileThere; // a daemon unlocks its guest whose move is over
+    locked &= fileThere; // a daemon unlocks its guest once the migration is over
     switch (OrphanedDiskAction.left(guest(!fileThere))) {
       case NAME, FORGET -> leaving = false;
       case FREE -> free();

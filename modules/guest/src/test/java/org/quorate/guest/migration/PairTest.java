@@ -14,12 +14,12 @@ import org.quorate.testing.property.Property;
 import org.quorate.testing.property.Size;
 
 /**
- * Both sides of a migration in a world of faults: daemons die at any step, calls and answers get
- * lost, quorum comes and goes, the target's QEMU dies or does not let the guest run, its last word
- * stays away, the source's node is lost and its guest recovered. At no moment do both sides run the
- * guest, and the one that runs has its newest memory; when the faults are over exactly one runs,
- * unless the QEMU that held it was killed. A disk goes along ({@link PairDisks}): it never lacks a
- * block, and in the end there is one.
+ * Simulates both sides of a migration under faults: daemons die at any step, calls and answers are
+ * lost, quorum comes and goes, the target's QEMU dies or does not resume the guest, its final
+ * acknowledgement is lost, the source node fails and its guest is recovered. The guest never runs
+ * on both sides, and the side that runs it has its newest memory. After the faults exactly one side
+ * runs it, unless the QEMU that held it was killed. A disk is migrated too ({@link PairDisks}): it
+ * never lacks a block, and one copy remains in the end.
  */
 class PairTest {
   /** What may happen between two steps. */
@@ -55,10 +55,10 @@ class PairTest {
     /** Whether the HA manager moved it there, without the migration's lock. */
     boolean brought;
 
-    /** What the target sees of that; it is old while the target is cut off. */
+    /** The target's view of that; stale while the target is isolated. */
     boolean seenThere;
 
-    /** Whether the target is alone: without quorum, and with the tree as it was. */
+    /** Whether the target is isolated: without quorum, and with a stale tree. */
     boolean cutOff;
 
     boolean quorum = true;
@@ -80,12 +80,14 @@ class PairTest {
     boolean targetApi = true;
     SourceLiveness contact = new SourceLiveness(true, 0);
 
-    /** When the source last knew that it was heard. */
+    /** When the source last knew that the target had received its message. */
     long told;
 
     boolean returned;
 
-    /** Whether the guest went on after the stream was complete: the other copy is old then. */
+    /**
+     * Whether the guest resumed after the stream was complete, which makes the other copy stale.
+     */
     boolean diverged;
 
     /** Whether it ran on the target. */
@@ -203,7 +205,7 @@ class PairTest {
       };
     }
 
-    /** The source's QEMU lets the guest run on by itself; the target may have everything. */
+    /** The source's QEMU resumes the guest by itself; the target may have the complete state. */
     void breaks() {
       if (sending == StreamState.ACTIVE) {
         sending = StreamState.FAILED;
@@ -222,7 +224,10 @@ class PairTest {
       }
     }
 
-    /** The target has everything; its word is on its way while the guest stands still. */
+    /**
+     * The target has the complete state; its acknowledgement is in transit while the guest is
+     * paused.
+     */
     void loads() {
       if (sending == StreamState.ACTIVE && target == Qemu.LOADING) {
         sourceRuns = false;
@@ -279,7 +284,7 @@ class PairTest {
       return told(drop() ? StageOutcome.DONE : StageOutcome.ELSEWHERE);
     }
 
-    /** The target looks at its tree. */
+    /** The target reads its tree. */
     private boolean seesFile() {
       seenThere = cutOff ? seenThere : fileThere;
       return seenThere;
@@ -368,7 +373,7 @@ class PairTest {
       return StageOutcome.RETURNED;
     }
 
-    /** The target looks after what is on its way. */
+    /** The target checks its incoming migration. */
     void targetLook() {
       if (!targetApi || !mark) {
         return;
@@ -380,7 +385,7 @@ class PairTest {
           target = Qemu.GONE;
         }
         case FORGET -> {
-          // Nobody came for it: the guest starts from its disks.
+          // Nobody resumed it: the guest starts from its disks.
           crashed |= fileThere && target == Qemu.GONE && !sourceAsksInTime();
           if (target == Qemu.GONE && !seesFile()) {
             disks.discard();
@@ -390,7 +395,7 @@ class PairTest {
       }
     }
 
-    /** A source that was heard, gave the guest away and is there still. */
+    /** A source that was in contact, has handed the guest over and is still alive. */
     private boolean sourceAsksInTime() {
       return machine != null
           && sourceQemu
@@ -398,7 +403,7 @@ class PairTest {
           && machine.sinceMs() - told <= IncomingState.SILENCE_MAX.toMillis();
     }
 
-    /** The mark goes, and with it what it said. */
+    /** The marker is removed, and its information with it. */
     private void forgotten() {
       mark = false;
       returned = false;
@@ -529,7 +534,7 @@ class PairTest {
     moved += target ? 1 : 0;
   }
 
-  /** The world a good while after the last fault is over. */
+  /** The state of the simulation well after the last fault. */
   private static World after(List<Fault> faults) {
     World world = new World();
     for (Fault fault : faults) {

@@ -7,7 +7,10 @@ import org.quorate.guest.migration.IncomingState.Decision;
 import org.quorate.guest.migration.IncomingState.File;
 import org.quorate.guest.migration.IncomingState.Qemu;
 
-/** A word that was accepted holds: the QEMU is not ended for a silence before it, nor after it. */
+/**
+ * An accepted message from the source is binding: the QEMU is not killed for a silence before or
+ * after it.
+ */
 class SourceLivenessTest {
   private static final long SILENCE = IncomingState.SILENCE_MAX.toMillis();
   private static final long SETTLED = IncomingState.SETTLED.toMillis();

@@ -14,7 +14,7 @@ import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 import org.quorate.testing.property.Size;
 
-/** What is told about a migration and what it is told. */
+/** Tests the values that a migration reports and receives. */
 class ValuesTest {
   private static final String DATACENTER =
       "migration: secure,network=10.0.0.0/24\nbwlimit: migration=2048,clone=1\n";

@@ -86,7 +86,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
     await().atMost(LIMIT).until(() -> polled().equals(state));
   }
 
-  /** The guest writes to a part of its disk for which the file system has no room. */
+  /** The guest writes to a part of its disk for which the file system has no free space. */
   private void pausedByAFullStorage() throws Exception {
     Path store = Files.createDirectories(dir.resolve("store"));
     Program.Result mounted =

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A bridge of a kind that is not supported is not called missing. */
+/** A bridge of an unsupported kind is not reported as missing. */
 class MissingBridgeReasonTest {
   @Test
   void theMessageNamesWhatTheBridgeIs(@TempDir Path root) throws Exception {

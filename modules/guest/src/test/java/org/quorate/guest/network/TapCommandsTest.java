@@ -17,7 +17,7 @@ import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
 
-/** Which commands plug a card into its virtual network. */
+/** Tests the commands that connect a NIC to its virtual network. */
 class TapCommandsTest {
   private static final Bridge AWARE =
       new Bridge(true, List.of("eno1"), Set.of("eno1", "vmbr0"), Map.of(), Set.of());

@@ -26,7 +26,7 @@ import org.quorate.model.process.Program;
 class OvfImportTest {
   private static final VmId VM = new VmId(100);
 
-  /** As exporters write it, the sizes left open. */
+  /** A descriptor as exporters write it, with placeholders for the sizes. */
   private static final String DESCRIPTOR =
       """
       <?xml version="1.0" encoding="UTF-8"?>

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.qemu.HugePages;
 import org.quorate.guest.qemu.MediatedDevice;
 
-/** What a guest takes of its host is there again after it ended. */
+/** The host resources that a guest reserves are released after it exits. */
 class HostReservationsTest {
   @TempDir private Path directory;
   private Path kind;
@@ -42,7 +42,7 @@ class HostReservationsTest {
 
   @Test
   void aHostWithoutRoomKeepsWhatItHas() throws IOException {
-    // No kernel stands behind these files, so that none of the new pages becomes free.
+    // No kernel backs these files, so none of the new pages becomes free.
     assertThatThrownBy(() -> of("100").take(new HugePages(2048, 512, false)))
         .hasMessageContaining("can make 4 pages of 2 MiB ready and the VM needs 512");
     assertThat(pages()).isEqualTo("10");

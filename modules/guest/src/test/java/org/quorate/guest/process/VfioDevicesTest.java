@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Against files laid out as the kernel lays out its devices; no driver stands behind them. */
+/** Uses files in the kernel's device layout; no driver backs them. */
 class VfioDevicesTest {
   private static final String CARD = "0000:01:00.0";
 

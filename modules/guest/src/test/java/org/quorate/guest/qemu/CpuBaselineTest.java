@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The best CPU type of a cluster of unequal hosts. */
+/** Tests the choice of the best CPU type for a cluster of different hosts. */
 class CpuBaselineTest {
   private static final Set<String> OLD =
       CpuFlags.words("fpu popcnt pni sse4_1 sse4_2 ssse3 aes avx xsave");

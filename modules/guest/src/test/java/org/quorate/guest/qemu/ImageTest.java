@@ -11,7 +11,7 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.image.IscsiUrl;
 
-/** What QEMU opens for a volume, and how it tells of it. */
+/** Tests what QEMU opens for a volume, and how it reports it. */
 class ImageTest {
   private static final String LUN = "iscsi://10.0.0.9:3261/iqn.2026-01.example:store/1";
 

@@ -15,10 +15,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.InvalidInput;
 
 /**
- * What a configuration adds to the command line of a VM that says nothing, and takes from it: each
- * option in {@code options.txt}, whole VMs of people who published theirs in {@code published.txt}.
- * Run with {@code -Dgolden.rewrite=true} to write what is given now, and read the difference before
- * committing it.
+ * Tests what a configuration adds to and removes from the command line of a default VM: each option
+ * in {@code options.txt}, complete published VMs in {@code published.txt}. Run with {@code
+ * -Dgolden.rewrite=true} to write the current output, and review the diff before committing it.
  */
 class OptionsTest {
   private static final SortedMap<String, String> NOTHING = new TreeMap<>();
@@ -52,7 +51,7 @@ class OptionsTest {
     return lines.isEmpty() ? "=" : String.join("\n", lines);
   }
 
-  /** An option of QEMU's with its value a line, and what else belongs to the start. */
+  /** One line for each QEMU option with its value, followed by the rest of the launch. */
   private static List<String> shown(LaunchSpec launch) {
     List<String> lines = new ArrayList<>();
     for (String word : launch.argv()) {

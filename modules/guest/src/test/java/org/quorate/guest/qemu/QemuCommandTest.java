@@ -31,9 +31,9 @@ import org.quorate.testing.property.Generators;
 import org.quorate.testing.property.Property;
 
 /**
- * Saved configurations and the command lines they give. Each file in {@code golden} holds a
+ * Tests saved configurations against their command lines. Each file in {@code golden} holds a
  * configuration, a line of dashes and the expected command line; run with {@code
- * -Dgolden.rewrite=true} to write what is given now, and read the difference before committing it.
+ * -Dgolden.rewrite=true} to write the current output, and review the diff before committing it.
  */
 class QemuCommandTest {
   private static final Path GOLDEN = Path.of("src/test/resources/golden");

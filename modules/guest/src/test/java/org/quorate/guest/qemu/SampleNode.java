@@ -17,7 +17,7 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
 
-/** Hosts that need not exist, and the configurations that are tried on them. */
+/** Fictitious hosts, and the configurations that are tested on them. */
 public final class SampleNode {
   static final VmId VM = new VmId(100);
   static final RunFiles FILES = new RunFiles("/run/qemu-server");
@@ -73,7 +73,7 @@ public final class SampleNode {
     return List.of(Files.readString(file).strip().split("\n\n"));
   }
 
-  /** A paragraph without what it gives. */
+  /** A paragraph without its expected output. */
   static String config(String sample) {
     return sample
         .lines()

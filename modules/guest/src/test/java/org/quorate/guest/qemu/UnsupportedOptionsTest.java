@@ -10,9 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.guest.config.VmOption;
 
-/** No word of a configuration is without effect and without a sentence. */
+/** Every configuration option either has an effect or produces a message. */
 class UnsupportedOptionsTest {
-  /** Carried out by QEMU, by this node's daemon, or by HA. */
+  /** Implemented by QEMU, by this node's daemon, or by HA. */
   private static final Set<String> CARRIED_OUT =
       Set.of(
           "acpi",

@@ -41,7 +41,9 @@ class QmpTest {
     }
   }
 
-  /** Serves one client: greets, then answers each command with what the function gives. */
+  /**
+   * Serves one client: sends the greeting, then answers each command with the function's result.
+   */
   private Path qemu(String greeting, Function<JsonNode, String> answers) throws IOException {
     Path socket = dir.resolve("qmp");
     server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);

@@ -101,7 +101,7 @@ class RunningChangeTest {
     }
   }
 
-  /** What lies in a drive of the running QEMU; empty when nothing does. */
+  /** The medium in a drive of the running QEMU; empty if there is none. */
   private String medium(String drive) throws Exception {
     for (JsonNode block : ask("query-block", Map.of())) {
       if (("/" + block.path("qdev").asString("") + "/").contains("/" + drive + "/")) {
@@ -172,7 +172,7 @@ class RunningChangeTest {
     assertThat(devices()).contains("scsi3");
   }
 
-  /** This one has no system that would answer, as when it still boots. */
+  /** This guest has no OS that would respond, like one that is still booting. */
   @Test
   void aCardThatTheSystemKeepsGoesAtTheNextStart() throws Exception {
     guests.changes().set(VM, ConfigChange.delete("net0"), progress);
@@ -207,8 +207,8 @@ class RunningChangeTest {
   }
 
   /**
-   * QMP does not tell the link state, so this reads it as a driver would: it maps the card's legacy
-   * I/O ports, where {@code status} follows 20 common bytes and the MAC address (virtio 1.1,
+   * QMP does not report the link state, so this reads it as a driver would: it maps the NIC's
+   * legacy I/O ports, where {@code status} follows 20 common bytes and the MAC address (virtio 1.1,
    * 5.1.4).
    */
   private boolean isLinkUp(String card, int port) throws Exception {

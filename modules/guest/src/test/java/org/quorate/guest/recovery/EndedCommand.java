@@ -25,17 +25,17 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 
 /**
- * A command that is ended at each of its steps in turn. Then no guest is locked, no disk is there
- * that no configuration names, none is named that is gone, and the command can be given again.
+ * A command that is aborted at each of its steps in turn. Afterwards no guest is locked, no disk is
+ * orphaned, no referenced disk is missing, and the command can be repeated.
  *
- * @param before what has to be done so that it can be given
+ * @param before the setup that the command needs
  */
 record EndedCommand(String name, Work before, Work work) {
   static final VmId VM = new VmId(900_120);
   static final VmId OTHER = new VmId(900_121);
   static final Optional<String> ANY = Optional.empty();
 
-  /** What is done with the guests of a node. */
+  /** An operation on the guests of a node. */
   interface Work {
     void run(Guests guests, Progress progress) throws Exception;
   }
@@ -50,7 +50,9 @@ record EndedCommand(String name, Work before, Work work) {
   }
 
   /**
-   * @param dir for the nodes that this takes
+   * Aborts the command at each step and checks the result.
+   *
+   * @param dir the directory for the nodes that this needs
    */
   void leavesNothing(Path dir, EndedSteps.End end) throws Exception {
     EndedSteps steps = new EndedSteps();
@@ -68,7 +70,7 @@ record EndedCommand(String name, Work before, Work work) {
           node.requireTidy(when);
           return;
         }
-        boolean goesOn = name.equals("destroy"); // when it is given again
+        boolean goesOn = name.equals("destroy"); // when it is repeated
         if (!goesOn) {
           node.requireTidy(when);
         }
@@ -85,10 +87,10 @@ record EndedCommand(String name, Work before, Work work) {
   }
 
   /**
-   * As {@link #leavesNothing}, for a daemon that dies: the files as they are at each step are what
-   * the next one finds.
+   * Like {@link #leavesNothing}, for a daemon that dies: the next daemon starts from the files as
+   * they are at each step.
    *
-   * @return what the next ones told
+   * @return the output of the next daemons
    */
   List<String> isUndoneByTheNextDaemon(Path dir) throws Exception {
     EndedSteps steps = new EndedSteps();
@@ -112,8 +114,9 @@ record EndedCommand(String name, Work before, Work work) {
   }
 
   /**
-   * As {@link #leavesNothing}, for a node that is cut off while one of its changes is made: nobody
-   * tells it so. When it is back, every disk that a configuration names is there, and no other.
+   * Like {@link #leavesNothing}, for a node that is isolated while one of its changes is committed,
+   * and gets no acknowledgement. After it rejoins, exactly the disks that a configuration names
+   * exist.
    */
   void losesNoDiskWhenCutOff(Path dir) throws Exception {
     EndedSteps steps = new EndedSteps();
@@ -167,7 +170,7 @@ record EndedCommand(String name, Work before, Work work) {
       running = node.guests.driver().running(VM);
     }
 
-    /** One that has another's files. */
+    /** Creates a node with another node's files. */
     Node(EndedCommand command, Path place, Node other) throws Exception {
       this.command = command;
       this.place = place;
@@ -176,7 +179,7 @@ record EndedCommand(String name, Work before, Work work) {
       running = false;
     }
 
-    /** Does what a daemon does that begins. */
+    /** Does what a daemon does at startup. */
     void begin(RecoveryListener findings) throws Exception {
       GuestWiring wiring = node.wiring();
       NextDaemon.recoverOnce(wiring.recovery, findings);
@@ -188,7 +191,7 @@ record EndedCommand(String name, Work before, Work work) {
       assertThat(wiring.runtime.journal.pending()).isEmpty();
     }
 
-    /** Gives the command; why it failed. */
+    /** Runs the command, and returns its failure, if any. */
     Optional<Exception> tried(Progress progress) {
       try {
         command.work().run(node.guests, progress);
@@ -254,10 +257,11 @@ record EndedCommand(String name, Work before, Work work) {
     }
 
     /**
-     * A guest does not stand still, no work goes on in its QEMU, and one that ended left nothing.
+     * Checks that a guest is not paused, that its QEMU has no work in progress, and that an exited
+     * guest left nothing.
      */
     private void requireRunsOrEnded(String when) {
-      await() // one that was told to end needs a moment
+      await() // a QEMU that was asked to quit needs a moment
           .untilAsserted(() -> requireRunsOrEndedNow(when));
     }
 
@@ -275,7 +279,7 @@ record EndedCommand(String name, Work before, Work work) {
       }
     }
 
-    /** The empty mark that keeps a guest from being started for this boot. */
+    /** The empty marker that keeps a guest from being started during this boot. */
     private static boolean cancelsOnboot(Path file) {
       return file.getParent().endsWith("onboot") && file.toFile().length() == 0;
     }

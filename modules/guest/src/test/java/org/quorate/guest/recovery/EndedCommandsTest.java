@@ -34,9 +34,9 @@ import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.testing.Suite;
 
-/** Whatever step of a command fails, or is the last before somebody stops it, nothing is left. */
+/** A command that fails or is stopped at any step leaves nothing behind. */
 class EndedCommandsTest {
-  /** A node tidies up after a guest that ended, also while the test's files are being removed. */
+  /** A node cleans up after a guest that exited, even while the test's files are being removed. */
   @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
   static Path dir;
 

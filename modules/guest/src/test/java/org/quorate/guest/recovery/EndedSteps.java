@@ -13,31 +13,34 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
 /**
- * Ends what this thread does with guests at one of its steps: where it looks into /etc/pve or
- * changes something there, and where it tells how far it is.
+ * Aborts this thread's guest operation at one of its steps. A step is a read or write of /etc/pve,
+ * or a progress report.
  */
 final class EndedSteps implements Progress {
-  /** How it ends. */
+  /** How the operation is aborted. */
   enum End {
-    /** The cluster does not take a change. */
+    /** The cluster refuses a change. */
     REFUSED,
-    /** Somebody stops the task. */
+    /** A user stops the task. */
     STOPPED
   }
 
-  /** Which change is made without an acknowledgement, after which the cluster takes none; or 0. */
+  /**
+   * The number of the change that is committed without an acknowledgement, after which the cluster
+   * refuses all changes; or 0.
+   */
   private int cutOffAt;
 
-  /** How many changes were asked for since {@link #cutOffAt} was set. */
+  /** The number of changes requested since {@link #cutOffAt} was set. */
   private int changes;
 
-  /** Cuts the node off at that change, the first being 1; 0 brings it back. */
+  /** Isolates the node at that change, counting from 1; 0 reconnects it. */
   void cutOffAt(int change) {
     cutOffAt = change;
     changes = 0;
   }
 
-  /** Whether that change came. */
+  /** Whether that change was reached. */
   boolean isCutOff() {
     return cutOffAt > 0 && changes >= cutOffAt;
   }
@@ -60,38 +63,38 @@ final class EndedSteps implements Progress {
 
   private final Thread thread = Thread.currentThread();
 
-  /** Whether a thread works for that one: threads that it begins do. */
+  /** Whether a thread's steps count; child threads inherit this. */
   private final InheritableThreadLocal<Boolean> counts = new InheritableThreadLocal<>();
 
   EndedSteps() {
     counts.set(true);
   }
 
-  /** How many steps are left, the last of which ends it; 0 and less when it was ended. */
+  /** The number of remaining steps, the last of which aborts; 0 or less after the abort. */
   private int left;
 
   private End end = End.STOPPED;
 
-  /** What is done at each step. */
+  /** A callback for each step. */
   interface Look {
     void run() throws IOException;
   }
 
   private Look each = () -> {};
 
-  /** Ends nothing, and looks at each step. */
+  /** Runs the callback at each step, without aborting. */
   void lookAtEach(Look look) {
     left = Integer.MAX_VALUE;
     each = look;
   }
 
-  /** Ends what comes at that step, the first being 1. */
+  /** Aborts the next operation at that step, counting from 1. */
   void endAt(int step, End how) {
     left = step;
     end = how;
   }
 
-  /** Whether the step came at which it was to end; nothing is ended after this. */
+  /** Whether the step to abort at was reached; nothing is aborted after this call. */
   boolean ended() {
     boolean ended = left <= 0;
     left = Integer.MAX_VALUE;
@@ -125,7 +128,7 @@ final class EndedSteps implements Progress {
     line(text);
   }
 
-  /** A node's configurations, each look and each change being a step. */
+  /** A node's configuration store, in which each read and each change is a step. */
   ConfigStore store(Path nodes, NodeName node) {
     return new ConfigStore(nodes, node) {
       @Override
@@ -152,7 +155,7 @@ final class EndedSteps implements Progress {
 
       @Override
       public void writeWithRetry(VmId vmid, VmConfig config) throws IOException {
-        if (isCutOff()) { // without the half minute that it would be tried for
+        if (isCutOff()) { // skips the half minute of retries
           throw noQuorum();
         }
         super.writeWithRetry(vmid, config);

@@ -21,7 +21,7 @@ import org.quorate.model.VmId;
 import org.quorate.operations.journal.Operation;
 import org.quorate.storage.VolumeId;
 
-/** What looks unfinished and is somebody's stays. */
+/** An allocation that looks unfinished but has an owner is kept. */
 class OrphanedAllocationsTest {
   private static final VmId VM = new VmId(900_130);
   private static final VmId NEW = new VmId(900_131);
@@ -32,7 +32,7 @@ class OrphanedAllocationsTest {
   private GuestWiring wiring;
   private final List<String> told = new ArrayList<>();
 
-  /** The note and the disk of a clone whose daemon died. */
+  /** Creates the record and the disk of a clone whose daemon died. */
   @BeforeEach
   void aCloneThatWasBegun() throws Exception {
     node = new StoppedGuests(dir);

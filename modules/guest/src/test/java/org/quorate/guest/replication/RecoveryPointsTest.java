@@ -6,8 +6,8 @@ import org.junit.jupiter.api.Test;
 import org.quorate.testing.Seeds;
 
 /**
- * Whatever is lost and whenever, a replica shows one whole moment over all disks, and a round after
- * the trouble brings it up to date.
+ * After any failure at any time, a replica is a point-in-time copy of all disks, and the next sync
+ * brings it up to date.
  */
 class RecoveryPointsTest {
   private static final int RUNS = 2_000;
@@ -35,7 +35,7 @@ class RecoveryPointsTest {
       whole += world.wholeRounds();
       resumed += world.resumedRounds();
     }
-    // The run is worth nothing when it never came to what it is about.
+    // The run is meaningless unless it reached the cases under test.
     assertThat(whole).as(Seeds.replay(getClass())).isGreaterThan(RUNS);
     assertThat(resumed).as(Seeds.replay(getClass())).isGreaterThan(RUNS / 10);
   }

@@ -13,8 +13,8 @@ import org.quorate.guest.replication.Replica.Input;
 import org.quorate.guest.replication.Replica.Phase;
 
 /**
- * A guest that writes to two disks, and the node that keeps their replica: the machines decide, and
- * at any step a node, a daemon or an answer is lost.
+ * Simulates a guest that writes to two disks, and its replication target. The state machines
+ * decide, and a node, a daemon or an answer can be lost at any step.
  */
 final class ReplicatedWorld {
   private static final int DISKS = 2;
@@ -38,10 +38,10 @@ final class ReplicatedWorld {
   private Replica replica = Replica.NONE;
   private int[][] kept = new int[DISKS][BLOCKS];
 
-  /** What arrives: a block that did not come is null, and the replica's shows through. */
+  /** The incoming blocks; one that was not received is null, and the replica's block applies. */
   private Integer[][] arriving = new Integer[DISKS][BLOCKS];
 
-  /** The source's daemon, or its guest, is gone in the middle of a round. */
+  /** The source's daemon or its guest died during a sync. */
   private static final class Lost extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
@@ -53,7 +53,7 @@ final class ReplicatedWorld {
     }
   }
 
-  /** A target that writes what comes into the replica itself. */
+  /** A target that writes incoming blocks directly into the replica. */
   ReplicatedWorld withoutCare() {
     careful = false;
     return this;
@@ -80,7 +80,7 @@ final class ReplicatedWorld {
     return random.nextDouble() < trouble;
   }
 
-  /** The guest goes on, and things break. */
+  /** The guest keeps writing, and faults occur. */
   private void meanwhile() {
     for (int i = random.nextInt(3); i > 0; i--) {
       int disk = random.nextInt(DISKS);
@@ -107,7 +107,7 @@ final class ReplicatedWorld {
     requireWhole();
   }
 
-  /** What whoever needs the replica now would get. */
+  /** The content that a user of the replica would get now. */
   private int[][] found() {
     return replica.phase() == Phase.COMPLETE ? merged() : kept;
   }
@@ -164,7 +164,7 @@ final class ReplicatedWorld {
     }
   }
 
-  /** One round's work, in pieces as small as what can be lost. */
+  /** The work of one sync, split into the smallest units that can be lost. */
   private final class Sent {
     private Replica there = Replica.NONE;
     private SyncPoint point = SyncPoint.of(0, 0);
@@ -274,7 +274,7 @@ final class ReplicatedWorld {
     }
   }
 
-  /** May be broken off between two blocks, and begins anew then. */
+  /** May be interrupted between two blocks, and then starts over. */
   private void apply() {
     int[][] goal = merged();
     for (int disk = 0; disk < DISKS; disk++) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Both machines, step by step: the tables in their documents are what they do. */
+/** Checks step by step that both state machines follow their documented tables. */
 class SyncRoundTest {
   private static final Path SOURCE = Path.of("src/main/java/org/quorate/guest/replication");
   private static final SyncPoint POINT = SyncPoint.of(1, 7);

@@ -157,7 +157,7 @@ class SnapshotsTest {
   void allDisksOrNoneAreKept() throws Exception {
     byte[] good = Files.readAllBytes(disk(1));
     byte[] broken = good.clone();
-    broken[7] = 99; // a version of the format that nobody knows
+    broken[7] = 99; // an unknown format version
     Files.write(disk(1), broken);
     String before = config().text();
     assertThatThrownBy(() -> take("half")).isInstanceOf(IOException.class);

@@ -98,7 +98,7 @@ class UnfinishedRollbackTest {
     node.wiring().runtime.store.write(VM, config().with("lock", "rollback"));
   }
 
-  /** What a daemon leaves that is killed between the two disks. */
+  /** Creates the state that a daemon leaves when it is killed between the two disks. */
   private void killedHalfWay() throws Exception {
     markBegun();
     snapshots(0).take(SAFETY);

@@ -30,7 +30,7 @@ import org.quorate.testing.Suite;
 
 /**
  * Debian's kernel and udev give a guest's devices the names that they have on Proxmox VE. Disks are
- * told apart by their size, and cards by their address.
+ * identified by their size, and NICs by their address.
  */
 @Tag(Suite.GUESTS)
 class DebianGuestTest {

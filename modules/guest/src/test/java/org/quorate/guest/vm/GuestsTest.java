@@ -28,7 +28,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
 
-/** Guests that do not run: made, changed and destroyed on a real file system. */
+/** Stopped guests are created, changed and destroyed on a real file system. */
 class GuestsTest {
   private static final VmId VM = new VmId(100);
   private static final NodeName NODE = new NodeName("node1");

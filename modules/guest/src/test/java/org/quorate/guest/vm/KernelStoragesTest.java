@@ -31,10 +31,10 @@ import org.quorate.storage.node.Storages;
 import org.quorate.testing.Suite;
 
 /**
- * Running guests on what a host's kernel brings: thin LVM, ZFS and a mounted NFS server. {@code
- * bin/test-storages} makes the host: volume groups {@code node1} and {@code node2} with a thin pool
- * {@code data} each, ZFS datasets of the same names in {@code rpool}, and an NFS server in its own
- * kernel.
+ * Tests running guests on kernel-backed storage: thin LVM, ZFS and a mounted NFS server. {@code
+ * bin/test-storages} sets up the host: volume groups {@code node1} and {@code node2} with a thin
+ * pool {@code data} each, ZFS datasets of the same names in {@code rpool}, and an NFS server in its
+ * own kernel.
  */
 @Tag(Suite.KERNEL_GUESTS)
 @EnabledIfSystemProperty(named = "quorate.test.host", matches = "true")
@@ -215,7 +215,7 @@ public class KernelStoragesTest extends ReplicatedGuest {
     reads(replica, "-P 5 1M 1M", "-P 6 2M 1M");
     assertThat(volumes(storage, NODE2)).containsExactly("vm-100-disk-0");
 
-    // ZFS knows what changed, also when QEMU was another one.
+    // ZFS tracks changes even across QEMU restarts.
     write(source, "-P 4 6M 64k");
     write(source, "-z -u 1M 512k");
     source.driver().stop(VM, false, Progress.SILENT);
@@ -235,7 +235,7 @@ public class KernelStoragesTest extends ReplicatedGuest {
     copy(source, NODE2);
     reads(replica, "-P 4 6M 64k");
 
-    // Node 1 is lost after it wrote more.
+    // Node 1 fails after further writes.
     write(source, "-P 7 2M 1M");
     source.driver().stop(VM, false, Progress.SILENT);
     giveToNode2();

@@ -99,7 +99,9 @@ class CopyPathsTest extends TwoNodes {
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
   }
 
-  /** The stopped move that copies; another storage rules out the way by a replica. */
+  /**
+   * An offline migration that copies; a different target storage rules out the use of a replica.
+   */
   private void migrateStopped() throws Exception {
     var storages = TargetStorages.parse("own:other");
     source.driver().migrateOffline(VM, NODE2, TERMS.withLocalDisks(storages), false, progress);
@@ -157,7 +159,7 @@ class CopyPathsTest extends TwoNodes {
   @ParameterizedTest
   @CsvSource({"raw,RAW,false", "raw,RAW,true", "qcow2,RAW,true", "raw,QCOW2,true"})
   void aMovedDiskStaysThin(String from, DiskFormat to, boolean running) throws Exception {
-    write(disk("format=" + from), 0, "32M 16M"); // as a device shows what is empty
+    write(disk("format=" + from), 0, "32M 16M"); // as a device presents empty blocks
     if (running) {
       start();
     }

@@ -40,8 +40,8 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.tree.Tree;
 
 /**
- * Three nodes' HA managers over one shared directory: membership, locks, power switches and guests
- * are played, everything else is the daemon's own.
+ * Three nodes' HA managers over one shared directory. Membership, locks, power switches and guests
+ * are faked; everything else is the real daemon.
  */
 final class FakeCluster implements AutoCloseable {
   private static final int NODES = 3;
@@ -56,7 +56,7 @@ final class FakeCluster implements AutoCloseable {
   /** Which node runs which guest; a second start elsewhere while it runs is a violation. */
   final Map<ServiceId, Integer> running = new ConcurrentHashMap<>();
 
-  /** Guests that run and do not answer until they are started again. */
+  /** Guests that run but do not respond until they are restarted. */
   final Set<ServiceId> silent = ConcurrentHashMap.newKeySet();
 
   /** The node on which a QEMU waits for each guest's migration. */
@@ -112,7 +112,7 @@ final class FakeCluster implements AutoCloseable {
     return true;
   }
 
-  /** Guests that show that they are ready. */
+  /** Guests that report readiness. */
   final java.util.Set<org.quorate.model.ServiceId> answering =
       java.util.concurrent.ConcurrentHashMap.newKeySet();
 
@@ -136,7 +136,7 @@ final class FakeCluster implements AutoCloseable {
     return new NodeName("node" + id);
   }
 
-  /** Kills the daemon only; its guests run on. */
+  /** Kills only the daemon; its guests keep running. */
   void killDaemon(int id) {
     HaNode daemon = daemons.remove(id);
     if (daemon != null) {
@@ -144,7 +144,7 @@ final class FakeCluster implements AutoCloseable {
     }
   }
 
-  /** Pulls the plug: daemon and guests are gone, membership changes. */
+  /** Cuts the power: daemon and guests stop, and the membership changes. */
   void cutPower(int id) {
     killDaemon(id);
     running.values().removeIf(node -> node == id);
@@ -156,7 +156,7 @@ final class FakeCluster implements AutoCloseable {
     daemons.values().forEach(HaNode::membership);
   }
 
-  /** All locks have outlived their lifetime. */
+  /** Expires all locks. */
   void dropLocks() {
     synchronized (locks) {
       locks.clear();
@@ -177,7 +177,7 @@ final class FakeCluster implements AutoCloseable {
     return daemon;
   }
 
-  /** Replaces the played switches of daemons that are started afterwards. */
+  /** Replaces the fake switches of daemons that are started afterwards. */
   @Nullable Supplier<Agents> realAgents;
 
   /** For daemons that are started afterwards. */
@@ -265,7 +265,7 @@ final class FakeCluster implements AutoCloseable {
     };
   }
 
-  /** Node N's switch is called bmcN; it tells the truth. So does the storage of all. */
+  /** Node N's switch is called bmcN and reports its true state, as does the shared storage. */
   private Agents agents(int self) {
     return new Agents() {
       @Override
@@ -309,7 +309,7 @@ final class FakeCluster implements AutoCloseable {
   /** Other fence devices than the usual BMCs; set it before a node starts. */
   volatile DeviceQueue.@Nullable Runner rack;
 
-  /** What an operator's commands on that node work with. */
+  /** The backend of an operator's commands on that node. */
   FenceControl control(int id) {
     return FenceControl.of(
         new HaFiles(new Tree(etcPve, Duration.ofSeconds(5))),

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.fencing.ledger.FencePolicy;
 import org.quorate.ha.lrm.ShutdownRequest.Kind;
 
-/** The defaults are promises; whoever changes one changes this test. */
+/** Pins the defaults: changing one requires changing this test. */
 class HaSettingsTest {
   @Test
   void defaults() {

@@ -17,7 +17,7 @@ import org.quorate.ha.watch.Cluster;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** A guest whose QEMU outlives it is restarted; one that is paused is not. */
+/** A halted guest whose QEMU is still running is restarted; a paused one is not. */
 class HaltedRoundsTest {
   private static final ServiceId GUEST = ServiceId.parse("vm:100");
 

@@ -15,7 +15,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.tree.Tree;
 
-/** Locks of operations that ended with their host keep nobody from starting the guests. */
+/** Stale locks of operations that died with their host do not prevent guests from starting. */
 class LockedGuestsTest {
   private static final ServiceId ONE = ServiceId.parse("vm:101");
   private static final ServiceId TWO = ServiceId.parse("vm:102");

@@ -31,7 +31,7 @@ class OwnLedgerTest {
   private boolean synced = true;
   private long nowMs;
 
-  /** What the storages and the guests were asked, in order. */
+  /** The requests to the storages and the guests, in order. */
   private final List<String> done = new ArrayList<>();
 
   private final Agents storages =

@@ -14,7 +14,7 @@ import org.quorate.ha.probe.HealthReading.Answer;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.model.ServiceId;
 
-/** What a look says about a guest, and what only about whoever looked. */
+/** Tests which probe results describe the guest, and which only the prober. */
 class ProbeRunnerTest {
   private static final ServiceId GUEST = ServiceId.parse("vm:100");
   private static final HealthCheck CHECK =

@@ -10,7 +10,7 @@ import org.quorate.ha.files.DecisionLogJson;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** What is remembered about services, and for how long. */
+/** Tests which decisions about services are retained, and for how long. */
 class DecisionLogTest {
   @Test
   void decisionsAndFailuresAreRememberedRoutineIsNot() {

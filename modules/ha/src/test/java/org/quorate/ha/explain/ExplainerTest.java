@@ -23,7 +23,7 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 
-/** What an administrator is told who asks why. */
+/** Tests the explanations that 'why' gives an administrator. */
 class ExplainerTest {
   private static final long NOW_SECONDS = 1_790_000_000;
 

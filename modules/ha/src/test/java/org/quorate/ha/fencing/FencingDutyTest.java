@@ -19,7 +19,10 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Exactly one node begins, the next one takes over, and nobody shoots a node that left orderly. */
+/**
+ * Exactly one node starts fencing, the next one takes over, and a node that left cleanly is never
+ * fenced.
+ */
 class FencingDutyTest {
   private static final NodeName ONE = new NodeName("node1");
   private static final NodeName TWO = new NodeName("node2");

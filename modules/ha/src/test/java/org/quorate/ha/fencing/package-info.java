@@ -1,3 +1,3 @@
-/** Whose duty fencing is. */
+/** Tests which node is responsible for fencing. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.ha.fencing;

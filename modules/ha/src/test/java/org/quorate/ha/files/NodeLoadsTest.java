@@ -26,7 +26,8 @@ import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
 /**
- * What nodes publish and guests' configurations say becomes loads; what is not known is left out.
+ * Loads are computed from the nodes' published status and the guests' configurations; unknown
+ * values are omitted.
  */
 class NodeLoadsTest {
   private static final NodeName NODE1 = new NodeName("node1");

@@ -18,7 +18,7 @@ import org.quorate.model.ServiceId;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** What nodes show of waiting starts and of their guests' health, as the others read it. */
+/** Tests how other nodes read the pending starts and guest health that a node publishes. */
 class ShownValuesTest {
   private static final ServiceId DB = ServiceId.parse("vm:100");
   private static final ServiceId WEB = ServiceId.parse("vm:101");

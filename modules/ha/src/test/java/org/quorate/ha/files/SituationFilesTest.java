@@ -19,7 +19,7 @@ import org.quorate.ha.situation.Situation;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.Tree;
 
-/** A copy of {@code /etc/pve} without anything live beside it: two HA guests lie on alpha. */
+/** Uses a copy of {@code /etc/pve} without any live state; two HA guests are on alpha. */
 class SituationFilesTest {
   private static final Set<NodeName> ALPHA = Set.of(new NodeName("alpha"));
 

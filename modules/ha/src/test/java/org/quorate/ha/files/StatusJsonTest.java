@@ -74,7 +74,7 @@ class StatusJsonTest {
     }
   }
 
-  /** Good texts with a stretch replaced by something else. */
+  /** Valid texts with one range replaced. */
   Generator<String> texts() {
     Generator<String> other =
         Generators.oneOf(

@@ -12,7 +12,10 @@ import org.quorate.model.InvalidInput;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** How many nodes may be lost, and what is said to who would make it fewer. */
+/**
+ * Tests how many node failures are tolerated, and the warning about a change that would lower that
+ * number.
+ */
 class CapacityTest {
   private static Capacity of(Situation situation) {
     return Capacity.of(situation, 9);

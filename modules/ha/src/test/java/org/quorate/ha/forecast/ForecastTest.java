@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.situation.Cluster;
 
-/** What the loss of nodes would mean, told before it happens. */
+/** Tests the forecast of the effects of node failures. */
 class ForecastTest {
   @Test
   void theGuestsOfALostNodeRunAgainWithinSecondsOfTheProof() {

@@ -17,7 +17,7 @@ import org.quorate.model.local.LocalFrame;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** By a played quorate-api. */
+/** Runs the contract against a fake quorate-api. */
 class ApiGuestsContractTest extends GuestsContract {
   private static final JsonMapper JSON = JsonMapper.builder().build();
 

@@ -33,7 +33,10 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.local.LocalFrame;
 import org.quorate.model.tree.Tree;
 
-/** A played quorate-api on a real socket: what is called, and what is believed. */
+/**
+ * Uses a fake quorate-api on a real socket to test which calls are made and which answers are
+ * trusted.
+ */
 class ApiGuestsTest {
   private static final ServiceId VM = ServiceId.parse("100");
 

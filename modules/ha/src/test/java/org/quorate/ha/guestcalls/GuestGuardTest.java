@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.ServiceId;
 
-/** Guests count as gone only where it is known which they are, and none is about to come. */
+/** Guests count as stopped only if the set of guests is known and none is about to arrive. */
 class GuestGuardTest {
   private static final Set<ServiceId> GUESTS = Set.of(ServiceId.parse("vm:100"));
 

@@ -23,7 +23,7 @@ import org.quorate.model.ServiceId;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** Jobs outlive the daemon that began them. */
+/** Jobs outlive the daemon that started them. */
 class GuestJobsTest {
   private static final ServiceId VM = ServiceId.parse("vm:100");
   private static final Job MOVE =

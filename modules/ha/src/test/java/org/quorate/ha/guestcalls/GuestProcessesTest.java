@@ -17,7 +17,7 @@ import org.quorate.testing.Patience;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** Real processes of this machine that look like guests are ended, and only those meant. */
+/** Real local processes that look like guests are killed, and only the intended ones. */
 class GuestProcessesTest {
   private static final ServiceId VM = ServiceId.parse("vm:987654");
   private static final ServiceId OTHER = ServiceId.parse("vm:987655");
@@ -31,7 +31,7 @@ class GuestProcessesTest {
     started.forEach(Process::destroyForcibly);
   }
 
-  /** What a QEMU of the guest shows in /proc, as far as it counts. */
+  /** A process with the relevant /proc entries of the guest's QEMU. */
   private Process qemu(ServiceId guest) throws IOException {
     return qemu(directory.resolve(guest.name() + ".pid"));
   }

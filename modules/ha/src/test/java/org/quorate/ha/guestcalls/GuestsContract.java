@@ -19,19 +19,19 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /**
- * What the LRM relies on, whoever starts and stops guests: its jobs' results are what is so, not
- * what was answered. Guests are real processes, which a played {@code qm} or {@code pct} looks
- * after.
+ * The contract that the LRM relies on, whatever starts and stops guests: job results reflect the
+ * actual state, not the reported one. Guests are real processes, managed by a fake {@code qm} or
+ * {@code pct}.
  */
 abstract class GuestsContract {
   static final NodeName SELF = new NodeName("node1");
 
   @TempDir Path directory;
 
-  /** Why work failed, as the daemon is told. */
+  /** The failure reasons reported to the daemon. */
   final List<String> failures = new CopyOnWriteArrayList<>();
 
-  /** The guest; each test has its own, since one sees the processes of all. */
+  /** The guest; each test has its own, because all tests see each other's processes. */
   private final ServiceId guest;
 
   private Guests guests;
@@ -40,7 +40,7 @@ abstract class GuestsContract {
     this.guest = guest;
   }
 
-  /** What is tested, on the files below {@link #etcPve} and {@link #run}. */
+  /** The implementation under test, on the files below {@link #etcPve} and {@link #run}. */
   abstract Guests guests() throws IOException;
 
   Path etcPve() {

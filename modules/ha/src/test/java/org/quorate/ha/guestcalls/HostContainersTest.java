@@ -2,7 +2,7 @@ package org.quorate.ha.guestcalls;
 
 import org.quorate.model.ServiceId;
 
-/** Containers, which {@code pct} looks after. */
+/** Tests containers, which {@code pct} manages. */
 class HostContainersTest extends HostGuestsContract {
   HostContainersTest() {
     super(ServiceId.parse("ct:9103"));

@@ -20,7 +20,10 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.tree.Tree;
 
-/** By the host's own programs, which do nothing for a guest under HA but ask the HA manager. */
+/**
+ * Runs the contract against the host's own programs, which for an HA guest only send a request to
+ * the HA manager.
+ */
 abstract class HostGuestsContract extends GuestsContract {
   private final ServiceId guest;
   private final String resources;
@@ -83,7 +86,7 @@ abstract class HostGuestsContract extends GuestsContract {
     assertThat(failures).singleElement().asString().contains(" is locked (backup)");
   }
 
-  /** Of one node. */
+  /** The locks of one node. */
   private static final class OwnLocks implements LockStore {
     private final Set<String> held = ConcurrentHashMap.newKeySet();
 

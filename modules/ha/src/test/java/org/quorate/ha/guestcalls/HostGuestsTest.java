@@ -2,7 +2,7 @@ package org.quorate.ha.guestcalls;
 
 import org.quorate.model.ServiceId;
 
-/** Virtual machines, which {@code qm} looks after. */
+/** Tests virtual machines, which {@code qm} manages. */
 class HostGuestsTest extends HostGuestsContract {
   HostGuestsTest() {
     super(ServiceId.parse("vm:9102"));

@@ -18,7 +18,7 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 
-/** A job that takes several rounds is begun once, and its result stands. */
+/** A job that takes several rounds is started once, and its result is kept. */
 class SlowJobTest {
   private static final OneRound MIGRATING =
       new OneRound(

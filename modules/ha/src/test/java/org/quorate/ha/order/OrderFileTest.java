@@ -12,7 +12,7 @@ import org.quorate.model.ServiceId;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** The file of start orders: read, changed, and what has no effect is named. */
+/** The start order file is read and changed, and ineffective entries are reported. */
 class OrderFileTest {
   private static final String WEB_AFTER_DB =
       "start-order: web-after-db\n"

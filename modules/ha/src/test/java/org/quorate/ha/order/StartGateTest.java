@@ -12,7 +12,10 @@ import org.quorate.ha.status.ServiceConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** A web server waits for its database, but not for ever, and not for one that nobody wants. */
+/**
+ * A web server waits for its database, but not forever, and not for one that is not requested to
+ * run.
+ */
 class StartGateTest {
   private static final ServiceId DB = ServiceId.parse("vm:100");
   private static final ServiceId WEB = ServiceId.parse("vm:101");

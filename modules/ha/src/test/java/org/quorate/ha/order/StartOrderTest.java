@@ -14,7 +14,9 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** A node believes another's word only when it heard the other since that one last joined. */
+/**
+ * A node trusts another's report only if it has heard from that node since the latter last joined.
+ */
 class StartOrderTest {
   private static final ServiceId DB = ServiceId.parse("vm:100");
   private static final ServiceId WEB = ServiceId.parse("vm:101");

@@ -27,7 +27,7 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Where a service goes: rules first, then where it is, then the nodes' load. */
+/** Tests the placement of a service: rules first, then its current node, then the nodes' load. */
 class NodeSelectionTest {
   private static final NodeName NODE1 = new NodeName("node1");
   private static final NodeName NODE2 = new NodeName("node2");

@@ -23,7 +23,7 @@ import org.quorate.testing.property.IntRange;
 import org.quorate.testing.property.Property;
 import org.quorate.testing.property.Size;
 
-/** What is said about the nodes agrees with what is chosen. */
+/** The reported ranking of the nodes agrees with the chosen node. */
 class RankingTest {
   private static final int NODES = 4;
 

@@ -29,7 +29,7 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** An imbalance that lasts is taken away, one migration at a time. */
+/** A persistent imbalance is corrected, one migration at a time. */
 class RebalancingTest {
   private static final NodeName NODE1 = new NodeName("node1");
   private static final NodeName NODE2 = new NodeName("node2");

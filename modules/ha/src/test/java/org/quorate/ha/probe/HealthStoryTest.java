@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.lrm.Remedy;
 
-/** Three strikes, a restart, a relocation, and what brakes them. */
+/** Tests three failed probes, a restart, a relocation, and the limits on them. */
 class HealthStoryTest {
   private final Ward ward = new Ward();
 
@@ -21,7 +21,7 @@ class HealthStoryTest {
     ward.seconds(6);
     assertThat(ward.state(1)).isEqualTo(HealthState.SUSPECT);
     ward.seconds(60);
-    // looks at 45, 56 and 77: 10 s and 20 s after an answer, which comes a second after its look
+    // probes at 45, 56 and 77: 10 s and 20 s after a result, which comes a second after its probe
     assertThat(ward.story)
         .containsExactly("78 restart vm:1: tcp:10.0.0.1:80 failed 3 times in a row");
   }

@@ -14,7 +14,7 @@ import org.quorate.model.ServiceId;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** Random wards make every change of the table in {@link Health}, and no other. */
+/** Random {@link Ward} runs make every transition of the table in {@link Health}, and no other. */
 class HealthTransitionsTest {
   private static final int GUESTS = 5;
 

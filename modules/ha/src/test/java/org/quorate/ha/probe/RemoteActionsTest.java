@@ -9,7 +9,7 @@ import org.quorate.ha.probe.RemoteActions.PastAction;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** What others did grows old by this node's own clock. */
+/** The actions of other nodes age by this node's own clock. */
 class RemoteActionsTest {
   private static final NodeName OTHER = new NodeName("node2");
   private static final ServiceId GUEST = ServiceId.parse("vm:100");

@@ -13,7 +13,7 @@ import org.quorate.ha.probe.HealthReading.Limits;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.model.ServiceId;
 
-/** One node's guests, played second by second: silent ones do not answer. */
+/** Simulates one node's guests second by second; silent guests do not respond. */
 final class Ward {
   final Map<ServiceId, HealthCheck> checks = new TreeMap<>();
   final Map<ServiceId, Limits> steady = new HashMap<>();
@@ -26,7 +26,7 @@ final class Ward {
 
   final TreeSet<String> changes = new TreeSet<>();
 
-  /** Restarted guests are back at once; without it nobody takes orders. */
+  /** If set, restarted guests are back immediately; otherwise requests are not executed. */
   boolean lrmWorks = true;
 
   private final Map<ServiceId, Answer> answers = new HashMap<>();

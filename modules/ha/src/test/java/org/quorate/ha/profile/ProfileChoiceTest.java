@@ -12,7 +12,7 @@ import org.quorate.model.config.PropertyString;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** As fast as the cluster allows, and never faster. */
+/** The chosen profile is as fast as the cluster allows, and never faster. */
 class ProfileChoiceTest {
   private static final RingFacts THREE_NODES = new RingFacts(true, 3_650);
   private static final ProfileChoice.Facts PURE =
@@ -45,7 +45,7 @@ class ProfileChoiceTest {
     assertThat(choice.promiseMs()).hasValue(42_000);
   }
 
-  /** Three nodes with the times of a cluster that 'pvecm create' made. */
+  /** Three nodes with the timeouts of a cluster created by 'pvecm create'. */
   private static ProfileChoice.Facts ordinary(boolean killedInTime) {
     return new ProfileChoice.Facts(
         Optional.empty(), new RingFacts(true, 1_125), false, false, killedInTime);

@@ -7,7 +7,7 @@ import org.quorate.ha.LockName;
 import org.quorate.ha.crm.CrmState;
 import org.quorate.model.NodeName;
 
-/** Who becomes master, and who leaves it to others. */
+/** Tests which node becomes master, and which nodes defer to others. */
 class CrmLocksTest {
   private static final NodeName ONE = new NodeName("node1");
   private static final NodeName TWO = new NodeName("node2");

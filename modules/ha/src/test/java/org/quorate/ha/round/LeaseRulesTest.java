@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.quorate.fencing.lease.Lease;
 
-/** A promise that the others still believe is never broken by a new choice. */
+/** A newly chosen lease never violates one that the other nodes still rely on. */
 class LeaseRulesTest {
   private static final Lease SHORT = Lease.fast(20_000, 10_000, 1_000, true);
   private static final Lease LONG = Lease.fast(30_000, 10_000, 1_000, true);

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** What cannot hold is dropped with its reason, what follows is added, the rest is as written. */
+/**
+ * Unsatisfiable rules are dropped with a reason, implied rules are added, and the rest is
+ * unchanged.
+ */
 class CompilationTest {
   private static final Set<NodeName> THREE_NODES = nodes("node1", "node2", "node3");
 

@@ -31,7 +31,7 @@ class UsageTest {
   private static final ServiceId B = new ServiceId("vm", "101");
   private static final ServiceId UNKNOWN = new ServiceId("vm", "999");
 
-  /** Every service may take 2 cores and 4 GiB, and takes half of it; one is not known. */
+  /** Every service may use 2 cores and 4 GiB, and uses half of that; one service is unknown. */
   private static final Usage.Demands DEMANDS =
       new Usage.Demands() {
         @Override

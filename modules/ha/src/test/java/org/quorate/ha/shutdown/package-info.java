@@ -1,3 +1,3 @@
-/** The local resource manager alone. */
+/** Tests the decisions of a node that shuts down. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.ha.shutdown;

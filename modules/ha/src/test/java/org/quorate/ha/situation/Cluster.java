@@ -151,13 +151,13 @@ public final class Cluster {
     return this;
   }
 
-  /** As in its file. */
+  /** Sets the start order, in the syntax of its file. */
   public Cluster order(String text) {
     order = text;
     return this;
   }
 
-  /** As in their file. */
+  /** Sets the probes, in the syntax of their file. */
   public Cluster probes(String text) {
     probes = text;
     return this;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Only what asks something new of a node wakes its LRM. */
+/** Only a new request for a node wakes its LRM. */
 class OrdersTest {
   private static final ServiceId GUEST = ServiceId.parse("vm:100");
   private static final NodeName ONE = new NodeName("node1");

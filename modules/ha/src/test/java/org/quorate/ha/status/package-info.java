@@ -1,3 +1,3 @@
-/** What the HA files say. */
+/** Tests the content of the HA files. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.ha.status;

@@ -17,7 +17,7 @@ import org.quorate.ha.storage.StorageWatch.Command;
 import org.quorate.ha.storage.StorageWatch.Impaired;
 import org.quorate.model.ServiceId;
 
-/** One guest whose storage comes and goes. */
+/** Tests one guest whose storage goes offline and returns. */
 class StorageWatchTest {
   private static final ServiceId SID = new ServiceId("vm", "100");
   private static final String LACK = "cannot reach storage 'filer' (for 5 s)";

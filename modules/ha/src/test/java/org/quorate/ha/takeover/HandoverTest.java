@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Whatever step fails or is the last before a power cut, a node has one manager of each kind. */
+/** After a failure or power cut at any step, a node has one manager of each kind. */
 class HandoverTest {
   private static final Set<String> THEIRS = Set.of(Handover.CRM, Handover.LRM);
 
@@ -22,7 +22,7 @@ class HandoverTest {
     return !active.contains(Handover.QUORATE) || active.size() == 1;
   }
 
-  /** A host's units; after so many steps one fails or the power is cut. */
+  /** A host's units; after a given number of steps one fails or the power is cut. */
   private static final class Host implements Units {
     private final Set<String> active = new HashSet<>(THEIRS);
     private final Set<String> masked = new HashSet<>();
@@ -48,7 +48,7 @@ class HandoverTest {
           .isTrue();
     }
 
-    /** What the units' own conditions let start. */
+    /** Starts the units whose conditions are met. */
     private void boot() {
       active.clear();
       active.addAll(THEIRS);

@@ -12,7 +12,7 @@ import org.quorate.ha.status.ManagerStatus;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** What is looked at before a node's HA changes hands. */
+/** Tests the checks before a node's HA is handed over. */
 class PreconditionsTest {
   private static final NodeName SELF = new NodeName("pve1");
 

@@ -14,7 +14,10 @@ import org.quorate.fencing.lease.Lease;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.model.ServiceId;
 
-/** A guest that arrives is asked about by another process, by what quorate-ha has written down. */
+/**
+ * Another process checks whether an arriving guest is protected, from the files that quorate-ha
+ * wrote.
+ */
 class ProtectionTest {
   private static final ServiceId VM = new ServiceId("vm", "100");
   private static final WatchdogSettings TERMS =

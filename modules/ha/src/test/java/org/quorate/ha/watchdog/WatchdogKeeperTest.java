@@ -23,7 +23,7 @@ import org.quorate.testing.Patience;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** The watchdog is fed as long as all who rely on it hold their leases, and not a moment longer. */
+/** The watchdog is fed exactly as long as all that rely on it hold their leases. */
 class WatchdogKeeperTest {
   private static final Lease LEASE = Lease.compatible(10_000);
   private static final WatchdogSettings TERMS =
@@ -92,7 +92,8 @@ class WatchdogKeeperTest {
   }
 
   /**
-   * Where the lease counts on it; a device that nobody relies on any more is opened to close it.
+   * Whether the kill timer is set if the lease requires it; a device without holders is opened only
+   * to close it.
    */
   private boolean killerIsSet() {
     boolean counts = keeper.terms().filter(terms -> terms.lease().killMs().isPresent()).isPresent();

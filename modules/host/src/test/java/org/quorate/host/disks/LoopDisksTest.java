@@ -20,7 +20,7 @@ import org.quorate.host.command.HostCommands;
 import org.quorate.host.command.HostPrograms;
 import org.quorate.testing.Suite;
 
-/** The host's own programs on a file that looks like a disk; needs root. */
+/** Runs the host's real programs on a loop device; needs root. */
 @Tag(Suite.HOSTS)
 public class LoopDisksTest {
   private final HostCommands host = new HostPrograms();
@@ -61,7 +61,7 @@ public class LoopDisksTest {
     host.run(List.of("mount", loop, mounted.toString()));
     try {
       assertThatThrownBy(() -> disks.wipe(disk)).hasMessageContaining("mounted at '" + mounted);
-      // The kernel refuses as well, should a mount escape the look.
+      // The kernel refuses too, in case the check misses a mount.
       assertThatThrownBy(() -> host.run(List.of("wipefs", "--all", loop)))
           .hasMessageContaining("busy");
     } finally {

@@ -7,7 +7,7 @@ import org.quorate.host.status.ProcFiles.CpuTicks;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** Figures from proc(5). */
+/** Tests the metrics from proc(5). */
 class ProcFilesTest {
   @Test
   void theBusyShareIsWhatWasNotIdle() {

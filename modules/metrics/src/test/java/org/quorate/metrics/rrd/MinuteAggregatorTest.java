@@ -10,7 +10,7 @@ import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.LongRange;
 import org.quorate.testing.property.Property;
 
-/** What samples say of a minute. */
+/** Tests the aggregation of samples into one minute. */
 class MinuteAggregatorTest {
   private static final int CPU = MetricKind.GUEST.metrics().indexOf("cpu");
   private static final int NET_IN = MetricKind.GUEST.metrics().indexOf("netin");

@@ -21,11 +21,11 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.testing.Seeds;
 
-/** Samples go in, rows for charts come out, through restarts and damaged files. */
+/** Samples are stored and returned as chart rows, across restarts and damaged files. */
 class MetricStoreTest {
   private static final StorageId LOCAL = new StorageId("local");
 
-  /** A Thursday's midnight: all archives begin a row. */
+  /** Midnight on a Thursday: all archives start a row. */
   private static final long START = 604_800L * 3000;
 
   @TempDir private Path directory;
@@ -145,7 +145,10 @@ class MetricStoreTest {
     }
   }
 
-  /** Files that were written by half or overwritten: an answer or one reason, and no defect. */
+  /**
+   * Partly written or overwritten files yield a result or one error message, and no unexpected
+   * exception.
+   */
   @Test
   void anyBytesAreRead() throws IOException {
     Path file = directory.resolve("storage-local");

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** What a guest's configuration says to those who do not run it. */
+/** Tests a guest's configuration as read by components that do not run the guest. */
 class GuestConfigTest {
   @Test
   void aSnapshotsSettingsAreNotTheGuests() {

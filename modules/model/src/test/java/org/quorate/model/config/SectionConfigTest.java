@@ -12,7 +12,7 @@ import org.quorate.testing.property.Generator;
 import org.quorate.testing.property.Generators;
 import org.quorate.testing.property.Property;
 
-/** Section files are served as far as they can be read, and written back without loss. */
+/** Section files are parsed as far as possible, and written back without loss. */
 class SectionConfigTest {
   private static final String STORAGE =
       """

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A socket of the kind that systemd listens on hears what a daemon says. */
+/** A socket like systemd's receives a daemon's notifications. */
 class ServiceManagerTest {
   private static final int DATAGRAM = 2;
 

@@ -101,7 +101,7 @@ class BackupArchiveTest {
   @Test
   void aFlippedBitInAnyByteIsNoticed() throws IOException {
     for (int at = 0; at < intact.length; at++) {
-      boolean afterChecksum = at % RECORD == 155 && at < NAMES.size() * RECORD; // means nothing
+      boolean afterChecksum = at % RECORD == 155 && at < NAMES.size() * RECORD; // has no meaning
       if (!afterChecksum) {
         byte[] bytes = intact.clone();
         bytes[at] ^= 1;

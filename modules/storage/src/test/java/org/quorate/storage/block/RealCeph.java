@@ -10,7 +10,7 @@ public final class RealCeph extends RealDevices {
   private final Path config;
 
   /**
-   * Makes the pool anew.
+   * Recreates the pool.
    *
    * @param config a {@code ceph.conf} with the administrator's key
    */

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.process.Program;
 
-/** Devices that are there, written and read by QEMU as a guest would. */
+/** Real devices, written and read by QEMU as a guest would. */
 abstract class RealDevices implements TestedDevices {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

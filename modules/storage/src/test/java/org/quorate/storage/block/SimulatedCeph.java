@@ -6,7 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Ceph's pool {@code vms}: takes what rbd(8) takes, answers and refuses as Ceph 16 does. */
+/**
+ * Simulates Ceph's pool {@code vms}: accepts the commands of rbd(8), and answers and refuses as
+ * Ceph 16 does.
+ */
 public final class SimulatedCeph implements TestedDevices {
   /** Images and snapshots, {@code image@snapshot}, by name; changed by every command. */
   private final Map<String, Image> images = new LinkedHashMap<>();

@@ -41,7 +41,7 @@ public final class SimulatedHost implements TestedDevices {
   /** Every command; it grows. */
   private final List<String> called = new ArrayList<>();
 
-  /** What LVM keeps besides, by full name; changed by LVM's commands. */
+  /** LVM's additional metadata, by full name; changed by LVM's commands. */
   private final Map<String, Metadata> metadata = new HashMap<>();
 
   /** How many logical volumes were ever created. */

@@ -3,7 +3,7 @@ package org.quorate.storage.block;
 import java.io.IOException;
 import java.util.List;
 
-/** What a storage's volumes are cut from in a test, and what a guest does to them. */
+/** The backend of a storage's volumes in a test, and a guest's access to them. */
 public interface TestedDevices extends ProgramRunner {
   /** All names, with those of snapshots that have one. */
   List<String> devices() throws IOException;
@@ -11,9 +11,9 @@ public interface TestedDevices extends ProgramRunner {
   /** Writes to the beginning of a disk. */
   void write(String name, String content) throws IOException;
 
-  /** As {@link #read}, of what a storage gave as an address. */
+  /** Like {@link #read}, for an address that a storage returned. */
   String readAt(String address) throws IOException;
 
-  /** What stands there. */
+  /** Reads the beginning of a disk. */
   String read(String name) throws IOException;
 }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A pool whose disks came late is imported by its first use, never by force and not too often. */
+/** A pool whose disks appeared late is imported on first use, never by force and not too often. */
 class ZfsImportTest {
   private final List<String> imports = new ArrayList<>();
   private boolean imported;

@@ -14,7 +14,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.config.CephConfig;
 import org.quorate.storage.StorageConfig;
 
-/** What QEMU and Ceph's programs are told of a storage's cluster. */
+/** Tests the settings that QEMU and Ceph's programs get for a storage's cluster. */
 class CephClientTest {
   @TempDir Path dir;
   private Path keys;

@@ -17,7 +17,9 @@ import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.VolumeId;
 
-/** Files beside disks: taken in whole or not at all, and backups that are looked after. */
+/**
+ * Tests files other than disks: they are stored completely or not at all, and backups are managed.
+ */
 class DirectoryFilesTest {
   @TempDir private Path dir;
   private DirectoryFiles files;

@@ -117,7 +117,7 @@ class SubvolumeTest {
     assertThat(storage.toDisk(base.id()).id()).isEqualTo(disk);
   }
 
-  /** As earlier releases made them: files of their own. */
+  /** Earlier releases created them as plain files. */
   @Test
   void olderDisksStayWhereTheyAre() throws Exception {
     Path old = Files.createDirectories(mounted.resolve("images/100")).resolve("vm-100-disk-0.raw");

@@ -50,7 +50,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.process.Program;
 import org.quorate.model.tls.UnverifiedTls;
 
-/** What is fetched from a web server, here one of the test's own, and where nobody is asked. */
+/** Tests downloads from the test's own web server, and the addresses that are never contacted. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DownloadTest {
   /** Longer than a test may run, so that no test passes because a read timed out. */
@@ -113,7 +113,7 @@ class DownloadTest {
     assertThat(file.content()).hasContent("an image");
   }
 
-  /** Every name leads to this machine's loopback address, which is allowed. */
+  /** Every name resolves to this machine's loopback address, which is allowed. */
   private static Download download(String datacenter) throws IOException {
     return download(true, datacenter);
   }
@@ -478,7 +478,7 @@ class DownloadTest {
                 address -> assertThat(AddressGuard.THIS_NODE.refusal(address)).isPresent());
   }
 
-  /** By the check itself: nothing is connected to. */
+  /** Calls only the check: no connection is made. */
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -22,7 +22,9 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.image.IscsiUrl;
 
-/** Disks of an iSCSI server; what programs write was recorded with Debian's tgt and libiscsi. */
+/**
+ * Tests disks of an iSCSI server; the programs' output was recorded with Debian's tgt and libiscsi.
+ */
 class IscsiStorageTest {
   private static final String TARGET = "iqn.2026-01.example:store";
   private static final String URL = "iscsi://10.0.0.9/" + TARGET + "/";

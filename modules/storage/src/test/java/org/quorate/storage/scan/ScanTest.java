@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
 
-/** What there is to make storages of, by what programs write. */
+/** Tests scanning for storage candidates, from the programs' output. */
 class ScanTest {
   private final Map<String, String> answers = new HashMap<>();
   private final List<String> called = new ArrayList<>();

@@ -19,7 +19,7 @@ import org.quorate.lab.TestLab;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.testing.Suite;
 
-/** The key renewal of the upgrade notes makes everything worthless that the history showed. */
+/** The key renewal of the upgrade notes invalidates every secret that the history exposed. */
 @Tag(Suite.ACCESS)
 class KeyRenewalLabTest {
   @RegisterExtension static final TestLab LAB = new TestLab("renewal-state", 2, Client.LIMIT);

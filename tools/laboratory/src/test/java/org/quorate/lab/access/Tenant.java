@@ -15,7 +15,7 @@ record Tenant(String pool, int vlan, String password, Client ticket, Client toke
   static final LabNode NODE2 = new LabNode(2);
   static final String STORAGE = "shared";
 
-  /** It has no uplink, so tagged cards work on a kernel without 802.1Q too. */
+  /** It has no uplink, so tagged NICs also work on a kernel without 802.1Q. */
   static final String BRIDGE = "vmbr1";
 
   /** Prepares the storage, bridge and role that all tenants use, and returns root's client. */
@@ -47,7 +47,7 @@ record Tenant(String pool, int vlan, String password, Client ticket, Client toke
     root.require(put("/access/acl", "path=" + path, "users=" + user, "roles=" + roles));
   }
 
-  /** The value of {@code netN} for a card in this tenant's VLAN. */
+  /** The value of {@code netN} for a NIC in this tenant's VLAN. */
   String card() {
     return "virtio,bridge=" + BRIDGE + ",tag=" + vlan;
   }

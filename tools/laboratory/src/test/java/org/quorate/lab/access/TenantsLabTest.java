@@ -80,7 +80,7 @@ class TenantsLabTest {
     Tenant frank = Tenant.create(root, "frank", 60);
     Request create = post(GUESTS, "pool=erin", "memory=16", "net0=" + erin.card());
     root.require(create.with("vmid=150"));
-    // An administrator's card in the other VLAN must not be copied by a clone or restore either.
+    // A clone or restore must not copy an administrator's NIC in the other VLAN either.
     root.require(create.with("vmid=151", "net0=" + frank.card(), "scsi0=shared:0.001"));
     root.require(post("/nodes/node1/vzdump", "vmid=151", "storage=shared"));
     List<String> cards =

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.lab.plan.LabPaths;
 
-/** What a user sees who types something wrong; and that every command explains itself. */
+/** Tests the errors for wrong input, and that every command has help. */
 @SuppressWarnings("SystemOut") // commands talk to the terminal
 class CommandsTest {
   @TempDir Path state;

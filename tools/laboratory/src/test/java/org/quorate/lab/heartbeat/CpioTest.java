@@ -13,7 +13,7 @@ class CpioTest {
     String text = new String(archive, StandardCharsets.ISO_8859_1);
     assertThat(archive.length % 4).isZero();
     assertThat(text).startsWith("070701" + "00000001" + "000041ED");
-    // inode 2, mode 0100755, uid, gid, links, time, size 1, …, name of 5 bytes with its end
+    // inode 2, mode 0100755, uid, gid, links, time, size 1, …, name of 5 bytes with its terminator
     assertThat(text)
         .contains(
             "070701"

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.lab.history.Operation.Kind;
 import org.quorate.lab.history.Operation.Result;
 
-/** The judge is judged: it accepts what may happen and finds each kind of broken promise. */
+/** Tests the checker: it accepts legal histories and finds each kind of violation. */
 class CheckerTest {
   private final List<Operation> operations = new ArrayList<>();
   private final Map<String, Map<String, String>> trees = new TreeMap<>();

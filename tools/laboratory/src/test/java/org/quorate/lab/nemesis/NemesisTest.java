@@ -14,7 +14,7 @@ import org.quorate.lab.plan.LabPaths;
 import org.quorate.testing.Checkout;
 import org.quorate.testing.Suite;
 
-/** Short runs of what {@code ./lab nemesis} does for long. */
+/** Short versions of the runs of {@code ./lab nemesis}. */
 @Tag(Suite.CLUSTERFS)
 @SuppressWarnings("SystemOut") // what happened belongs into the test's output
 class NemesisTest {

@@ -31,7 +31,7 @@ import org.quorate.simulator.clusterfs.invariant.SameTreeAfterHeal;
 import org.quorate.simulator.clusterfs.world.BrokenRules;
 import org.quorate.simulator.clusterfs.world.World;
 
-/** Each rule, broken, is noticed by the invariant it serves: a checker must be able to fail. */
+/** Breaking each rule violates the invariant that it serves: a checker must be able to fail. */
 class MutantsTest {
   private static final int SEEDS_MAX = 400;
 
@@ -45,7 +45,7 @@ class MutantsTest {
     assertThat(found).as("seeds that break %s", invariant.get().name()).isNotEmpty();
   }
 
-  /** Little is changed, and one host after the other is cut off while it changes something. */
+  /** Few changes; one host after another is isolated while it makes a change. */
   private static Plan cutOffAgainAndAgain() {
     List<Plan.Trouble> troubles = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
@@ -55,7 +55,7 @@ class MutantsTest {
     return new Plan(new World.Shape(3, false), troubles, 75_000, 97, true);
   }
 
-  /** Five busy hosts, two of which are cut off again and again while messages are on their way. */
+  /** Five busy hosts, two of which are repeatedly isolated while messages are in transit. */
   private static Plan brokenRings() {
     List<Plan.Trouble> troubles = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
@@ -67,8 +67,8 @@ class MutantsTest {
   }
 
   /**
-   * One host is cut off, and there an operator says that it is to go on alone; the others change
-   * less meanwhile, because one of them stands still.
+   * One host is isolated, and an operator forces it to continue alone; the others make fewer
+   * changes meanwhile, because one of them is paused.
    */
   private static Plan givenUp() {
     return new Plan(
@@ -146,13 +146,13 @@ class MutantsTest {
         });
   }
 
-  /** The higher version wins, then the later mtime; nobody waits for anybody's disk. */
+  /** The higher version wins, then the later mtime; no node waits for a disk write. */
   @Test
   void comparingByVersionAndTimeAsTheOriginalProtocolDoes() {
     assertNoticed(NoLostAcknowledgedWrite::new, with(Rules.ORIGINAL));
   }
 
-  /** The tree of the one that went on alone may have the higher version, or the later mtime. */
+  /** The tree of the host that continued alone may have the higher version, or the later mtime. */
   @Test
   void comparingByVersionAndTimeOnly() {
     assertNoticedIn(
@@ -199,7 +199,7 @@ class MutantsTest {
     assertNoticed(ReadOnlyWithoutQuorum::new, with(new Rules(true, true, true, false, true)));
   }
 
-  /** The leader's word about the order would keep that member from going on. */
+  /** The leader's ordering message would keep that member from continuing. */
   @Test
   void aMessageThatOneMemberMisses() {
     assertNoticed(
@@ -224,7 +224,7 @@ class MutantsTest {
         });
   }
 
-  /** One member does not hear of some turns, so it appends where another one is appending. */
+  /** One member misses some turns, so it appends at the same offset as another. */
   @Test
   void appendingOutOfTurn() {
     assertNoticed(

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.simulator.clusterfs.fault.OldDatabase;
 import org.quorate.simulator.clusterfs.world.World;
 
-/** A host that comes back with an old database takes what the others have, and harms nobody. */
+/** A host that returns with an old database adopts the others' data and damages nothing. */
 class OldDatabaseTest {
   private static final int SEEDS = 60;
 

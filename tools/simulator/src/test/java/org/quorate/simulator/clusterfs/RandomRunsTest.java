@@ -9,7 +9,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.quorate.testing.Seeds;
 
-/** No seed breaks a promise, and after healing every host has the same tree and can change it. */
+/**
+ * No seed violates an invariant, and after healing every host has the same tree and can change it.
+ */
 class RandomRunsTest {
   private static final int SEEDS = 1000;
 
@@ -50,7 +52,9 @@ class RandomRunsTest {
     assertThat(faults).as(Seeds.replay(getClass())).hasSize(12);
   }
 
-  /** The quorum device's vote moves between two sides, and a member hears of its loss late. */
+  /**
+   * The quorum device's vote moves between two partitions, and a member learns of its loss late.
+   */
   @Test
   void aMemberThatHearsLateOfALostQuorumDoesNotVouchForItsSide() {
     assertThat(Run.of(1_896_748_427_160L).violation()).isEmpty();

@@ -1,3 +1,3 @@
-/** No seed breaks a promise, and every invariant can fail. */
+/** No seed violates an invariant, and every invariant can fail. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.simulator.clusterfs;

@@ -27,7 +27,7 @@ class ImpairedStorageTest {
 
   private final List<String> story = new ArrayList<>();
 
-  /** What each seed broke. */
+  /** The violation of each seed. */
   private List<Optional<String>> runs(StoragePolicy policy, BrokenRules rules) {
     World.Shape shape =
         World.Shape.of(3, Map.of(GUEST, ServiceConfig.of(RequestedState.STARTED, HOME)), true)

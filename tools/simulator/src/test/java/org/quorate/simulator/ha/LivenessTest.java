@@ -45,7 +45,7 @@ class LivenessTest {
   private static final int SEEDS = 5;
   private static final long FROM_MS = 90_000;
 
-  /** The lease of 25 s, a look at the locks before and after, and the start. */
+  /** The lease of 25 s, a poll of the locks before and after, and the start. */
   private static final long LEASE_PATIENCE_MS = 35_000;
 
   private static final ServiceId GUEST = new ServiceId("vm", "100");
@@ -232,7 +232,7 @@ class LivenessTest {
         });
   }
 
-  /** No fence device and no lease: both locks of the lost node have to run out, side by side. */
+  /** No fence device and no lease: both locks of the lost node must expire, concurrently. */
   @Test
   void theSurvivorOfTwoNodesCountsFromTheLossThoughItBecomesMasterLater() {
     World.Shape shape = shape(2, false).within(new Surroundings(Sites.NONE, true));

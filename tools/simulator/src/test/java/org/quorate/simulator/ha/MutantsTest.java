@@ -59,11 +59,13 @@ import org.quorate.simulator.ha.world.Demands;
 import org.quorate.simulator.ha.world.ProbeResponse;
 import org.quorate.simulator.ha.world.World;
 
-/** Each invariant notices when the rule that keeps it is broken: a checker must be able to fail. */
+/**
+ * Each invariant detects when the rule that upholds it is broken: a checker must be able to fail.
+ */
 class MutantsTest {
   private static final int SEEDS_MAX = 300;
 
-  /** Steps of a daemon within which each point of a round comes. */
+  /** The number of daemon steps within which every point of a round is reached. */
   private static final int STEPS_MAX = 60;
 
   private static final ServiceId GUEST = new ServiceId("vm", "100");

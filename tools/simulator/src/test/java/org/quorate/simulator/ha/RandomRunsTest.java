@@ -9,7 +9,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.quorate.testing.Seeds;
 
-/** No seed breaks a promise. A failure prints the seed's command and the end of its story. */
+/** No seed violates an invariant. A failure prints the seed's command and the end of its trace. */
 class RandomRunsTest {
   private static final int SEEDS = 2000;
   private static final int INVARIANTS = 14;

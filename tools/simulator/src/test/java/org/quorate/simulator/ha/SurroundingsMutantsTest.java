@@ -32,8 +32,8 @@ import org.quorate.simulator.ha.world.Surroundings;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * Invariants notice when the rules about sites, the witness and a storage that refuses nodes are
- * broken, and have nothing to say when they are kept.
+ * Invariants fail when the rules about sites, the witness and storage fencing are broken, and hold
+ * when they are kept.
  */
 class SurroundingsMutantsTest {
   private static final int SEEDS = 8;
@@ -45,7 +45,7 @@ class SurroundingsMutantsTest {
   private static final Sites SITES =
       Sites.NONE.with("east", List.of(ONE, TWO)).with("west", List.of(THREE, FOUR));
 
-  /** Of four nodes without fence devices, the fourth one with the guest. */
+  /** Uses four nodes without fence devices; the fourth has the guest. */
   private static void assertNoticed(
       Supplier<Invariant> invariant,
       Surroundings around,
@@ -101,8 +101,8 @@ class SurroundingsMutantsTest {
   }
 
   /**
-   * The last node goes on with the witness and recovers the guest; the others come back without it,
-   * and the witness, which lost it too, sides with them.
+   * The last node continues with the witness and recovers the guest; the others return without it,
+   * and the witness, which lost it too, votes for them.
    */
   @ParameterizedTest(name = "{0} nodes")
   @ValueSource(ints = {2, 3, 4, 5})
@@ -132,7 +132,7 @@ class SurroundingsMutantsTest {
         });
   }
 
-  /** Back before its own lease ends its guests. */
+  /** The node returns before the expiry of its lease stops its guests. */
   private static final Plan.Trouble BLINK =
       new Plan.Trouble(100_000, 108_000, new Partition(Set.of(FOUR)));
 
@@ -164,7 +164,7 @@ class SurroundingsMutantsTest {
         });
   }
 
-  /** Until all nodes have registered, everybody writes, with a key or without. */
+  /** Until all nodes have registered, any node can write, with or without a key. */
   @Test
   void aMissingKeyProvesNothingWithoutAReservation() {
     World.Shape shape =

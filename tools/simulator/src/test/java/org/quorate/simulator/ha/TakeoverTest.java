@@ -22,8 +22,8 @@ import org.quorate.simulator.ha.world.Surroundings;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * Hosts that keep Proxmox VE get Quorate's HA manager one after the other, and give it back: a host
- * loses its power on the way there, one while all are Quorate's, and one on the way back.
+ * Hosts that keep Proxmox VE switch to Quorate's HA manager one by one, and back. One host loses
+ * power during the takeover, one while all run Quorate's manager, and one during the rollback.
  */
 class TakeoverTest {
   private static final int SEEDS = 40;
@@ -66,7 +66,8 @@ class TakeoverTest {
       assertThat(report.violation()).as("seed %d", seed).isEmpty();
       recoveries += report.recoveries();
     }
-    // All are Quorate's in the middle, and a lost host is back after 30 s: only proof is sooner.
+    // All run Quorate's manager in the middle, and a lost host returns after 30 s: only proof is
+    // faster.
     assertThat(recoveries).isGreaterThanOrEqualTo(SEEDS);
   }
 }

@@ -23,7 +23,7 @@ import org.quorate.simulator.ha.fault.WitnessLoss;
 import org.quorate.simulator.ha.world.Surroundings;
 import org.quorate.simulator.ha.world.World;
 
-/** Five nodes on two sites and a witness on a third: whatever is lost, service goes on. */
+/** Five nodes on two sites and a witness on a third: service continues after any loss. */
 class TwoSitesTest {
   private static final int SEEDS = 5;
   private static final List<NodeName> EAST = nodes(1, 2, 3);

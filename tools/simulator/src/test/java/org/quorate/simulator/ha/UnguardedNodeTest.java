@@ -18,9 +18,9 @@ import org.quorate.simulator.ha.fault.PowerCut;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * A node is lost while the cluster is disarmed, and the others arm again: its guest may run on
- * there with nobody to reset it. The fence device gives the proof that frees it; without one the
- * guest waits.
+ * A node is lost while the cluster is disarmed, and the others rearm: its guest may still run
+ * there, with nothing to reset the node. The fence device provides the proof that releases the
+ * guest; without one the guest waits.
  */
 class UnguardedNodeTest {
   private static final ServiceId GUEST = new ServiceId("vm", "100");
@@ -59,7 +59,9 @@ class UnguardedNodeTest {
     assertThat(run(loss, Disarm.Mode.FREEZE, true).recoveries()).isZero();
   }
 
-  /** The master's device answers late, so that another node proves it: with no lock to tell of. */
+  /**
+   * The master's device answers late, so another node provides the proof, with no lock to report.
+   */
   @Test
   void whatOneNodeProvedHoldsForAll() {
     assertThat(Run.of(5_000_383).violation()).isEmpty();

@@ -21,7 +21,7 @@ import org.quorate.simulator.ha.invariant.NoStartBeforeProof;
 import org.quorate.simulator.ha.world.BrokenRules;
 import org.quorate.simulator.ha.world.World;
 
-/** A device that says off for a running node proves nothing once it has been checked. */
+/** A device that reports off for a running node proves nothing once it has been checked. */
 class UnverifiedDeviceTest {
   private static final NodeName VICTIM = new NodeName("node3");
   private static final int SEEDS = 40;

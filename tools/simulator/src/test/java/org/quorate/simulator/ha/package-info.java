@@ -1,3 +1,3 @@
-/** Random runs of the HA manager, and proof that each invariant notices what it is for. */
+/** Random runs of the HA manager, and proof that each invariant detects its violations. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.simulator.ha;

@@ -18,10 +18,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.quorate.testing.Checkout;
 
 /**
- * The project's own scenarios: each first line says what it shows, and what happens is written in
- * the same file. After a wanted change of the machines {@code ./quorate simulate scenario
- * tools/simulator/src/test/resources/scenarios --rewrite} writes it anew; read the difference
- * before you commit it.
+ * The project's own scenarios: each file's first line says what it shows, and the same file holds
+ * the expected events. After an intended change of the state machines {@code ./quorate simulate
+ * scenario tools/simulator/src/test/resources/scenarios --rewrite} regenerates them; review the
+ * diff before you commit it.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OwnScenariosTest {

@@ -13,9 +13,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.testing.SharedData;
 
 /**
- * The machines do what the original did in each recorded scenario, event for event and second for
- * second, and leave the same cluster. The recordings lie beside the repository; without them this
- * is skipped.
+ * The state machines match the original in each recorded scenario, event for event and second for
+ * second, and reach the same final state. The recordings are stored next to the repository; without
+ * them this test is skipped.
  */
 class RecordedScenariosTest {
   @ParameterizedTest

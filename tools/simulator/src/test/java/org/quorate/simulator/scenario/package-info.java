@@ -1,3 +1,3 @@
-/** Scenarios: recorded ones where they are at hand, and our own. */
+/** Scenarios: recorded ones where available, and our own. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.simulator.scenario;

@@ -61,7 +61,7 @@ class GuestNetworkTest {
   private static final String INTERNAL =
       "auto lo\niface lo inet loopback\n\nauto vmbr0\niface vmbr0 inet manual\n\tbridge-ports none\n";
 
-  /** Bonds, because only they and network cards count as uplinks; no frame leaves the machine. */
+  /** Uses bonds, because only bonds and NICs count as uplinks; no frame leaves the machine. */
   private static final String PLAIN =
       """
       auto lo

@@ -31,7 +31,10 @@ import org.quorate.model.Upid;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.tasks.Tasks;
 
-/** A node's network is changed, tried, and taken back when it cost the node its cluster. */
+/**
+ * A network change is applied on trial, and rolled back if it disconnects the node from its
+ * cluster.
+ */
 class NetworkChangesTest {
   private static final String NETWORK = "/nodes/node1/network";
   private static final Set<NodeName> ALL = Set.of(new NodeName("node1"), new NodeName("node2"));
@@ -78,7 +81,7 @@ class NetworkChangesTest {
     HostCommands host =
         argv -> {
           ran.add(argv.getFirst());
-          // The new address is one at which nobody hears the node.
+          // The node is unreachable at the new address.
           members = Files.readString(file).contains("198.51.100") ? Set.of() : ALL;
           return "";
         };

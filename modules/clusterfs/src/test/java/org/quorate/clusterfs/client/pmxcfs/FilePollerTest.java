@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.client.ClusterNode;
 
-/** What is found out by looking at the files of a foreign cluster file system. */
+/** Tests what polling the files of a foreign cluster file system detects. */
 class FilePollerTest {
   private static final String MEMBERS =
       """

@@ -16,7 +16,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 
-/** Who acts is in a file that the nodes share, and in what the HA manager is told. */
+/** The active nodes are recorded in a shared file and reported to the HA manager. */
 class GuardedMembershipTest {
   @TempDir Path pve;
   private final List<String> said = new ArrayList<>();
@@ -53,7 +53,7 @@ class GuardedMembershipTest {
         """);
   }
 
-  /** What a daemon that was just started is told with these members, and writes then. */
+  /** Returns the view of a freshly started daemon with these members, and writes its record. */
   private ClusterInfo look(Integer... present) throws IOException {
     FilePoller.Seen seen = new FilePoller(pve, List.of()).look();
     GuardedMembership acting = new GuardedMembership(pve, true, said::add);

@@ -17,7 +17,7 @@ import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.IntRange;
 import org.quorate.testing.property.Property;
 
-/** Who may act with a quorum device's help after having been away. */
+/** Tests which nodes may act with a quorum device's vote after they were offline. */
 class StaleQuorumGuardTest {
   private static final NodeName ONE = new NodeName("pve1");
   private static final NodeName TWO = new NodeName("pve2");
@@ -82,7 +82,7 @@ class StaleQuorumGuardTest {
         .containsExactly(ONE);
   }
 
-  /** Nodes that come and go: what each has of the shared files, and what it remembers itself. */
+  /** Nodes that join and leave, each with its copy of the shared files and its local state. */
   private static final class World {
     private final Map<NodeName, Integer> versions = new TreeMap<>();
     private final Map<NodeName, Set<NodeName>> acted = new TreeMap<>();
@@ -102,7 +102,10 @@ class StaleQuorumGuardTest {
       }
     }
 
-    /** A part with the device's vote; the others are off, or cut off until their watchdog bites. */
+    /**
+     * A partition with the device's vote; the other nodes are off, or isolated until their watchdog
+     * expires.
+     */
     void part() {
       Set<NodeName> part = new HashSet<>(versions.keySet());
       part.removeIf(node -> random.nextInt(3) == 0);
@@ -116,7 +119,7 @@ class StaleQuorumGuardTest {
       Set<NodeName> before = acted.get(first);
       LastActiveNodes last =
           new LastActiveNodes(unknown.device(), unknown.votes(), unknown.quorum(), before);
-      for (NodeName node : part) { // they come in step
+      for (NodeName node : part) { // they synchronize
         versions.put(node, version);
         acted.put(node, before);
       }

@@ -28,7 +28,7 @@ import org.quorate.clusterfs.history.store.StoredRevision.Kind;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** What was changed can be asked for, also after a restart. */
+/** Changes can be queried, even after a restart. */
 class HistoryTest {
   private static final Caller VIM = new Caller("root", "vim");
   @TempDir Path dir;

@@ -15,7 +15,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
 
-/** What a daemon leaves for the one that comes after it. */
+/** Tests the records that a daemon leaves for its successor. */
 class MigrationRecordsTest {
   private static final VmId VM = new VmId(100);
   private static final Entry MARK = new Entry(new NodeName("node2"), MigrationId.of(7));

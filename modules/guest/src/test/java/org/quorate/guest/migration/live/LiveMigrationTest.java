@@ -43,12 +43,12 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.testing.Suite;
 
-/** Real QEMUs that hand a guest to each other over TLS. */
+/** Real QEMU processes migrate a guest over TLS. */
 @Tag(Suite.GUESTS)
 class LiveMigrationTest extends TwoNodes {
   @Test
   void aRunningGuestMovesAndComesBack() throws Exception {
-    // The QEMU that was told of a certificate must forget it when its guest goes on without.
+    // A QEMU that was given a certificate must drop it when its guest continues without TLS.
     for (MigrationOptions terms :
         List.of(
             TERMS, TERMS.encrypted(false), TERMS.sending(true, false), TERMS.encrypted(false))) {
@@ -165,7 +165,7 @@ class LiveMigrationTest extends TwoNodes {
     stays("pve-ssl.key' is missing");
   }
 
-  /** The move asks it again for a minute. */
+  /** The migration retries for a minute. */
   @Test
   void aNodeWhoseDaemonIsStartingIsNotRefusedBeforehand() {
     InvocationHandler starting =
@@ -209,7 +209,7 @@ class LiveMigrationTest extends TwoNodes {
     assertThat(source.configs().everywhere().get(VM)).isEqualTo(NODE1);
   }
 
-  /** The way to a target whose QEMU has everything and cannot say so. */
+  /** A connection to a target whose QEMU has the complete state but cannot acknowledge it. */
   private static final class Muffled implements TargetNode {
     private final TargetNode way;
     private final boolean answers;

@@ -29,10 +29,10 @@ import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
 import org.quorate.testing.Suite;
 
-/** Running guests that move with the disks that only their node has. */
+/** Tests live migration with local disks. */
 @Tag(Suite.GUESTS)
 class LocalDisksTest extends TwoNodes {
-  /** Adds disks that only the guest's node has, and starts it again. */
+  /** Adds local disks, and restarts the guest. */
   private void withOwnDisks() throws Exception {
     source.driver().stop(VM, false, Progress.SILENT);
     source
@@ -120,12 +120,12 @@ class LocalDisksTest extends TwoNodes {
   void disksGoToOtherStoragesWithARunningGuestAndWithAStoppedOne() throws Exception {
     withOwnDisks();
     write(source, "-P 5 1M 1M");
-    // The storages change their names on the way, and one disk that both nodes see goes along.
+    // The storages are mapped to other names, and one shared disk is moved too.
     TargetStorages there = TargetStorages.parse("own:other,store:own");
     source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(there), false, progress);
     assertThat(disk(destination, "scsi0")).isEqualTo("other:100/vm-100-disk-0.qcow2");
     assertThat(disk(destination, "virtio1")).isEqualTo("other:100/vm-100-disk-1.raw");
-    // Not 0 or 1: the configuration still said those of disks that only the source had.
+    // Not 0 or 1: the configuration still used those names for the source's local disks.
     assertThat(disk(destination, "virtio0")).isEqualTo("own:100/vm-100-disk-2.raw");
     nothingIsLeft("own-node1", "store");
     write(destination, "-P 6 3M 1M");
@@ -208,7 +208,7 @@ class LocalDisksTest extends TwoNodes {
     write(source, "-P 6 3M 1M");
     read(NODE1, "-P 6 3M 1M");
     assertThat(source.machines().monitor(VM, "info block-jobs")).contains("No active jobs");
-    // A copy that was left there is never taken for the guest's disk.
+    // A stale copy on the target is never mistaken for the guest's disk.
     Files.createDirectories(dir.resolve("own-node2/images/100"));
     Files.createFile(dir.resolve("own-node2/images/100/vm-100-disk-0.qcow2"));
     assertThatThrownBy(

@@ -29,7 +29,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
 
-/** What a source makes of what it finds, or does not find, below /etc/pve. */
+/** Tests how a source interprets the files that are present or missing below /etc/pve. */
 class MigrationSourceTest {
   private static final VmId VM = new VmId(100);
   private static final NodeName NODE1 = new NodeName("node1");
@@ -138,7 +138,7 @@ class MigrationSourceTest {
   @Test
   void aGuestThatIsOnNoNodeIsNotAnothersAndNothingOfItIsEnded() throws IOException {
     gives(NODE2, new VmId(101));
-    // Without a QEMU here it is over; one that lives would be kept, and asked for again.
+    // Without a QEMU here the migration is over; a live one would be kept, and the request retried.
     assertThat(settled(Progress.SILENT).stage()).isEqualTo(Stage.STAYED);
   }
 }

@@ -38,7 +38,7 @@ class MultifdTest extends TwoNodes {
     return HostProbe.of(TestedQemu.BINARY).host().version().major() >= 10;
   }
 
-  /** Moves the guest to the other node; returns whether multifd was chosen automatically. */
+  /** Migrates the guest to the other node; returns whether multifd was chosen automatically. */
   private boolean move(MigrationOptions options) throws Exception {
     boolean back = destination.driver().running(VM);
     Guests to = back ? source : destination;

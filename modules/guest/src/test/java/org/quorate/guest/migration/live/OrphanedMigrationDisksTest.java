@@ -34,7 +34,7 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.node.Storages;
 
-/** A move of which nobody knows any more leaves each disk once: where its guest is. */
+/** An orphaned migration leaves one copy of each disk, on the guest's node. */
 class OrphanedMigrationDisksTest {
   private static final VmId VM = new VmId(100);
   private static final NodeName HERE = new NodeName("node2");
@@ -47,7 +47,7 @@ class OrphanedMigrationDisksTest {
   private GuestWiring wiring;
   private IncomingDisks disks;
 
-  /** What the other node says that it lacks for the guest. */
+  /** What the other node reports as missing for the guest. */
   private List<String> lacking = List.of();
 
   private final Cluster quorate =

@@ -25,7 +25,10 @@ import org.quorate.model.Progress;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.testing.Suite;
 
-/** A guest that changes its memory faster than it is sent goes over first, and the rest follows. */
+/**
+ * A guest that dirties its memory faster than it is sent switches over first, and the remaining
+ * memory follows.
+ */
 @Tag(Suite.GUESTS)
 class PostCopyTest extends TwoNodes {
   private static final MigrationOptions SLOW =

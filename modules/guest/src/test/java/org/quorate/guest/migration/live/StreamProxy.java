@@ -10,8 +10,9 @@ import java.net.Socket;
 import org.quorate.guest.migration.nodes.StreamAddress;
 
 /**
- * Stands between two QEMUs and keeps the target's last word back: that everything is loaded. TLS
- * hides what is said, but after the handshake the target says nothing else that counts.
+ * A proxy between two QEMUs that withholds the target's final acknowledgement that everything is
+ * loaded. TLS hides the content, but the target sends nothing else of relevance after the
+ * handshake.
  */
 final class StreamProxy implements AutoCloseable {
   private static final String ADDRESS = "127.0.0.2";
@@ -58,7 +59,7 @@ final class StreamProxy implements AutoCloseable {
         }
       }
     } catch (IOException closed) {
-      // One of them is gone.
+      // One side has disconnected.
     }
   }
 

@@ -14,7 +14,7 @@ import org.quorate.guest.vm.Guests;
 import org.quorate.model.Progress;
 import org.quorate.testing.Suite;
 
-/** What a running guest's TPM holds stays with the guest, wherever that goes on. */
+/** The TPM state of a running guest follows the guest to wherever it resumes. */
 @Tag(Suite.GUESTS)
 class TpmMigrationTest extends TwoNodes {
   private void withTpm(String storage) throws Exception {

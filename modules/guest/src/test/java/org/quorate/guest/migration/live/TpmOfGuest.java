@@ -46,14 +46,14 @@ final class TpmOfGuest implements AutoCloseable {
   private final Path socket;
   private final SocketChannel debugger;
 
-  /** The guest stands still until this is closed. */
+  /** The guest is paused until this is closed. */
   TpmOfGuest(Guests node, VmId vmid, Path socket) throws IOException, InterruptedException {
     this.node = node;
     this.vmid = vmid;
     this.socket = socket;
-    // The firmware makes the TPM ready and measures into it before it boots.
+    // The firmware initializes the TPM and extends its measurements before it boots.
     await().atMost(TwoNodes.LIMIT).until(() -> screen().contains("Booting from"));
-    // One that still ran would be stopped by the debugger, which then speaks unasked.
+    // The debugger would stop a running guest and then send an unsolicited packet.
     node.machines().pause(vmid, true, true);
     String port = "gdbserver unix:" + socket + ",server=on,wait=off";
     assertThat(node.machines().monitor(vmid, port)).contains("Waiting for gdb connection");
@@ -62,7 +62,7 @@ final class TpmOfGuest implements AutoCloseable {
     assertThat(ask("Qqemu.PhyMemMode:1")).isEqualTo("OK");
   }
 
-  /** What the guest shows, in its text mode. */
+  /** The guest's screen in text mode. */
   private String screen() throws IOException, InterruptedException {
     String words = node.machines().monitor(vmid, "xp /2000hx 0xb8000");
     return Pattern.compile("0x[0-9a-f]{2}([0-9a-f]{2})")
@@ -74,7 +74,8 @@ final class TpmOfGuest implements AutoCloseable {
 
   /** Stores 8 bytes that outlive the guest, and extends a register that does not. */
   void write(String eightBytes) throws IOException {
-    var taken = command("8002", "00000122", OWNER + INDEX + EMPTY_PASSWORD); // undefine, if it is
+    var taken =
+        command("8002", "00000122", OWNER + INDEX + EMPTY_PASSWORD); // undefine, if it is defined
     String area = INDEX + "000b" + "00060006" + "0000" + "0008";
     succeeds(command("8002", "0000012a", OWNER + EMPTY_PASSWORD + "0000" + "000e" + area));
     String bytes = HexFormat.of().formatHex(eightBytes.getBytes(StandardCharsets.US_ASCII));

@@ -9,7 +9,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
-/** Where a migration is sent to, as another node says it and an administrator writes it. */
+/** Tests migration addresses, as another node reports them and as an administrator writes them. */
 class AddressesTest {
   @Test
   void landingsAreWrittenAsQemuReadsThem() {

@@ -30,7 +30,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 
-/** A guest whose configuration came to a node without its local disks can go back to them. */
+/** A guest whose configuration reached a node without its local disks can migrate back to them. */
 class MigrationToDisksTest extends TwoNodes {
   private static final VmId LOST = new VmId(306);
 

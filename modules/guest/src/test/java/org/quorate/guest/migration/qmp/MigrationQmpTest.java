@@ -12,7 +12,7 @@ import org.quorate.testing.property.Property;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What QEMU says of its stream. */
+/** Tests the migration status that QEMU reports. */
 class MigrationQmpTest {
   private static final JsonMapper JSON = JsonMapper.shared();
 

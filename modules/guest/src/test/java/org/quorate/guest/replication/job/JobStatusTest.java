@@ -27,7 +27,7 @@ import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.node.Storages;
 
-/** What a job's status says and when it runs, as its guest, its disks and the clock change. */
+/** Tests a job's status and schedule as its guest, its disks and the clock change. */
 class JobStatusTest {
   private static final NodeName NODE1 = new NodeName("node1");
   private static final NodeName NODE2 = new NodeName("node2");

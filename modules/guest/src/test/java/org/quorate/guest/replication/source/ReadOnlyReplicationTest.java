@@ -16,7 +16,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.testing.Suite;
 
-/** Disks that their guest cannot write are replicated round after round. */
+/** Read-only disks are replicated in every sync. */
 @Tag(Suite.STORAGE)
 class ReadOnlyReplicationTest extends ReplicatedGuest {
   private Path file(NodeName node, String name) {

@@ -17,7 +17,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.process.Program;
 
-/** A stopped guest with a replication job to node2, and what the cluster says of its replicas. */
+/** A stopped guest with a replication job to node2, and the cluster's view of its replicas. */
 abstract class ReplicaScenario extends ReplicatedGuest {
   @BeforeEach
   void stoppedGuestWithJob() throws Exception {

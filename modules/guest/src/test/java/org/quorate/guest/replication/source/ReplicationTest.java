@@ -22,7 +22,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.testing.Suite;
 
-/** Real disks that are copied to another node while their guest runs, and when it does not. */
+/** Real disks of running and stopped guests are replicated to another node. */
 @Tag(Suite.STORAGE)
 class ReplicationTest extends ReplicatedGuest {
   private static final int SLOW = 1 << 20;
@@ -62,7 +62,7 @@ class ReplicationTest extends ReplicatedGuest {
     assertThat(bases(destination)).doesNotContain(SyncBase.NOTHING);
     reads(NODE2, "-P 5 1M 1M", "-P 6 3M 64k");
 
-    // What a qcow2 file remembers outlives the guest's QEMU.
+    // The bitmap in a qcow2 file outlives the guest's QEMU.
     write(source, "-P 7 4M 1M");
     source.driver().stop(VM, false, Progress.SILENT);
     copy(source, NODE2);
@@ -71,7 +71,7 @@ class ReplicationTest extends ReplicatedGuest {
     copy(source, NODE2);
     assertThat(bases(destination)).containsExactly(SyncBase.REPLICA, SyncBase.REPLICA);
 
-    // Node 1 is lost after it wrote more.
+    // Node 1 fails after further writes.
     source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     write(source, "-P 8 4M 1M");
     source.driver().stop(VM, false, Progress.SILENT);

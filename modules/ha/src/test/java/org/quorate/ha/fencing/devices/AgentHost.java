@@ -61,7 +61,7 @@ final class AgentHost implements BeforeEachCallback, AfterEachCallback {
     return runner;
   }
 
-  /** Another one, as another node has. */
+  /** Creates a separate runner, as another node has. */
   AgentRunner newRunner() {
     return new AgentRunner(AgentRunner.PROGRAMS, directory, runDirectory(), LIBEXEC);
   }
@@ -87,7 +87,7 @@ final class AgentHost implements BeforeEachCallback, AfterEachCallback {
     toClose.push(() -> process.destroyForcibly().waitFor());
   }
 
-  /** The switch of {@link #NODE} for these words of a device line and of a connect line. */
+  /** The switch of {@link #NODE} for these options of a device line and of a connect line. */
   static FenceSwitch device(String device, String connect) {
     FenceConfig config =
         FenceConfig.parse("device d " + device + "\nconnect d node=" + NODE + " " + connect + "\n");

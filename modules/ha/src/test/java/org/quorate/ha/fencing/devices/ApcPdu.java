@@ -60,7 +60,7 @@ final class ApcPdu {
     IpmiSim.awaitUdpPort(port);
   }
 
-  /** Its agent, address and login for that SNMP version, as words of a device line. */
+  /** Its agent, address and login for that SNMP version, as options of a device line. */
   String device(String version) {
     String login =
         version.equals("3")

@@ -63,7 +63,7 @@ final class IpmiSim {
         .until(() -> Files.readString(Path.of("/proc/net/udp")).contains(socket));
   }
 
-  /** Its address and login, as words of a device line. */
+  /** Its address and login, as options of a device line. */
   String login() {
     return "ip=127.0.0.1 ipport=" + port + " username=admin password=" + PASSWORD;
   }

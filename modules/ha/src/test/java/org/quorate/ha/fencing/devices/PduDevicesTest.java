@@ -65,7 +65,7 @@ class PduDevicesTest {
     assertThat(host.ask(device(device, "plug=3"), STATUS).said()).isEqualTo(AgentOutcome.ON);
   }
 
-  /** Net-snmp's programs erase secrets from their arguments soon, so a look could miss them. */
+  /** Net-snmp's programs soon erase secrets from their arguments, so polling could miss them. */
   private static String recorder(Path directory, String program) throws Exception {
     Path script = directory.resolve(program);
     Files.writeString(
@@ -118,7 +118,7 @@ class PduDevicesTest {
     assertThat(pdu.isOn(1)).isTrue();
   }
 
-  /** A PDU is silent for a wrong community. */
+  /** A PDU does not respond to a wrong community. */
   @ParameterizedTest
   @ValueSource(strings = {"1", "3"})
   void aWrongSecretIsUnknownAndNotShown(String version) throws Exception {

@@ -114,7 +114,7 @@ final class RedfishBmc implements AutoCloseable {
     return context;
   }
 
-  /** Its agent, address and login, as words of a device line. */
+  /** Its agent, address and login, as options of a device line. */
   String device() {
     return "fence_redfish ip=127.0.0.1 ipport=%d username=admin password_file=password ssl_insecure=1"
         .formatted(server.getAddress().getPort());

@@ -73,7 +73,7 @@ final class StrictBmc implements AutoCloseable {
     Thread.ofPlatform().daemon().start(this::serve);
   }
 
-  /** Its address and login, as words of a device line. */
+  /** Its address and login, as options of a device line. */
   String login() {
     return "ip=127.0.0.1 ipport="
         + socket.getLocalPort()

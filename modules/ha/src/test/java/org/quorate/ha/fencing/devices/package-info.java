@@ -1,3 +1,3 @@
-/** Whose duty fencing is. */
+/** Tests fencing with simulated devices. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.ha.fencing.devices;

@@ -7,7 +7,7 @@ import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.fencing.ledger.FenceAction;
 
-/** For tests of what storages are asked, in which no agent may run. */
+/** For tests of storage fencing, in which no agent may run. */
 public class NobodyFenced implements Agents {
   @Override
   public AgentRunner.Running start(

@@ -30,7 +30,7 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.local.LocalFrame;
 import org.quorate.testing.Patience;
 
-/** Guests are looked at as their users would. */
+/** Guests are probed the way their users would access them. */
 class GuestProbesTest {
   private static final ServiceId GUEST = new ServiceId("vm", "100");
 
