@@ -7,7 +7,7 @@ import org.quorate.host.system.Services;
 import org.quorate.model.Progress;
 
 /** Records a host's units and a task's log. A power failure can be injected at any step. */
-final class FakeHost implements Services, Progress {
+public final class FakeHost implements Services, Progress {
   /** Simulates a power failure, so nothing may catch it. */
   static final class PowerCut extends Error {
     private static final long serialVersionUID = 1;

@@ -9,7 +9,7 @@ import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.NodeName;
 
 /** The joining node has the address 10.0.1.2; all hosts answer except those marked silent. */
-final class FakeNetwork implements HostNetwork {
+public final class FakeNetwork implements HostNetwork {
   final Set<String> silent = new TreeSet<>();
 
   @Override

@@ -29,7 +29,14 @@ import org.quorate.operations.journal.OperationKind;
  */
 class RecoveryContractTest {
   private static final List<CrashScenario> SCENARIOS =
-      Stream.<List<CrashScenario>>of(GuestScenarios.all()).flatMap(List::stream).toList();
+      Stream.<List<CrashScenario>>of(
+              List.of(
+                  new NetworkReloadScenario(),
+                  new ClusterFormationScenario(),
+                  new CaRenewalScenario()),
+              GuestScenarios.all())
+          .flatMap(List::stream)
+          .toList();
 
   /** A recovery may need one attempt for each step. */
   private static final int MAX_ATTEMPTS = 3;
