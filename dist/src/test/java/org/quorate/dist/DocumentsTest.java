@@ -1,5 +1,6 @@
 package org.quorate.dist;
 
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.quorate.dist.Documents.ROOT;
 import static org.quorate.dist.Documents.SOURCES;
@@ -11,6 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -56,6 +59,70 @@ class DocumentsTest {
   /** File extensions, which look like the last part of a package. */
   private static final Set<String> FILE_ENDINGS =
       Set.of("cfg", "conf", "db", "json", "log", "md", "service", "sh", "sock", "txt", "xml");
+
+  /** Phrases that are never the standard term, each with what to write instead. */
+  private static final Map<String, String> NON_STANDARD =
+      Map.ofEntries(
+          entry("st(?:ands?|anding|ood) still", "is paused, hangs, downtime"),
+          entry("bears? the loss", "tolerates the failure"),
+          entry("look(?:s|ed|ing)? after", "manages"),
+          entry("sees? to it", "ensures, handles"),
+          entry("anew", "again, re-"),
+          entry("in vain", "failed, without success"),
+          entry("for good", "permanently"),
+          entry("under way", "in progress, in flight"),
+          entry("pass(?:es|ed) over", "skips, ignores"),
+          entry("comes? to rest", "converges"),
+          entry("codes on paper", "recovery keys"),
+          entry("whole moments?", "point-in-time copy"),
+          entry("lies? on", "is stored on"),
+          entry("(?:nodes?|guests?)(?:'s?)? figures", "metrics"),
+          entry("practis(?:es?|ed|ing)", "training run"));
+
+  private static final Pattern ANY_NON_STANDARD =
+      Pattern.compile("(?i)\\b(?:" + String.join("|", NON_STANDARD.keySet()) + ")\\b");
+  private static final Pattern CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");
+  private static final Pattern WRAPPED_COMMENT = Pattern.compile("\\n *(?:\\*|//) ");
+
+  @Test
+  void pagesMessagesAndCommentsUseStandardTerms() {
+    Map<Path, String> texts = new TreeMap<>(documents());
+    SOURCES
+        .files()
+        .forEach(
+            (file, source) -> {
+              if (file.toString().contains("/src/main/")) {
+                texts.put(file, source);
+              }
+            });
+    List<String> found = new ArrayList<>();
+    texts.forEach((file, text) -> nonStandard(text).forEach(one -> found.add(file + ": " + one)));
+    assertThat(found).isEmpty();
+  }
+
+  @Test
+  void nonStandardPhrasesAreFoundAcrossWrappedLines() {
+    assertThat(nonStandard("\"It bears the\"\n    + \" loss of a node\" /* Looks\n * after it. */"))
+        .containsExactly(
+            "'bears the loss', write: tolerates the failure", "'Looks after', write: manages");
+    assertThat(nonStandard("The guest relies on a new lease.")).isEmpty();
+  }
+
+  private static List<String> nonStandard(String text) {
+    String joined = WRAPPED_COMMENT.matcher(CONCATENATION.matcher(text).replaceAll("")).replaceAll(" ");
+    return matches(ANY_NON_STANDARD, joined)
+        .map(MatchResult::group)
+        .map(phrase -> "'%s', write: %s".formatted(phrase, standardTerm(phrase)))
+        .toList();
+  }
+
+  private static String standardTerm(String phrase) {
+    return NON_STANDARD.entrySet().stream()
+        .filter(term -> phrase.matches("(?i)" + term.getKey()))
+        .findFirst()
+        .orElseThrow()
+        .getValue();
+  }
 
   @Test
   void testsThatAreNamedExist() {
