@@ -43,7 +43,7 @@ class ArchitectureTest {
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("org.quorate");
 
-  /** What each module may use of the others (ARCHITECTURE.md, "The rooms"). */
+  /** What each module may use of the others (ARCHITECTURE.md, "Modules"). */
   private static final Map<String, List<String>> MAY_USE =
       Map.ofEntries(
           Map.entry("model", List.of()),
