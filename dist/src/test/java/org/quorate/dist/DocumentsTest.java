@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -48,7 +48,8 @@ class DocumentsTest {
 
   /** Relative to the repository's root; anything after a placeholder or an asterisk is ignored. */
   private static final Pattern FILE =
-      Pattern.compile("(?<![\\w./~-])(?:[a-z]+/src|bin)/[\\w./-]*\\w(?![*\\w])");
+      Pattern.compile(
+          "(?<![\\w./~-])(?:(?:modules/|tools/)?[a-z]+/src|bin)/[\\w./-]*\\w(?![*\\w])");
 
   /** A class with its package, or the end of it: {@code crm.Manager}. */
   private static final Pattern PLACED_TYPE =
@@ -109,7 +110,8 @@ class DocumentsTest {
   }
 
   private static List<String> nonStandard(String text) {
-    String joined = WRAPPED_COMMENT.matcher(CONCATENATION.matcher(text).replaceAll("")).replaceAll(" ");
+    String joined =
+        WRAPPED_COMMENT.matcher(CONCATENATION.matcher(text).replaceAll("")).replaceAll(" ");
     return matches(ANY_NON_STANDARD, joined)
         .map(MatchResult::group)
         .map(phrase -> "'%s', write: %s".formatted(phrase, standardTerm(phrase)))
