@@ -15,6 +15,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.model.GuestType;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 
@@ -48,7 +49,7 @@ public final class PoolMethods implements MethodSet {
 
   @Override
   public List<Method> methods() {
-    Type members = Type.oneOf("qemu", "lxc", "storage");
+    Type members = Type.oneOf(GuestType.VM.apiName(), GuestType.CONTAINER.apiName(), "storage");
     return List.of(
         new Method(
             Verb.GET,

@@ -15,6 +15,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.api.rights.VolumeRights;
+import org.quorate.model.GuestType;
 import org.quorate.model.StorageId;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Retention;
@@ -40,7 +41,10 @@ final class PruneMethods implements MethodSet {
                 "prune-backups",
                 Type.text(200),
                 "What stays, keep-last=3; the storage's when not given")
-            .optional("type", Type.oneOf("qemu", "lxc"), "Only of VMs or of containers")
+            .optional(
+                "type",
+                Type.oneOf(GuestType.VM.apiName(), GuestType.CONTAINER.apiName()),
+                "Only of VMs or of containers")
             .optional("vmid", Type.VMID, "Only this guest's")
             .build();
     return List.of(

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.quorate.cluster.config.ClusterLock;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.config.FileText;
@@ -25,7 +26,7 @@ import org.quorate.model.io.ReadLimit;
  * guests, and the storages that only it defines.
  */
 final class PreJoinConfigs {
-  private static final List<String> GUESTS = List.of("qemu-server", "lxc");
+  private static final List<String> GUESTS = GuestType.directories();
   private static final String STORAGES = "storage.cfg";
   private static final String CONF = ".conf";
 

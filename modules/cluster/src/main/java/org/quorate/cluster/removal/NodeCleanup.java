@@ -14,6 +14,7 @@ import org.quorate.ha.files.FenceCheckFiles;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.files.OperatorOff;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.FileLock;
@@ -29,7 +30,7 @@ public final class NodeCleanup {
   }
 
   private static final Map<String, Edit> EDITS = edits();
-  private static final List<String> GUESTS = List.of("qemu-server", "lxc");
+  private static final List<String> GUESTS = GuestType.directories();
 
   private final Tree tree;
   private final FileLock lock;

@@ -249,7 +249,7 @@ public final class StartCheck {
           .ifPresent(
               why -> found.add(new StartObstacle(StartObstacle.Kind.BRIDGE, tap.bridge(), why)));
     }
-    for (String address : launch.beside().passthroughPci()) {
+    for (String address : launch.beside().lentPci()) {
       if (!names.isFree(vmid, address)) {
         String text = "PCI device " + address + " is in use by another VM";
         found.add(new StartObstacle(StartObstacle.Kind.DEVICE, address, text));

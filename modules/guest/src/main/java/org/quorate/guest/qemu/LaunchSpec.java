@@ -27,12 +27,12 @@ public record LaunchSpec(
     boolean goes,
     Map<String, Throttle> speeds,
     long balloonBytes,
-    HostSetup beside) {
+    Beside beside) {
   /**
    * What the host does for the guest beside running QEMU.
    *
    * @param firmware variables that the firmware begins with
-   * @param passthroughPci addresses of the host's PCI devices that the guest gets
+   * @param lentPci addresses of the host's PCI devices that the guest gets
    * @param pciParts of devices that it gets a part of
    * @param shares of the host's processors, as systemd.resource-control(5) has them
    * @param affinity the host's processors that it may use, {@code 0-3,8}; empty for all
@@ -40,10 +40,10 @@ public record LaunchSpec(
    * @param pages memory of the host in pages of another size
    * @param memory a file in memory that it shares with others
    */
-  public record HostSetup(
+  public record Beside(
       Optional<FileCopy> firmware,
       Optional<Tpm> tpm,
-      List<String> passthroughPci,
+      List<String> lentPci,
       List<MediatedDevice> pciParts,
       List<String> shares,
       Optional<String> affinity,
@@ -51,8 +51,8 @@ public record LaunchSpec(
       Optional<HugePages> pages,
       Optional<String> memory) {
     /** For guests that need none of it. */
-    public static final HostSetup NOTHING =
-        new HostSetup(
+    public static final Beside NOTHING =
+        new Beside(
             Optional.empty(),
             Optional.empty(),
             List.of(),
@@ -63,10 +63,10 @@ public record LaunchSpec(
             Optional.empty(),
             Optional.empty());
 
-    public HostSetup {
+    public Beside {
       directories = List.copyOf(directories);
       shares = List.copyOf(shares);
-      passthroughPci = List.copyOf(passthroughPci);
+      lentPci = List.copyOf(lentPci);
       pciParts = List.copyOf(pciParts);
     }
   }

@@ -172,7 +172,7 @@ public final class QemuCommand {
   private LaunchSpec build(Map<String, Image> images) {
     List<Drive> drives = Drive.seen(options.values());
     List<Net> nets = Net.in(options.values());
-    List<HostPci> passthroughPci = HostPci.in(options.values());
+    List<HostPci> lentPci = HostPci.in(options.values());
     List<String> bootOrder = bootOrder(drives, nets);
     boolean unplugged = nets.stream().anyMatch(Net::linkDown);
     boolean stays = options.flag("freeze", false) || arriving.isPresent();
@@ -210,7 +210,7 @@ public final class QemuCommand {
     memory.add(line);
     boolean spice = !first && DisplayArguments.hasSpice(options);
     new DisplayArguments(vmid, options, line, host, files, needs)
-        .add(passthroughPci.stream().noneMatch(HostPci::isScreen), spice);
+        .add(lentPci.stream().noneMatch(HostPci::isScreen), spice);
     new BoardArguments(vmid, options, line, files, needs).add(spice, warnings);
     sharing.add(line, needs);
     if (machine.q35() && !Hotplug.of(options.get("hotplug")).isEmpty()) {
@@ -235,7 +235,7 @@ public final class QemuCommand {
     UsbArguments.add(HostUsb.in(options.values()), host, line);
     PciArguments passed =
         new PciArguments(vmid, line, machine.q35(), host, bootOrder, needs, lent, parts);
-    passthroughPci.forEach(passed::add);
+    lentPci.forEach(passed::add);
     List<String> extra = options.get("args").map(ShellWords::split).orElse(List.of());
     if (extra.stream().anyMatch(word -> word.contains("bus=ehci."))) {
       // Published command lines for keyboards of old systems count on this controller.
@@ -253,7 +253,7 @@ public final class QemuCommand {
         unplugged && !stays,
         speeds(drives),
         balloonBytes(),
-        new LaunchSpec.HostSetup(
+        new LaunchSpec.Beside(
             uefi.flatMap(FirmwareArguments::copy),
             tpm,
             lent,

@@ -69,7 +69,7 @@ public final class HostResources {
   }
 
   /** Makes ready what QEMU finds when it starts. */
-  public void make(VmId vmid, LaunchSpec.HostSetup parts) throws IOException, InterruptedException {
+  public void make(VmId vmid, LaunchSpec.Beside parts) throws IOException, InterruptedException {
     Optional<FileCopy> firmware = parts.firmware();
     if (firmware.isPresent()) {
       Files.copy(
@@ -77,7 +77,7 @@ public final class HostResources {
           Path.of(firmware.get().to()),
           StandardCopyOption.REPLACE_EXISTING);
     }
-    for (String address : parts.passthroughPci()) {
+    for (String address : parts.lentPci()) {
       pci.lend(address);
     }
     if (parts.tpm().isPresent()) {
@@ -109,7 +109,7 @@ public final class HostResources {
   }
 
   /** Keeps a guest that runs to its processors; threads that it begins later follow. */
-  public static void pin(long pid, LaunchSpec.HostSetup parts, Progress progress)
+  public static void pin(long pid, LaunchSpec.Beside parts, Progress progress)
       throws IOException, InterruptedException {
     if (!parts.shares().isEmpty() && !SystemdScope.isPossible()) {
       progress.line(

@@ -62,8 +62,9 @@ class MigrationPlanTest {
       request.validate(running);
     } else {
       assertThatThrownBy(() -> request.validate(running))
-          .isInstanceOf(Refused.class)
-          .hasMessageContaining("with-local-disks");
+          .isInstanceOfSatisfying(
+              Refused.class,
+              refused -> assertThat(refused.parameters()).containsOnlyKeys("targetstorage"));
     }
   }
 

@@ -28,7 +28,7 @@ class OutgoingStateTest {
   @Test
   void theTableInTheDocumentIsTheMachine() throws IOException {
     TreeSet<String> written = new TreeSet<>();
-    for (String line : Files.readAllLines(SOURCE.resolve("Outgoing.java"))) {
+    for (String line : Files.readAllLines(SOURCE.resolve("OutgoingState.java"))) {
       String[] cells = line.split("\\|");
       if (line.startsWith(" * |") && !cells[1].strip().equals("from")) {
         written.add(cells[1].strip() + " " + cells[2].strip() + " " + cells[3].strip());

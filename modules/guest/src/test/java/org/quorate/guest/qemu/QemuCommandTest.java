@@ -66,7 +66,7 @@ class QemuCommandTest {
     }
     launch.taps().forEach(tap -> text.append(tap).append('\n'));
     launch.needs().forEach(need -> text.append("needs ").append(need.path()).append('\n'));
-    if (!launch.beside().equals(LaunchSpec.HostSetup.NOTHING)) {
+    if (!launch.beside().equals(LaunchSpec.Beside.NOTHING)) {
       text.append(launch.beside()).append('\n');
     }
     launch.warnings().forEach(warning -> text.append("warning: ").append(warning).append('\n'));

@@ -46,7 +46,7 @@ class SyncRoundTest {
         }
       }
     }
-    assertThat(done).isEqualTo(table("Round.java", 3)).hasSizeGreaterThan(11);
+    assertThat(done).isEqualTo(table("SyncRound.java", 3)).hasSizeGreaterThan(11);
   }
 
   @Test

@@ -37,15 +37,12 @@ import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Disks that come to this node with a guest. They have names of their own until the guest is this
  * node's by its move: a copy that is not whole can never be taken for its disk.
  */
 public final class IncomingDisks {
-  private static final Logger log = LoggerFactory.getLogger(IncomingDisks.class);
 
   /** So much of a migration's id keeps the volumes of two moves apart on a shared storage. */
   private static final int ID_LENGTH = 8;
