@@ -100,7 +100,7 @@ public final class OvfImport {
       throw new InvalidInput("'" + image + "', which the OVF descriptor names, is not there");
     }
     if (!image.toRealPath().startsWith(directory)) {
-      throw new InvalidInput("'" + image + "' leads out of the OVF descriptor's directory");
+      throw new InvalidInput("'" + image + "' points outside the OVF descriptor's directory");
     }
     try (FileRange open = FileRange.open(image)) {
       return use.apply(open);
