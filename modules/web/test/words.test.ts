@@ -176,7 +176,7 @@ test('every pair of colours can be read, light and dark', () => {
 });
 
 test('quorate-api serves all that is built', () => {
-  const source = readFileSync('../api/src/main/java/org/quorate/api/rest/Console.java', 'utf8');
+  const source = readFileSync('../api/src/main/java/org/quorate/api/rest/WebConsoleFiles.java', 'utf8');
   const name = new RegExp(`^${/Pattern\.compile\("([^"]+)"\)/.exec(source)?.[1].replaceAll('\\\\', '\\')}$`);
   const built = readdirSync('target/classes/console', { recursive: true, withFileTypes: true }).filter(file => file.isFile()).map(file => relative('target/classes/console', join(file.parentPath ?? file.path, file.name)));
   assert.ok(built.length > 3);

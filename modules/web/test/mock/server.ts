@@ -11,7 +11,7 @@ const TYPES: Record<string, string> = { '.html': 'text/html', '.js': 'text/javas
 
 /** What quorate-api lets the page do, from the class that says so. */
 function policy(): string {
-  const source = readFileSync('../api/src/main/java/org/quorate/api/rest/Console.java', 'utf8');
+  const source = readFileSync('../api/src/main/java/org/quorate/api/rest/WebConsoleFiles.java', 'utf8');
   const written = /"Content-Security-Policy"\),([^;]*(?:;[^;"]*)*?"),\s*HeaderNames/s.exec(source)?.[1] ?? '';
   return [...written.matchAll(/"([^"]*)"/g)].map(part => part[1]).join('');
 }

@@ -113,7 +113,7 @@ class ConsoleFilesTest {
         "/console/assets/index-Cr6X_-gz.js.map",
         "/console/../simplelogger.properties",
         "/console/..%2fsimplelogger.properties",
-        "/console/%2e%2e/org/quorate/api/rest/Console.class",
+        "/console/%2e%2e/org/quorate/api/rest/WebConsoleFiles.class",
         "/console//index.html",
         "/console/assets/../index.html",
         "/console/index.html%00.css"
