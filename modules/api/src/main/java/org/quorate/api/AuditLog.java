@@ -6,9 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who changed what, from where, and how it ended: a line in the daemon's log for each call that is
- * no GET. Of parameters it has the names only, since values may be secrets; the history of
- * configuration files has what they became.
+ * Logs who changed what, from where, and with which result: one line in the daemon's log for each
+ * call other than GET. Only parameter names are logged, since values may be secrets; the history of
+ * the configuration files shows the result.
  */
 final class AuditLog {
   private static final Logger LOG = LoggerFactory.getLogger("audit");

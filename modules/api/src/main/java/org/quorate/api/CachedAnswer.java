@@ -6,7 +6,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A long answer that many requests get: its JSON is made once, and compressed once. */
+/** A large response shared by many requests: its JSON is serialized once and compressed once. */
 public final class CachedAnswer {
   private static final JsonMapper JSON = JsonMapper.shared();
   private static final String DATA = "data";
@@ -20,12 +20,12 @@ public final class CachedAnswer {
     body = JSON.writeValueAsBytes(all);
   }
 
-  /** The reply as {@code json} has it, {@code {"data":…}}; nobody changes it. */
+  /** The reply in the {@code json} format, {@code {"data":…}}; it must not be modified. */
   public byte[] body() {
     return body;
   }
 
-  /** The same, as {@code compress} makes it the first time. */
+  /** The compressed reply, which {@code compress} produces on first use. */
   public byte[] compressed(UnaryOperator<byte[]> compress) {
     byte[] known = compressed;
     if (known == null) {
@@ -35,7 +35,7 @@ public final class CachedAnswer {
     return known;
   }
 
-  /** The data again, for who wants it in another form. */
+  /** The data, for callers that need another format. */
   public @Nullable Object data() {
     return JSON.readValue(body, Map.class).get(DATA);
   }

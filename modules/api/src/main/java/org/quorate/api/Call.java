@@ -48,15 +48,15 @@ public final class Call {
   }
 
   /**
-   * Who calls; {@link PermissionEnforcer#NOBODY} when the method needs no login and nobody is
-   * logged in.
+   * The caller; {@link PermissionEnforcer#NOBODY} for an anonymous call of a method that needs no
+   * login.
    */
   public UserId user() {
     UserId user = caller.user();
     return user == null ? PermissionEnforcer.NOBODY : user;
   }
 
-  /** Whether something of this user is the caller's: his own, or one of his tokens'. */
+  /** Whether the given user ID is the caller's own or that of one of the caller's tokens. */
   public boolean owns(String user) {
     return user().owns(user);
   }
@@ -76,12 +76,12 @@ public final class Call {
     return held.claimed(vmid);
   }
 
-  /** The same user, for requests that this call sends on. Each node checks them again. */
+  /** The same user, for requests that this call forwards. Each node checks them again. */
   public Caller onward() {
     return isRoot() ? Caller.LOCAL_ROOT : new Caller(user(), client(), null, null, false);
   }
 
-  /** Equal for two calls whose callers may the same. */
+  /** Equal for two calls whose callers have the same privileges. */
   public Privileges.Held rights() {
     return held;
   }
@@ -155,7 +155,7 @@ public final class Call {
     return tasks;
   }
 
-  /** The file that the caller sends, read while it comes. */
+  /** The uploaded file, as a stream. */
   public Optional<InputStream> file() {
     return Optional.ofNullable(file);
   }

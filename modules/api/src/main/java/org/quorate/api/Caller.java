@@ -5,11 +5,11 @@ import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
 /**
- * Who asks, and how we know.
+ * The caller and its credentials.
  *
- * @param user null when nobody is logged in
+ * @param user null if nobody is logged in
  * @param address where the request came from, for logs
- * @param ticket the user's ticket, passed on when the request goes to another node
+ * @param ticket the user's ticket, passed on when the request is forwarded
  * @param csrf the token that came with the ticket
  * @param forwarded another node sent the request here, so it must be answered here
  * @param fromNode the request came with a certificate of a node of this cluster
@@ -24,7 +24,7 @@ public record Caller(
   /** root on this machine: the commands, the HA daemon. */
   public static final Caller LOCAL_ROOT = new Caller(UserId.ROOT, "127.0.0.1", null, null, false);
 
-  /** A user who did not come by way of another node. */
+  /** A user whose request was not forwarded by another node. */
   public Caller(
       @Nullable UserId user,
       String address,

@@ -6,16 +6,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.UserId;
 
-/** Has what is changed in {@code /etc/pve} recorded as a user's doing. */
+/** Attributes changes in {@code /etc/pve} to a user. */
 @FunctionalInterface
 public interface ChangeAttributor {
-  /** Records nobody. */
+  /** Attributes changes to nobody. */
   ChangeAttributor NOBODY = (user, work) -> work.run();
 
-  /** Works in this thread, a platform thread. */
+  /** Runs the work in the current thread, a platform thread. */
   void run(UserId user, Runnable work);
 
-  /** Works in a thread of its own and waits for its end; an interrupt is passed on. */
+  /** Runs the work in its own thread and waits for it; an interrupt is passed on. */
   default <T extends @Nullable Object> T call(UserId user, Supplier<T> work) {
     FutureTask<T> task = new FutureTask<>(work::get);
     Thread thread = Thread.ofPlatform().daemon().name("change").start(() -> surely(user, task));
@@ -42,7 +42,7 @@ public interface ChangeAttributor {
     }
   }
 
-  /** Whoever waits for the work gets its end, whatever becomes of the record. */
+  /** Always completes the work's result for its waiter, even if the attribution fails. */
   private void surely(UserId user, FutureTask<?> task) {
     try {
       run(user, task);

@@ -9,9 +9,9 @@ import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.operations.tasks.Tasks;
 
-/** Answers requests here, or has the node answer that the path names. */
+/** Answers requests locally, or forwards them to the node in the path. */
 public final class Dispatcher {
-  /** Proxmox VE's name for the node that is asked. */
+  /** Proxmox VE's alias for the node that receives the request. */
   private static final String THIS_NODE = "localhost";
 
   private final NodeName me;
@@ -67,7 +67,7 @@ public final class Dispatcher {
     MethodTable.Found found = named(table.find(request.verb(), request.path()));
     Caller caller = request.caller();
     if (found.method().target() == Target.NAMED_NODE) {
-      // What is answered here is checked with its parameters.
+      // A request that is answered locally is checked together with its parameters.
       var unused = table.check(found, caller, request.parameters());
       NodeName node = node(found.variables());
       if (!node.equals(me)) {
@@ -84,7 +84,7 @@ public final class Dispatcher {
     Object answer =
         onBehalf.<@Nullable Object>call(
             user, () -> table.answer(found, caller, request.parameters(), tasks, request.upload()));
-    // A task's id leads to its end.
+    // A task's ID is logged, so that its result can be looked up.
     AuditLog.record(
         request, answer instanceof String task && task.startsWith("UPID:") ? task : "OK");
     return answer;

@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What lies below a path, for clients that walk through the API: each path with methods below it
- * that has no GET of its own answers with their names.
+ * Directory indexes for clients that browse the API: each path with child methods and no GET of its
+ * own lists the children's names.
  */
 final class Indexes {
   private Indexes() {}
 
-  /** Those that the table lacks. */
+  /** The index methods that the table lacks. */
   static List<Method> of(Collection<Method> table) {
     Set<String> there = new HashSet<>();
     SortedMap<String, Set<String>> below = new TreeMap<>();

@@ -14,10 +14,10 @@ public final class JsonParameters {
   private JsonParameters() {}
 
   /**
-   * As text: booleans become 1 and 0, lists one text with NUL between the values (see {@link
-   * Call#list}), null is as if it were not given.
+   * Converts to strings: booleans become 1 and 0, lists become NUL-separated values (see {@link
+   * Call#list}), and null counts as absent.
    *
-   * @throws ApiException status 400 for a nested value or too many of them
+   * @throws ApiException status 400 for a nested value or too many parameters
    */
   public static Map<String, String> of(Map<?, ?> object) {
     if (object.size() > MAX_PARAMETERS) {

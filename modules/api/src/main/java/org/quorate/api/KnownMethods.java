@@ -13,7 +13,7 @@ import org.quorate.model.io.ReadLimit;
 
 /** The methods that clients of Proxmox VE 9.2 know, whether they are answered here or not. */
 public final class KnownMethods {
-  /** What is not Quorate's business, and whose it is. */
+  /** The areas outside Quorate's scope, and what covers them instead. */
   private static final Map<String, String> ELSEWHERE =
       Map.ofEntries(
           Map.entry("acme", "Quorate orders no certificates; the cluster signs its own"),
@@ -58,7 +58,7 @@ public final class KnownMethods {
     return Optional.ofNullable(ELSEWHERE.get(area));
   }
 
-  /** Why a method that is not answered is not: a clause, or empty for one that nobody knows. */
+  /** Why a method is not implemented: a clause, or empty for an unknown method. */
   static Optional<String> whyNot(Verb verb, List<String> path) {
     return ALL.stream()
         .filter(known -> known.verb() == verb)

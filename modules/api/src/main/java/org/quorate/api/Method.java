@@ -15,7 +15,9 @@ public record Method(
     Permission permission,
     Target target,
     Handler handler) {
-  /** One below {@code /nodes/{node}} is answered by that node, any other by the one asked. */
+  /**
+   * A method below {@code /nodes/{node}} is answered by that node, any other by the receiving node.
+   */
   public Method(
       Verb verb,
       String path,

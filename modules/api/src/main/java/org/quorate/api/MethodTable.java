@@ -17,7 +17,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.operations.tasks.Tasks;
 
-/** All methods of all areas: finds the one that is asked for, checks, and calls it. */
+/** The table of all methods: finds the requested one, checks the call, and invokes it. */
 public final class MethodTable {
   private record Row(PathTemplate path, Method method) {}
 
@@ -26,7 +26,7 @@ public final class MethodTable {
 
   private final Map<Verb, List<Row>> rows;
 
-  /** Those whose path has no variable, by verb and path: what is asked for most. */
+  /** The methods without path variables, by verb and path; they are requested most often. */
   private final Map<Verb, Map<String, Found>> plain = new EnumMap<>(Verb.class);
 
   private final PermissionEnforcer access;
@@ -45,8 +45,8 @@ public final class MethodTable {
   /**
    * Registers the methods of all areas.
    *
-   * @param privileges what was given to users
-   * @throws IllegalStateException when two areas claim the same method
+   * @param privileges the users' privileges
+   * @throws IllegalStateException if two areas claim the same method
    */
   public MethodTable(List<? extends MethodSet> sets, Privileges privileges, Quotas quotas) {
     access = new PermissionEnforcer(privileges);
@@ -83,9 +83,9 @@ public final class MethodTable {
   }
 
   /**
-   * The method for a path as it was asked for, still percent-encoded.
+   * The method for a request path, still percent-encoded.
    *
-   * @throws ApiException status 501 when there is none
+   * @throws ApiException status 501 if there is none
    */
   public Found find(Verb verb, String path) {
     Found known = plain.getOrDefault(verb, Map.of()).get(path);
@@ -104,7 +104,7 @@ public final class MethodTable {
         501, "Method '" + verb + " " + Quoted.of(path) + "' not implemented" + why);
   }
 
-  /** As {@link #find(Verb, String)} among the {@link #methods} of a table, for who asks once. */
+  /** As {@link #find(Verb, String)} among the {@link #methods} of a table, for a single lookup. */
   public static Found find(List<Method> methods, Verb verb, String path) {
     List<String> segments = PathTemplate.decoded(path);
     List<Method> fitting =
@@ -119,9 +119,9 @@ public final class MethodTable {
   }
 
   /**
-   * Refuses unless the caller may.
+   * Refuses an unauthorized caller.
    *
-   * @return what else the caller may
+   * @return the caller's privileges
    * @throws ApiException status 401 or 403
    */
   Privileges.Held check(Found found, Caller caller, Map<String, String> parameters) {

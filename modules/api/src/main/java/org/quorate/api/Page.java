@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A list about which there is more to say.
+ * A list with additional response fields.
  *
- * @param beside what the reply carries beside {@code data}: {@code total} of a longer list, or
- *     {@code changes} that wait
+ * @param beside the fields besides {@code data}: the {@code total} of a longer list, or pending
+ *     {@code changes}
  */
 public record Page(List<?> rows, Map<String, Object> beside) {
-  /** What a reply may have beside its data. */
+  /** The fields that a reply may have besides its data. */
   public static final List<String> KEYS = List.of("total", "changes");
 
   /** A part of a longer list. */

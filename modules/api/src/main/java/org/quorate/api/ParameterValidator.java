@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.access.users.Privileges;
 import org.quorate.operations.tasks.Tasks;
 
-/** Checks what was given against a method's schema, in Proxmox VE's order and words. */
+/** Validates parameters against a method's schema, with Proxmox VE's order and messages. */
 final class ParameterValidator {
   private static final String UNKNOWN =
       "property is not defined in schema and the schema does not allow additional properties";

@@ -74,7 +74,7 @@ public final class Parameters {
       return add(new Declared(name, type, false, description));
     }
 
-    /** Parameters that only tell why they are refused, and what to do instead. */
+    /** Declares unsupported parameters, whose refusal gives the reason and an alternative. */
     public Builder notHere(String reason, String... names) {
       for (String name : names) {
         optional(name, new Type.NotHere(reason), "Not supported: " + reason);

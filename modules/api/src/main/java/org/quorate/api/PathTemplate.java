@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /** A method's path, cut into literal segments and {@code {variables}}. */
 record PathTemplate(List<String> segments) {
-  /** A volume's name has slashes, which many clients send as they are. */
+  /** A volume name contains slashes, which many clients do not encode. */
   private static final String REST = "{volume}";
 
   private static final Pattern VARIABLE = Pattern.compile("\\{[^}]*}");
@@ -21,7 +21,7 @@ record PathTemplate(List<String> segments) {
     return new PathTemplate(cut(template));
   }
 
-  /** The segments of a path as it was asked for, each percent-decoded once. */
+  /** The segments of a request path, each percent-decoded once. */
   static List<String> decoded(String path) {
     List<String> out = new ArrayList<>();
     for (String segment : cut(path)) {

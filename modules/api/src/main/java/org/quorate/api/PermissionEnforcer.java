@@ -19,7 +19,7 @@ import org.quorate.model.config.Flag;
  * #enforce} checks the whole rule against the verified call, and {@link #filter} its answer.
  */
 final class PermissionEnforcer {
-  /** Who calls a {@link Permission.World} method without a login. */
+  /** The user of an anonymous call of a {@link Permission.World} method. */
   static final UserId NOBODY = new UserId("nobody", "none");
 
   private static final Privileges.Held EVERYTHING = (path, privilege) -> true;
@@ -197,7 +197,7 @@ final class PermissionEnforcer {
     private void on(Permission.On on) {
       Optional<String> path = PathTemplate.fill(on.path(), values);
       // Before verification the template stands for any object, so that an administrator who
-      // forgot a required parameter is told so.
+      // omitted a required parameter gets that error.
       Privileges.Held counting = path.isEmpty() && call != null ? NOTHING : held;
       PermissionEnforcer.require(counting, path.orElse(on.path()), on.privileges(), on.any());
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * One request, the same from REST and from the local socket.
  *
  * @param path after {@code /api2/json}, still percent-encoded
- * @param upload the file that it brings; null for nearly all
+ * @param upload the uploaded file; null for nearly all requests
  */
 public record Request(
     Verb verb,
@@ -17,13 +17,13 @@ public record Request(
     Map<String, String> parameters,
     Caller caller,
     @Nullable Upload upload) {
-  /** One without a file. */
+  /** A request without an upload. */
   public Request(Verb verb, String path, Map<String, String> parameters, Caller caller) {
     this(verb, path, parameters, caller, null);
   }
 
   public Request {
-    // In the order given: it is the order in which they get into configuration files.
+    // Keeps the given order, in which they are written to configuration files.
     parameters = Collections.unmodifiableMap(new LinkedHashMap<>(parameters));
   }
 

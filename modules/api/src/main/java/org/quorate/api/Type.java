@@ -10,7 +10,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.Flag;
 
-/** What a parameter's text must be. Refusals carry Proxmox VE's words, which clients show. */
+/** The type of a parameter. Refusals use Proxmox VE's messages, which clients display. */
 public sealed interface Type {
   Type STRING = new Text(0, 1 << 16, null);
   Type BOOLEAN = new Bool();
@@ -30,7 +30,7 @@ public sealed interface Type {
     return new OneOf(List.of(values));
   }
 
-  /** Text of at most so many characters. */
+  /** Text with a maximum length in characters. */
   static Type text(int maxLength) {
     return new Text(0, maxLength, null);
   }
@@ -87,7 +87,7 @@ public sealed interface Type {
     }
   }
 
-  /** A whole number. */
+  /** An integer. */
   record Whole(long min, long max) implements Type {
     @Override
     public String schema() {
@@ -152,7 +152,7 @@ public sealed interface Type {
     }
   }
 
-  /** One of a few words. */
+  /** One of an enumerated set of values. */
   record OneOf(List<String> values) implements Type {
     @Override
     public String schema() {
@@ -177,7 +177,7 @@ public sealed interface Type {
     }
   }
 
-  /** An identity that checks itself when it is built. */
+  /** An identifier that validates itself on construction. */
   record Name(String what, Check check) implements Type {
     /** Builds the identity or throws {@link InvalidInput}. */
     @FunctionalInterface
@@ -207,8 +207,8 @@ public sealed interface Type {
   }
 
   /**
-   * What Proxmox VE's clients know and Quorate has no use for. It may be left empty or off, and no
-   * method sees it.
+   * A parameter that Proxmox VE's clients know and Quorate does not support. It may be empty or
+   * off, and is not passed to the method.
    */
   record NotHere(String reason) implements Type {
     @Override

@@ -3,10 +3,10 @@ package org.quorate.api;
 import java.io.InputStream;
 
 /**
- * A form with a file (RFC 7578) that came with a request, too large to be held. It is read once: by
- * the node that answers, or by the one that passes it on.
+ * A multipart form with a file (RFC 7578), too large to buffer. It is read once, by the node that
+ * answers or forwards the request.
  *
- * @param contentType names the form's boundary
- * @param length in bytes, of the whole form
+ * @param contentType contains the form's boundary
+ * @param length of the whole form, in bytes
  */
 public record Upload(String contentType, long length, InputStream stream) {}

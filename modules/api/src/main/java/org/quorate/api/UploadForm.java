@@ -20,7 +20,7 @@ final class UploadForm {
   private static final int MAX_LINE = 8 << 10;
   private static final int MAX_FIELD = 64 << 10;
 
-  /** Of all that comes before the file: as much as any other request's body may have. */
+  /** The limit on everything before the file: the same as for any other request's body. */
   private static final int MAX_HEAD_BYTES = 512 << 10;
 
   private final Map<String, String> fields;
@@ -44,7 +44,7 @@ final class UploadForm {
     byte[] end = ("\r\n--" + type.group(1)).getBytes(StandardCharsets.ISO_8859_1);
     Map<String, String> fields = new LinkedHashMap<>();
     try {
-      // The first boundary has no line before it, unless there is a text that means nothing.
+      // The first boundary has no line before it, unless there is a preamble.
       InputStream in = new UploadPart.Preceded(upload.stream());
       int headBytes = limited(new UploadPart(in, end).readNBytes(MAX_HEAD_BYTES + 1).length);
       for (int parts = 0; line(in).isEmpty(); parts++) {

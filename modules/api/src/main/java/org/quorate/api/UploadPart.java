@@ -43,7 +43,7 @@ final class UploadPart extends InputStream {
     if (over || length == 0) {
       return over ? -1 : 0;
     }
-    // Looks ahead by a boundary's length, so that none is taken for content.
+    // Looks ahead by the boundary's length, so that a boundary is never read as content.
     int most = Math.min(length, CHUNK) + end.length;
     in.mark(most);
     byte[] ahead = in.readNBytes(most);

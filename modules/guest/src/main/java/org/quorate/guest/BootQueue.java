@@ -15,16 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The guests that are still to be started after the host's boot, and why they wait. One file for
- * each, below /run: it outlives a restart of the daemon, and not one of the host. An empty file
- * says that the guest was started, stopped, moved or destroyed since the boot, which overrides
- * {@code onboot} for good.
+ * The guests that still have to be started after the host's boot, and why they wait. Each has a
+ * file below /run, which survives a daemon restart but not a reboot. An empty file means that the
+ * guest was started, stopped, migrated or destroyed since the boot, which overrides {@code onboot}
+ * until the next boot.
  */
 public final class BootQueue {
   private static final Logger log = LoggerFactory.getLogger(BootQueue.class);
   private static final String REPORTED = ".reported";
 
-  /** Makes a look at a file and its change one step. */
+  /** Makes checking and changing a file atomic. */
   private static final Object FILES = new Object();
 
   private final Path directory;
@@ -51,8 +51,8 @@ public final class BootQueue {
   }
 
   /**
-   * The guest is no longer to be started for this boot. It needs no free space in /run, and a
-   * failure is only logged: it must not keep a guest from being stopped.
+   * Cancels the guest's start for this boot. This needs no free space in /run, and a failure is
+   * only logged: it must not prevent a guest from being stopped.
    */
   public void settle(VmId vmid) {
     synchronized (FILES) {

@@ -10,11 +10,11 @@ import org.quorate.model.Refused;
  * A change of a guest's configuration.
  *
  * @param set new values, as the administrator wrote them
- * @param delete options to take away
- * @param revert pending changes to forget
- * @param digest what the configuration's digest must be; empty when any will do
- * @param ignoreLock go on although the configuration is locked
- * @param force a deleted disk is freed instead of kept as unused
+ * @param delete options to remove
+ * @param revert pending changes to discard
+ * @param digest the expected digest of the configuration; empty to skip the check
+ * @param ignoreLock proceed although the configuration is locked
+ * @param force free a deleted disk instead of keeping it as unused
  */
 public record ConfigChange(
     Map<String, String> set,
@@ -29,19 +29,19 @@ public record ConfigChange(
     revert = List.copyOf(revert);
   }
 
-  /** Refuses a configuration that is not the one the caller has seen. */
+  /** Refuses a configuration that has changed since the caller read it. */
   public static void requireDigest(VmConfig config, Optional<String> digest) {
     if (digest.filter(seen -> !seen.equals(config.digest())).isPresent()) {
       throw new Refused("detected modified configuration - file changed by other user? Try again.");
     }
   }
 
-  /** Just sets values. */
+  /** A change that only sets values. */
   public static ConfigChange set(Map<String, String> values) {
     return new ConfigChange(values, List.of(), List.of(), Optional.empty(), false, false);
   }
 
-  /** Just takes options away. */
+  /** A change that only removes options. */
   public static ConfigChange delete(String... keys) {
     return new ConfigChange(Map.of(), List.of(keys), List.of(), Optional.empty(), false, false);
   }

@@ -40,7 +40,7 @@ public class ConfigStore {
   /** Larger files are refused: /etc/pve holds none above 1 MiB. */
   private static final long MAX_BYTES = 1 << 20;
 
-  /** Corosync needs some seconds to form a cluster again. */
+  /** Corosync needs a few seconds to form a new membership. */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private static final Duration PAUSE = Duration.ofMillis(200);
@@ -86,7 +86,7 @@ public class ConfigStore {
     }
   }
 
-  /** Makes this node's directories, the one of containers too; those that are there are fine. */
+  /** Creates this node's directories, including the one for containers, unless they exist. */
   public void makeDirectory() throws IOException {
     Files.createDirectories(nodes.resolve(node.value()).resolve(GUESTS));
     Files.createDirectories(nodes.resolve(node.value()).resolve(CONTAINERS));
@@ -98,8 +98,8 @@ public class ConfigStore {
   }
 
   /**
-   * Every guest of the cluster, containers included, and where it is. Directories that are no
-   * node's, as one that was kept under another name, are passed over.
+   * The node of every guest in the cluster, containers included. Directories that belong to no
+   * node, such as a renamed copy, are skipped.
    */
   public SortedMap<VmId, NodeName> everywhere() throws IOException {
     SortedMap<VmId, NodeName> guests = new TreeMap<>();
@@ -114,9 +114,9 @@ public class ConfigStore {
   }
 
   /**
-   * Takes the id by creating its file.
+   * Reserves the ID by creating its file.
    *
-   * @throws FileAlreadyExistsException when a guest has it, on whichever node
+   * @throws FileAlreadyExistsException if a guest on any node has that ID
    */
   public void create(VmId vmid, VmConfig config) throws IOException {
     if (everywhere().containsKey(vmid)) {
@@ -135,7 +135,7 @@ public class ConfigStore {
     }
   }
 
-  /** Replaces the file in one step; readers see the old or the new text, never a part. */
+  /** Replaces the file atomically; readers see either the old or the new text. */
   public void write(VmId vmid, VmConfig config) throws IOException {
     Path file = file(node, vmid);
     try (DurableFile.Staged staged = DurableFile.stageReplicated(file, config.bytes())) {
@@ -146,9 +146,8 @@ public class ConfigStore {
   }
 
   /**
-   * As {@link #write}, for the last change of what was begun: without it the guest would stay
-   * locked. So a cluster that takes no changes at the moment is asked again for a while, also when
-   * the task is stopped.
+   * As {@link #write}, for the final write of an operation, without which the guest would stay
+   * locked. If the cluster rejects writes, it retries for a while, even in a cancelled task.
    */
   public void writeWithRetry(VmId vmid, VmConfig config) throws IOException {
     long end = System.nanoTime() + PATIENCE.toNanos();
@@ -168,7 +167,7 @@ public class ConfigStore {
         });
   }
 
-  /** Gives the guest to another node in one step: at no moment has it two nodes or none. */
+  /** Moves the configuration to another node atomically: the guest always has exactly one owner. */
   public void handOver(VmId vmid, NodeName target) throws IOException {
     Path there = file(target, vmid);
     try {

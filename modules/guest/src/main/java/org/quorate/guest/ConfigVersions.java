@@ -12,11 +12,11 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * A node's guests, each with the number of its configuration's last change, as the cluster file
- * system counts them in {@code .version} and {@code .vmlist}: two files instead of one for each
- * guest. Read before the configurations, the numbers never vouch for more than was read.
+ * The configuration version of each guest of a node, from the cluster file system's {@code
+ * .version} and {@code .vmlist}: two reads instead of one per guest. Read them before the
+ * configurations, so that a version is never newer than the text.
  *
- * @param start when the counting began; another one after a restart, when the numbers begin anew
+ * @param start when the counting began; it changes at a restart, which resets the versions
  */
 public record ConfigVersions(String start, SortedMap<VmId, Long> guests) {
   private static final Pattern START = Pattern.compile("\"starttime\":\\s*(\\d+)");
@@ -26,7 +26,7 @@ public record ConfigVersions(String start, SortedMap<VmId, Long> guests) {
               + "\\s*\"version\":\\s*([0-9]{1,18})\\s*}");
 
   /**
-   * Empty where nobody counts, as in an ordinary directory.
+   * Empty if there are no version files, as in an ordinary directory.
    *
    * @param nodes normally {@code /etc/pve/nodes}
    */

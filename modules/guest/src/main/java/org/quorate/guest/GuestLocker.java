@@ -12,7 +12,7 @@ import org.quorate.model.VmId;
  * turns the replica into its disks.
  */
 public final class GuestLocker {
-  /** Makes this node's replica of a guest its disks, if the guest has come here. */
+  /** Promotes this node's replica to the guest's disks, if the guest has moved here. */
   @FunctionalInterface
   public interface Takeover {
     void takeOver(VmId vmid) throws IOException, InterruptedException;
@@ -31,7 +31,7 @@ public final class GuestLocker {
     this.takeover = takeover;
   }
 
-  /** Takes the guest's lock; close it to give it back. */
+  /** Acquires the guest's lock; close the result to release it. */
   public GuestLocks.Held lock(VmId vmid) throws IOException, InterruptedException {
     GuestLocks.Held held;
     waiters.ask(vmid);
@@ -62,7 +62,7 @@ public final class GuestLocker {
     }
   }
 
-  /** The threads of tasks are called by their UPID. */
+  /** Task threads are named after their UPID. */
   private static Optional<String> task(String thread) {
     try {
       Upid task = Upid.parse(thread);

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.VmId;
 
 /**
- * One operation at a time on one guest, on this node. A lock file keeps out another process too,
- * such as a daemon that is still ending while its successor begins; the kernel frees it should its
- * owner die.
+ * Serializes the operations on a guest on this node. A lock file also excludes other processes,
+ * such as a daemon that is still exiting while its successor starts; the kernel releases the lock
+ * if its owner dies.
  */
 public final class GuestLocks {
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /** In one JVM a file lock cannot be held twice, so threads first take turns here. */
+  /** A JVM cannot hold a file lock twice, so threads are serialized here first. */
   private static final Map<Path, ReentrantLock> TURNS = new ConcurrentHashMap<>();
 
   /** The names of the threads that hold locks. */
@@ -52,9 +52,9 @@ public final class GuestLocks {
   }
 
   /**
-   * Waits for the guest's lock; the same thread must not ask twice.
+   * Waits for the guest's lock, which is not reentrant.
    *
-   * @return null when the time is up: another operation is still at work
+   * @return null on timeout: another operation is still running
    */
   public @Nullable Held take(VmId vmid, Duration limit) throws IOException, InterruptedException {
     Files.createDirectories(directory);

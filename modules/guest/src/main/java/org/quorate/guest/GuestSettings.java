@@ -8,19 +8,18 @@ import org.quorate.model.NodeName;
 import org.quorate.operations.journal.Journal;
 
 /**
- * Where guests' files are and how long operations wait.
+ * The paths of guests' files and the timeouts of operations.
  *
  * @param node this node
  * @param nodes directory with one directory per node
  * @param run pid files and sockets of running guests
  * @param locks lock files
  * @param qemu the QEMU binary
- * @param macPrefix first three bytes of generated card addresses
+ * @param macPrefix first three bytes of generated MAC addresses
  * @param lockWait how long an operation waits for another one on the same guest
- * @param startLimit how long QEMU may take to come up; per GiB of RAM one second more than this is
- *     allowed for guests above it
+ * @param startLimit QEMU's start timeout; large guests get more, at one second per GiB of RAM
  * @param quitLimit how long QEMU may take to quit before SIGTERM, and again before SIGKILL
- * @param replicas what the node remembers of replicas that it keeps, also after a reboot
+ * @param replicas the persistent state of the replicas on this node
  */
 public record GuestSettings(
     NodeName node,
@@ -65,13 +64,13 @@ public record GuestSettings(
     return Journal.ofNode(state(), run.resolveSibling(""), (task, line) -> {});
   }
 
-  /** How long QEMU may take to come up with this much memory. */
+  /** QEMU's start timeout for this much memory. */
   public Duration startLimit(Memory memory) {
     Duration byMemory = Duration.ofSeconds(memory.bytes() >> 30);
     return byMemory.compareTo(startLimit) > 0 ? byMemory : startLimit;
   }
 
-  /** The same with a place that outlives a reboot, normally {@code /var/lib/quorate}. */
+  /** A copy with a persistent state directory, normally {@code /var/lib/quorate}. */
   public GuestSettings withState(Path state) {
     return new GuestSettings(
         node,

@@ -5,12 +5,12 @@ import java.util.Optional;
 import org.quorate.model.VmId;
 
 /**
- * How a guest is doing.
+ * The status of a guest.
  *
  * @param run the running QEMU; empty when the guest is stopped
  * @param lock the operation that locked the configuration, if any
  * @param maxDiskBytes size of the first disk
- * @param reason why it does not execute although it has a QEMU, or what its start waits for
+ * @param reason why it is not executing although QEMU runs, or what its start waits for
  */
 public record GuestStatus(
     VmId vmid,
@@ -27,10 +27,10 @@ public record GuestStatus(
   /**
    * A running QEMU.
    *
-   * @param qmpStatus QEMU's own word: {@code running}, {@code paused}, …; {@code unknown} when QEMU
-   *     did not answer; when it was not asked, the last that is known, or empty
-   * @param cpu fraction of all of the guest's CPUs since the last look
-   * @param memoryBytes memory of the host in use
+   * @param qmpStatus QEMU's run state: {@code running}, {@code paused}, …; {@code unknown} if QEMU
+   *     did not respond; if it was not queried, the last known state, or empty
+   * @param cpu usage since the last sample, as a fraction of all the guest's CPUs
+   * @param memoryBytes host memory in use
    */
   public record Run(
       long pid,
@@ -48,7 +48,7 @@ public record GuestStatus(
     return run.isPresent() ? "running" : "stopped";
   }
 
-  /** The same guest as it is now. */
+  /** A copy with the guest's current state. */
   public GuestStatus with(Optional<Run> now, Optional<String> why) {
     return new GuestStatus(
         vmid, name, now, lock, tags, template, agent, cpus, maxMemoryBytes, maxDiskBytes, why);

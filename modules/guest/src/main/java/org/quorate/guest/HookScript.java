@@ -16,11 +16,11 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /**
- * The administrator's script of the option {@code hookscript}, run with the guest's number and the
- * turn of its life as arguments. A guest that moves while it runs makes no such turn.
+ * Runs the script of the option {@code hookscript}, with the VM ID and the lifecycle phase as
+ * arguments. A live migration triggers no phase.
  */
 public final class HookScript {
-  /** When it is run. */
+  /** The lifecycle phase in which the script runs. */
   public enum Phase {
     PRE_START,
     POST_START,
@@ -32,7 +32,7 @@ public final class HookScript {
     }
   }
 
-  /** A script that takes longer holds up recovery: it is ended. */
+  /** A slower script would delay recovery, so it is killed. */
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private final Storages storages;
@@ -44,7 +44,7 @@ public final class HookScript {
   /**
    * Runs the script if there is one.
    *
-   * @throws IOException when it cannot be run or says no; only {@link Phase#PRE_START} heeds that
+   * @throws IOException if it cannot be run or fails; only {@link Phase#PRE_START} aborts on that
    */
   public void run(VmId vmid, VmConfig config, Phase turn, Progress progress)
       throws IOException, InterruptedException {
@@ -74,7 +74,7 @@ public final class HookScript {
     }
   }
 
-  /** As {@link #run}; what goes wrong is told and changes nothing. */
+  /** As {@link #run}, but a failure is only logged. */
   public void tell(VmId vmid, VmConfig config, Phase turn, Progress progress)
       throws InterruptedException {
     try {

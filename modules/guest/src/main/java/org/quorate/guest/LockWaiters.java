@@ -4,9 +4,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.model.VmId;
 
-/** Who waits for a guest: what takes long and can go on later lets others pass. */
+/**
+ * Counts the waiters for each guest's lock, so that long, resumable operations can yield to them.
+ */
 public final class LockWaiters {
-  /** How many wait; no entry for none. */
+  /** The number of waiters; no entry for zero. */
   private final Map<VmId, Integer> waiting = new ConcurrentHashMap<>();
 
   public void ask(VmId guest) {

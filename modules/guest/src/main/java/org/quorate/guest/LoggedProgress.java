@@ -5,7 +5,7 @@ import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What happens to a guest where there is no task that tells of it. */
+/** Logs the progress of an operation on a guest that has no task log. */
 public record LoggedProgress(VmId vmid) implements Progress {
   private static final Logger log = LoggerFactory.getLogger(LoggedProgress.class);
 

@@ -4,7 +4,8 @@ import java.io.IOException;
 import org.quorate.model.VmId;
 
 /**
- * A change of a guest's configuration was refused: unlike after other failures, it was not made.
+ * A configuration change was refused for lack of quorum. Unlike after other failures, it was
+ * certainly not applied.
  */
 public final class NoQuorumException extends IOException {
   private static final long serialVersionUID = 1L;

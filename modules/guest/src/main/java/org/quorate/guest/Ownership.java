@@ -9,15 +9,14 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /**
- * Whether a guest surely is this node's at this moment. At most one running instance is promised
- * for every guest, not only for those under HA: a node that does not know neither starts a guest
- * nor touches its disks.
+ * Verifies that this node currently owns a guest. Every guest, not only HA resources, runs at most
+ * once: a node that is unsure neither starts a guest nor touches its disks.
  */
 public final class Ownership {
-  /** Longer than the members take to find together after a node came or went. */
+  /** Longer than a membership change takes after a node joins or leaves. */
   private static final Duration SETTLED_WITHIN = Duration.ofSeconds(15);
 
-  /** Longer than a node takes to tell the others that a guest ended. */
+  /** Longer than a node takes to report to the others that a guest has stopped. */
   private static final Duration TOLD_WITHIN = Duration.ofSeconds(7);
 
   private static final Duration POLL = Duration.ofMillis(100);
@@ -30,12 +29,11 @@ public final class Ownership {
   }
 
   /**
-   * Returns when the guest surely is this node's.
+   * Returns once this node certainly owns the guest.
    *
-   * @param undone what does not happen else: {@code VM 100 is not started}
-   * @param patient also wait for a quorum that is missing now, as it is for a moment when nodes
-   *     come and go
-   * @throws Refused when it may not
+   * @param undone the consequence of a refusal: {@code VM 100 is not started}
+   * @param patient also wait if quorum is missing, as it briefly is during membership changes
+   * @throws Refused if ownership is not confirmed
    */
   public void await(VmId vmid, String undone, boolean patient, Progress progress)
       throws InterruptedException {
@@ -58,8 +56,8 @@ public final class Ownership {
   }
 
   /**
-   * Somebody may have moved the file by hand while the guest ran on. The HA manager does not need
-   * this: it knows by proof what ended.
+   * The file may have been moved by hand while the guest kept running. The HA manager skips this
+   * check: it has proof that the guest has stopped.
    */
   private void requireEndedElsewhere(VmId vmid, String undone) throws InterruptedException {
     long end = System.nanoTime() + TOLD_WITHIN.toNanos();
@@ -79,7 +77,7 @@ public final class Ownership {
     }
   }
 
-  /** Waits for as long as it takes. */
+  /** Waits without a timeout. */
   public void await(Consumer<String> told) throws InterruptedException {
     String because = "";
     for (Quorum.View view = quorum.look();
@@ -115,7 +113,7 @@ public final class Ownership {
     }
   }
 
-  /** Refuses unless the files are the cluster's at this moment. */
+  /** Refuses unless /etc/pve is currently in sync with the cluster. */
   public void requirePresent(String undone) {
     Quorum.View view = quorum.look();
     if (view.state() != Quorum.State.PRESENT) {
@@ -123,7 +121,7 @@ public final class Ownership {
     }
   }
 
-  /** Whether the node surely lost what it needs; silence of a daemon is no loss. */
+  /** Whether quorum is certainly lost; an unresponsive daemon does not count as a loss. */
   public boolean isLost() {
     return quorum.look().state() == Quorum.State.MISSING;
   }

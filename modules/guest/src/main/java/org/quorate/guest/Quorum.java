@@ -6,11 +6,11 @@ import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
 /**
- * What a start needs to know of the cluster: whether this node sees, at this moment, which guests
- * are its own. A node that is cut off, or that just came back, may show files of yesterday.
+ * Reports whether this node has a current view of which guests it owns, as a start requires. A node
+ * that is partitioned or has just rejoined may show stale files.
  */
 public interface Quorum {
-  /** That of somebody who knows only yes and no. */
+  /** Adapts a source that reports only yes or no. */
   static Quorum of(BooleanSupplier quorate) {
     return () ->
         quorate.getAsBoolean()
@@ -18,28 +18,28 @@ public interface Quorum {
             : new View(State.MISSING, "this node has no quorum, see 'pvecm status'");
   }
 
-  /** Asks now; nothing that was known before is given as an answer. */
+  /** Queries the current state; the result is never cached. */
   View look();
 
-  /** Another member that says that it runs the guest, some seconds ago at most. */
+  /** Another member that reported running the guest within the last few seconds. */
   default Optional<NodeName> runsOn(VmId vmid) {
     return Optional.empty();
   }
 
-  /** How far the files under /etc/pve can be believed. */
+  /** Whether the files under /etc/pve can be trusted. */
   enum State {
-    /** They are what a majority has. */
+    /** They are in sync with a majority. */
     PRESENT,
-    /** Not yet, or nobody answers: ask again. */
+    /** Not yet in sync, or no response: retry. */
     SETTLING,
-    /** This node is without quorum, or its files are not the cluster's. */
+    /** This node has no quorum, or its files are not the cluster's. */
     MISSING
   }
 
   /**
-   * One answer.
+   * The result of one query.
    *
-   * @param because why not {@link State#PRESENT}, with the remedy; else empty
+   * @param because why the state is not {@link State#PRESENT}, with the remedy; otherwise empty
    */
   record View(State state, String because) {}
 }

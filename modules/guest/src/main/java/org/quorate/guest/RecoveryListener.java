@@ -2,7 +2,10 @@ package org.quorate.guest;
 
 import org.quorate.model.VmId;
 
-/** Hears what a daemon that begins finds of the work of the one before, and what it undoes. */
+/**
+ * Receives the unfinished work of the previous daemon that is found at startup, and what is rolled
+ * back.
+ */
 @FunctionalInterface
 public interface RecoveryListener {
   /**

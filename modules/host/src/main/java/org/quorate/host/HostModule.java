@@ -27,7 +27,7 @@ import org.quorate.storage.config.StorageFile;
 public final class HostModule {
   private static final Path ROOT = Path.of("/");
 
-  /** Corosync misses a node within 10 s; a watchdog waits for 60. */
+  /** Corosync detects a missing node within 10 s; a watchdog fires after 60. */
   private static final Duration REJOIN_LIMIT = Duration.ofSeconds(20);
 
   private final HostCommands commands = new HostPrograms();

@@ -20,7 +20,7 @@ import org.quorate.api.Verb;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
-/** Logging in, and the realms that know passwords. */
+/** The login methods, and the realms that authenticate passwords. */
 final class AccessMethods implements MethodSet {
   /** Users from a directory or an OpenID provider may have ids of over 64 characters. */
   private static final int MAX_USER_ID = 160;

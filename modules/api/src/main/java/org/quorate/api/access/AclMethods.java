@@ -20,7 +20,9 @@ import org.quorate.api.Verb;
 import org.quorate.api.reserve.ReserveQuotas;
 import org.quorate.model.UserId;
 
-/** {@code /access/acl}: who was given what, and {@code /access/permissions}: what follows. */
+/**
+ * {@code /access/acl}: the ACL entries, and {@code /access/permissions}: the effective privileges.
+ */
 final class AclMethods implements MethodSet {
 
   private final AccessStore users;

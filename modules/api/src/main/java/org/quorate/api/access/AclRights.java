@@ -74,8 +74,8 @@ record AclRights(AccessStore users) {
   }
 
   /**
-   * A role replaces those inherited from above. Giving an administrator a small one must not take
-   * privileges away from him that the caller could not give back.
+   * A role replaces the inherited ones. Assigning a lesser role to an administrator must not remove
+   * privileges that the caller could not grant.
    */
   private void requireNoDemotion(Call call, String path) {
     UserFile file = users.fileOf(call.rights());

@@ -70,7 +70,7 @@ public final class Capabilities {
 
   private Capabilities() {}
 
-  /** What somebody holds of it who holds these privileges somewhere. */
+  /** The capabilities of a user who holds these privileges on any path. */
   public static Map<String, Map<String, Integer>> of(Set<String> privileges) {
     Map<String, Map<String, Integer>> out = new LinkedHashMap<>();
     OF_ROOT.forEach(

@@ -23,7 +23,7 @@ import org.quorate.model.UserId;
 import org.quorate.model.config.Flag;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@code /access/tfa}: second factors. */
+/** {@code /access/tfa}: two-factor authentication. */
 final class FactorMethods implements MethodSet {
   private static final String ALL = "/access/tfa";
   private static final String USER = ALL + "/{userid}";
@@ -198,7 +198,9 @@ final class FactorMethods implements MethodSet {
         editor.addTotp(user, call.string("totp"), call.optional("value").orElse(""), description));
   }
 
-  /** The first call gets a challenge for the browser, the second one brings what it made of it. */
+  /**
+   * The first call returns a challenge for the browser; the second submits the browser's response.
+   */
   private Object addKey(Call call, UserId user) {
     if (call.optional("value").isEmpty()) {
       return Map.of("challenge", JsonMapper.shared().writeValueAsString(factors.keyOptions(user)));

@@ -20,7 +20,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 
-/** {@code /access/roles}: privileges that are given together. */
+/** {@code /access/roles}: named sets of privileges. */
 final class RoleMethods implements MethodSet {
   private static final String ROLES = "/access/roles";
   private static final String ROLE = ROLES + "/{roleid}";

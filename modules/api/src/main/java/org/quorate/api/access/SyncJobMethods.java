@@ -16,7 +16,7 @@ import org.quorate.api.Verb;
 import org.quorate.model.config.Section;
 import org.quorate.operations.schedule.JobSchedule;
 
-/** {@code /cluster/jobs/realm-sync}: directories that are copied again and again. */
+/** {@code /cluster/jobs/realm-sync}: scheduled realm synchronization. */
 final class SyncJobMethods implements MethodSet {
   private static final String ALL = "/cluster/jobs/realm-sync";
   private static final String ONE = ALL + "/{id}";

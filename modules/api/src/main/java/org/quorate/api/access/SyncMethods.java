@@ -10,7 +10,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 
-/** {@code /access/domains/{realm}/sync}: copies users and groups of a directory. */
+/** {@code /access/domains/{realm}/sync}: synchronizes users and groups from a directory. */
 final class SyncMethods implements MethodSet {
 
   private final RealmSynchronizer sync;

@@ -18,8 +18,8 @@ import org.quorate.api.Verb;
 import org.quorate.model.UserId;
 
 /**
- * {@code /access/users/{userid}/token}. Users have their own tokens in hand; a token has none, or
- * it could give itself all that its user may.
+ * {@code /access/users/{userid}/token}. Users manage their own tokens; a token cannot, or it could
+ * grant itself all of its user's privileges.
  */
 final class TokenMethods implements MethodSet {
   private static final String TOKENS = "/access/users/{userid}/token";

@@ -20,7 +20,7 @@ import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 import org.quorate.model.config.Flag;
 
-/** {@code /access/users}: who there is. */
+/** {@code /access/users}: user management. */
 final class UserMethods implements MethodSet {
   private static final String USERS = "/access/users";
   private static final String USER = USERS + "/{userid}";

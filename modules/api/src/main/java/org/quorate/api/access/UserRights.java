@@ -61,7 +61,7 @@ record UserRights(AccessStore users) {
         .or(SELF);
   }
 
-  /** Whoever could change root@pam would be root@pam, so nobody else may. */
+  /** Only root@pam may change root@pam, since that would grant its privileges. */
   Permission administer() {
     return Permission.guarded(
         MODIFY + WHERE + " (not for root@pam)",
@@ -112,7 +112,7 @@ record UserRights(AccessStore users) {
     return REALM.and(administer());
   }
 
-  /** A realm sync or an edit by hand can remove a user and keep what the user was given. */
+  /** A realm sync or a manual edit can remove a user but leave the user's permissions. */
   private void inherit(Call call) {
     UserId user = AccessParameters.user(call);
     UserFile file = users.fileOf(call.rights());

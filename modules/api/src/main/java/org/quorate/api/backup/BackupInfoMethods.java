@@ -26,7 +26,7 @@ import org.quorate.model.config.Section;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.storage.VolumeId;
 
-/** Whom the backup jobs take care of, with which disks, and whom none does. */
+/** Reports which guests and disks the backup jobs cover, and which guests are not covered. */
 public final class BackupInfoMethods implements MethodSet {
   private final SectionFile file;
   private final Function<Call, List<Map<String, Object>>> resources;

@@ -25,7 +25,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.archive.BackupArchive;
 import org.quorate.storage.node.Storages;
 
-/** {@code /nodes/{node}/vzdump}: saving guests now. */
+/** {@code /nodes/{node}/vzdump}: runs a backup now. */
 public final class BackupMethods implements MethodSet {
   private static final String VZDUMP = "/nodes/{node}/vzdump";
 

@@ -4,7 +4,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.guest.backup.job.IgnoredOption;
 
-/** What vzdump and its jobs understand. */
+/** The parameters of vzdump and of backup jobs. */
 final class BackupParameters {
   private BackupParameters() {}
 

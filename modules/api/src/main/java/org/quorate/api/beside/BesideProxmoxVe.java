@@ -85,9 +85,9 @@ public final class BesideProxmoxVe {
   }
 
   /**
-   * On this host; it is asked when something is wanted of it.
+   * For this host, which is queried on demand.
    *
-   * @param say hears why this node may not act although it has quorum
+   * @param say receives why this node may not act although it has quorum
    */
   public static BesideProxmoxVe ofThisHost(Consumer<String> say) {
     return new BesideProxmoxVe(
@@ -131,9 +131,10 @@ public final class BesideProxmoxVe {
   }
 
   /**
-   * Says that a node is off, so that this one acts though the other may have gone on without it.
+   * Declares a node to be off, so that this one acts although the other may have continued without
+   * it.
    *
-   * @throws InvalidInput when the node is here, or nobody waits for it
+   * @throws InvalidInput if the node is online, or nobody waits for it
    */
   public void withoutNode(String off) throws IOException {
     client.withoutNode(new NodeName(off), cluster.info());

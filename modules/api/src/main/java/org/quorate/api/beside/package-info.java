@@ -1,6 +1,6 @@
 /**
- * The HA methods on a host that keeps Proxmox VE, answered in the process that asks: no quorate-api
- * runs there.
+ * The HA methods on a host that keeps Proxmox VE. They run in the calling process, since there is
+ * no quorate-api.
  */
 @NullMarked
 package org.quorate.api.beside;

@@ -28,7 +28,7 @@ public final class BatchMethods implements MethodSet {
   private final Supplier<MethodTable> table;
 
   /**
-   * @param table is there once the first call comes
+   * @param table available by the time of the first call
    */
   public BatchMethods(Supplier<MethodTable> table) {
     this.table = table;
@@ -70,7 +70,7 @@ public final class BatchMethods implements MethodSet {
     return results;
   }
 
-  /** The whole list is looked at before the first call is made. */
+  /** The whole list is validated before the first call is made. */
   private static List<?> commands(String json) {
     try {
       if (JsonMapper.shared().readValue(json, Object.class) instanceof List<?> list

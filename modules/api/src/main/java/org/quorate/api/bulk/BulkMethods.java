@@ -22,9 +22,9 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.TaskBody;
 
-/** Starting, suspending, moving and shutting down many of a node's guests in one task. */
+/** Starts, suspends, migrates and shuts down many of a node's guests in one task. */
 public final class BulkMethods implements MethodSet {
-  /** What a guest has to shut down when nobody says anything else. */
+  /** The default shutdown timeout of a guest. */
   static final int SHUTDOWN_SECONDS = 180;
 
   static final Type TIMEOUT = Type.integer(0, 7200);
@@ -38,7 +38,7 @@ public final class BulkMethods implements MethodSet {
     this.guests = guests;
   }
 
-  /** How long guests have to shut down, and what happens then. */
+  /** Adds the parameters for the shutdown timeout and the action when it expires. */
   static Parameters.Builder withPatience(Parameters.Builder parameters) {
     return parameters
         .optional(
@@ -151,7 +151,7 @@ public final class BulkMethods implements MethodSet {
     return call.tasks().start(type, "", call.user(), body).toString();
   }
 
-  /** The guests that a call names, or all; its {@code max-workers} with it. */
+  /** The guests that a call names, or all, with its {@code max-workers}. */
   static GuestSelection selection(Call call, boolean anyway) {
     SortedSet<VmId> named = new TreeSet<>();
     try {

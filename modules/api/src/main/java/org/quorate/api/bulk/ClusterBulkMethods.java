@@ -32,8 +32,8 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
 /**
- * Starting, suspending, moving and shutting down guests wherever they are: one task, in whose log
- * every guest has its result.
+ * Starts, suspends, migrates and shuts down guests across the cluster in one task, whose log has
+ * each guest's result.
  */
 public final class ClusterBulkMethods implements MethodSet {
   private static final String PATH = "/cluster/bulk-action/guest/";
@@ -48,7 +48,7 @@ public final class ClusterBulkMethods implements MethodSet {
   private final Function<Request, @Nullable Object> nodes;
 
   /**
-   * @param nodes asks the node that a request names, this one too
+   * @param nodes sends a request to the node that it names, including this one
    */
   public ClusterBulkMethods(Places places, Function<Request, @Nullable Object> nodes) {
     this.places = places;
@@ -166,7 +166,7 @@ public final class ClusterBulkMethods implements MethodSet {
         .toString();
   }
 
-  /** All nodes at once; an interrupt ends the work on each. */
+  /** Runs on all nodes in parallel; an interrupt cancels the work on each. */
   private void run(
       Caller caller, SortedMap<NodeName, Map<String, String>> wishes, String action, Progress log)
       throws InterruptedException, ExecutionException {

@@ -47,7 +47,7 @@ public final class ClusterShutdownMethods implements MethodSet {
   private final Function<Request, @Nullable Object> nodes;
 
   /**
-   * @param nodes asks the node that a request names, this one too
+   * @param nodes sends a request to the node that it names, including this one
    */
   public ClusterShutdownMethods(
       BulkActions guests,

@@ -22,7 +22,7 @@ import org.quorate.model.VmId;
 /**
  * Sends the requests of a cluster shutdown to the nodes.
  *
- * @param nodes asks the node that a request names, this one too
+ * @param nodes sends a request to the node that it names, including this one
  * @param options for the nodes' shutdown tasks
  */
 record RemoteShutdown(

@@ -15,17 +15,16 @@ import org.quorate.model.Progress;
 import org.quorate.model.Upid;
 
 /**
- * One node's part of what is done on many: a task there, whose log goes into this one's as it
- * grows.
+ * One node's part of a cluster-wide action: a remote task whose log is streamed into the local one.
  *
- * @param nodes asks the node that a request names, this one too
- * @param caller who asked, so that the node applies its own rules to that user
+ * @param nodes sends a request to the node that it names, including this one
+ * @param caller the original caller, so that the node checks that user's permissions
  */
 public record RemoteTask(
     Function<Request, @Nullable Object> nodes, Caller caller, NodeName node, Progress log) {
   private static final Duration EVERY = Duration.ofMillis(500);
 
-  /** A node that is silent for a minute may be gone; its task is not watched any longer. */
+  /** A node that does not respond for a minute may have failed; its task is no longer followed. */
   private static final int SILENT_MAX = 120;
 
   private static final int LINES = 1000;
@@ -79,7 +78,7 @@ public record RemoteTask(
     }
   }
 
-  /** Copies what is new; how many lines are seen now. */
+  /** Copies the new log lines and returns the number of lines seen so far. */
   private long copy(String task, long seen) {
     Object answer =
         ask(

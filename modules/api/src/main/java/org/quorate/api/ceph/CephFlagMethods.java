@@ -17,7 +17,7 @@ import org.quorate.api.Verb;
 import org.quorate.ceph.CephNode;
 import org.quorate.ceph.OsdFlags;
 
-/** Flags: what Ceph is told to leave undone, such as while a node is worked on. */
+/** Ceph's flags, which suspend some of its activities, for example during node maintenance. */
 final class CephFlagMethods {
   private static final String PATH = "/cluster/ceph/flags";
 

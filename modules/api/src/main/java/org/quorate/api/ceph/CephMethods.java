@@ -32,7 +32,7 @@ import org.quorate.ceph.status.CephJson;
 import org.quorate.ceph.status.DaemonStatus;
 import org.quorate.storage.config.StorageFile;
 
-/** The nodes' own Ceph as a whole: beginning, state, services, end. */
+/** The hyper-converged Ceph cluster as a whole: initialization, status, services and removal. */
 public final class CephMethods implements MethodSet {
   private static final String CLUSTER = "/cluster/ceph";
   private static final Type NETWORK = Type.matching("[0-9a-fA-F.:]{2,45}/[0-9]{1,3}");

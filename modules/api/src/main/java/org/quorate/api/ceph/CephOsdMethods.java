@@ -33,7 +33,7 @@ final class CephOsdMethods {
     this.place = place;
   }
 
-  /** What is done to an OSD at once. */
+  /** An immediate action on an OSD. */
   private interface Act {
     void on(Osds osds, int id, Call call) throws IOException;
   }
@@ -124,7 +124,7 @@ final class CephOsdMethods {
     return number(call.path("osdid"));
   }
 
-  /** The number of an OSD that is named as people name it: 3 or osd.3. */
+  /** Parses an OSD's number from either notation: 3 or osd.3. */
   static int number(String name) {
     String typed = name.replaceFirst("^osd\\.", "");
     if (!typed.matches("[0-9]{1,6}")) {

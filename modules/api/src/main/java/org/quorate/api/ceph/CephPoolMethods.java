@@ -182,7 +182,7 @@ final class CephPoolMethods {
     return call.tasks().start(type, id, call.user(), log -> work.run(log)).toString();
   }
 
-  /** What was given for the pool itself. */
+  /** The given parameters of the pool itself. */
   private static Map<String, String> given(Call call) {
     Map<String, String> settings = new LinkedHashMap<>(call.all());
     settings.keySet().removeAll(List.of("name", "application", "add_storages", "erasure-coding"));

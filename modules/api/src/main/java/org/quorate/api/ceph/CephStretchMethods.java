@@ -17,7 +17,7 @@ import org.quorate.ceph.Stretch;
 import org.quorate.ceph.StretchPlan;
 import org.quorate.ceph.Tiebreaker;
 
-/** Ceph on two sites, either of which may be lost. */
+/** Ceph's stretch mode: two sites, either of which may fail. */
 final class CephStretchMethods {
   private static final String PATH = "/cluster/ceph/stretch";
 

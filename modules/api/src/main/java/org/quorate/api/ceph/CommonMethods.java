@@ -21,7 +21,7 @@ public final class CommonMethods {
     return new Method(Verb.GET, path, description, Parameters.none(), MAY_LOOK, handler);
   }
 
-  /** As {@link #get}, for what concerns the system more than its storage. */
+  /** As {@link #get}, for information about the system rather than its storage. */
   static Method audit(String path, String description, Handler handler) {
     return new Method(Verb.GET, path, description, Parameters.none(), MAY_AUDIT, handler);
   }

@@ -8,7 +8,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Verb;
 import org.quorate.cluster.pki.CertificateAuthorityRenewer;
 
-/** Renewing the authority that signs the nodes' certificates. */
+/** Renews the CA that signs the nodes' certificates. */
 public final class CertificateAuthorityMethods implements MethodSet {
 
   private final CertificateAuthorityRenewer renewer;

@@ -13,9 +13,9 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.cluster.pki.NodeCertificates;
 
-/** The certificates that a node shows: the cluster's, and one that its administrator brings. */
+/** A node's certificates: the one from the cluster CA, and a custom one. */
 public final class CertificateMethods implements MethodSet {
-  /** Makes it. */
+  /** Issues the node's certificate. */
   public interface Maker {
     /** Returns the files that were written. */
     List<Path> make() throws IOException;

@@ -21,7 +21,7 @@ import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.model.NodeName;
 
-/** {@code /cluster/config/**}: create, join, look at and change the list of nodes. */
+/** {@code /cluster/config/**}: creates and joins a cluster, and lists and changes its nodes. */
 public final class ClusterConfigMethods implements MethodSet {
   private static final String ROOT = "/cluster/config";
   static final Type NODE_ID = Type.integer(1, ConfNode.KNET_NODE_ID_MAX);

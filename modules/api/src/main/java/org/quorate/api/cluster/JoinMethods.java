@@ -30,7 +30,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
 
-/** Joining a cluster: the newcomer's side, and the door that a member keeps. */
+/** Joining a cluster: the methods of the new node and of the admitting member. */
 public final class JoinMethods implements MethodSet {
   private static final String TOKEN_JOIN = "/cluster/quorate/join";
   private static final Type SECRET = Type.matching("[0-9a-f]{64}");

@@ -15,7 +15,7 @@ import org.quorate.cluster.link.InterfaceAddress;
 import org.quorate.corosync.conf.ConfNode;
 import org.quorate.model.Progress;
 
-/** The networks on which the nodes' Corosyncs talk to each other. */
+/** Corosync's links between the nodes. */
 public final class LinkMethods implements MethodSet {
   private static final String LINKS = "/cluster/quorate/links";
 

@@ -15,7 +15,7 @@ import org.quorate.api.Verb;
 import org.quorate.cluster.qdevice.QDeviceSetup;
 import org.quorate.operations.tasks.TaskBody;
 
-/** {@code /cluster/config/qdevice}: the witness of this cluster. */
+/** {@code /cluster/config/qdevice}: the cluster's QDevice. */
 public final class QDeviceMethods implements MethodSet {
   private static final String PATH = "/cluster/config/qdevice";
 

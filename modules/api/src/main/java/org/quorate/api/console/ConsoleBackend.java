@@ -3,21 +3,21 @@ package org.quorate.api.console;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** What a client's console is connected with: a guest of this node, or another node's API. */
+/** The other end of a client's console: a guest of this node, or another node's API. */
 public interface ConsoleBackend extends Closeable {
-  /** Takes what the console shows. */
+  /** Receives the console's output. */
   @FunctionalInterface
   interface Client {
     void take(byte[] piece) throws IOException;
   }
 
-  /** Hands over what comes until the console is closed at either side. */
+  /** Forwards the output until either side closes the console. */
   void receive(Client client) throws IOException, InterruptedException;
 
   /**
-   * Sends what the client typed.
+   * Sends the client's input.
    *
-   * @param client takes an answer to it
+   * @param client receives any response
    */
   void send(byte[] piece, Client client) throws IOException;
 }

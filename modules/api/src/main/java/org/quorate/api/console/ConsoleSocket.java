@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.model.local.LocalSocket;
 
-/** A guest's screen or serial port, opened for one client. */
+/** A guest's display or serial port, opened for one client. */
 final class ConsoleSocket implements ConsoleBackend {
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final int PIECE_BYTES = 64 * 1024;
@@ -29,7 +29,7 @@ final class ConsoleSocket implements ConsoleBackend {
   /**
    * Connects to QEMU, or starts a shell.
    *
-   * @throws IOException when the guest has ended, or somebody else holds its port
+   * @throws IOException if the guest has exited, or its port is in use
    */
   static ConsoleBackend open(ConsoleTicket console) throws IOException {
     return switch (console.shown()) {

@@ -5,16 +5,17 @@ import java.util.List;
 
 /** What a console shows. */
 public sealed interface ConsoleTarget {
-  /** A guest's screen, where QEMU serves it. */
+  /** A guest's display, at QEMU's socket. */
   record Screen(Path socket) implements ConsoleTarget {}
 
-  /** A guest's serial port, where QEMU serves it. */
+  /** A guest's serial port, at QEMU's socket. */
   record SerialPort(Path socket) implements ConsoleTarget {}
 
   /**
    * A shell of this node.
    *
-   * @param getty lets somebody log in at the terminal whose name and type follow, see agetty(8)
+   * @param getty the login command, to which the terminal's name and type are appended, see
+   *     agetty(8)
    */
   record Shell(List<String> getty) implements ConsoleTarget {}
 }

@@ -5,14 +5,14 @@ import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
 /**
- * One console that was promised to a user.
+ * A console ticket that was issued to a user.
  *
  * @param path of the guest or node in the API
- * @param port what the client calls it by; nothing listens there
- * @param ticket opens it once
- * @param shown what it shows
- * @param opened completed when the client came
- * @param ended completed when it is over
+ * @param port the number by which the client refers to it; nothing listens there
+ * @param ticket opens the console once
+ * @param shown the console's target
+ * @param opened completed when the client connects
+ * @param ended completed when the session ends
  */
 public record ConsoleTicket(
     String path,

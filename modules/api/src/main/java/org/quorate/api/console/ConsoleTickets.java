@@ -29,7 +29,7 @@ import org.quorate.model.UserId;
 
 /** The console tickets of this node, and the consoles that were opened with them. */
 public final class ConsoleTickets {
-  /** As long as Proxmox VE's tickets are good. */
+  /** The lifetime of Proxmox VE's tickets. */
   public static final Duration LIFE = Duration.ofSeconds(40);
 
   private static final int FIRST_PORT = 5900;
@@ -41,7 +41,10 @@ public final class ConsoleTickets {
   /** Unused tickets of a user and the user's tokens. Clients use a ticket at once. */
   private static final int MAX_TICKETS_PER_USER = 25;
 
-  /** Open or promised. Each is a task, so this leaves half of the user's tasks for other work. */
+  /**
+   * Open consoles plus unused tickets. Each is a task, so this leaves half of the user's tasks for
+   * other work.
+   */
   private static final int MAX_CONSOLES_PER_USER = 50;
 
   /** Likewise half of the tasks of root@pam, which HA needs. */
@@ -53,23 +56,23 @@ public final class ConsoleTickets {
   private final LongSupplier nanoTime;
   private final Map<Integer, Issued> pending = new HashMap<>();
 
-  /** Added when their ticket is used; those that ended are dropped at the next promise. */
+  /** Added when their ticket is used; closed ones are dropped when the next ticket is issued. */
   private final List<ConsoleTicket> open = new ArrayList<>();
 
   private record Issued(ConsoleTicket console, long until) {}
 
   /**
-   * @param nanoTime a clock that never goes back
+   * @param nanoTime a monotonic clock
    */
   public ConsoleTickets(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
   /**
-   * Promises a console to who asks for it, with a task that lasts as long as somebody looks.
+   * Issues a console ticket to the caller, with a task that lasts as long as the session.
    *
    * @param id of the guest; empty for the node itself
-   * @return what {@code vncproxy} and {@code termproxy} answer
+   * @return the response of {@code vncproxy} and {@code termproxy}
    */
   public Map<String, Object> offer(Call call, String id, ConsoleTarget shown) {
     ConsoleTicket console = issue(path(call, id), call.user(), shown);
@@ -91,7 +94,7 @@ public final class ConsoleTickets {
   }
 
   /**
-   * The method that opens a promised console.
+   * The method that opens a console with its ticket.
    *
    * @param of the guest's or the node's path in the table
    */
@@ -130,9 +133,9 @@ public final class ConsoleTickets {
   }
 
   /**
-   * Promises a console for {@link #LIFE}.
+   * Issues a ticket that is valid for {@link #LIFE}.
    *
-   * @throws ApiException when too many wait
+   * @throws ApiException if too many are outstanding
    */
   public synchronized ConsoleTicket issue(String path, UserId user, ConsoleTarget shown) {
     long now = nanoTime.getAsLong();
@@ -197,7 +200,7 @@ public final class ConsoleTickets {
     var _ = find(path, user, port, ticket);
   }
 
-  /** The console that a ticket opens. It does so once. */
+  /** Consumes a ticket and returns its console. */
   public synchronized ConsoleTicket take(String path, UserId user, int port, String ticket) {
     ConsoleTicket console = find(path, user, port, ticket);
     pending.remove(port);
@@ -207,8 +210,8 @@ public final class ConsoleTickets {
   }
 
   /**
-   * Whether a ticket opens the console of somebody now, and which: {@code /vms/100} or {@code
-   * /nodes/node1}, as permissions are given.
+   * The ACL path of the console that a user's ticket currently opens, if any: {@code /vms/100} or
+   * {@code /nodes/node1}.
    */
   synchronized Optional<String> opens(UserId user, String ticket) {
     return pending.values().stream()

@@ -22,15 +22,15 @@ final class ShellTerminal implements ConsoleBackend {
   /** The size that the terminal has; {@link #resize} follows the client. */
   private TerminalStream.Size size;
 
-  /** Open once the client was told "OK", which comes before all that the shell says. */
+  /** Opens once "OK" was sent to the client, which precedes all output of the shell. */
   private final CountDownLatch greeted = new CountDownLatch(1);
 
   private volatile boolean closed;
 
-  /** Whether {@link #receive} reads, and gives the descriptor back when it ends. */
+  /** Whether {@link #receive} is reading; it closes the descriptor when it ends. */
   private boolean read;
 
-  /** Whether the descriptor is given back, and may mean something else by now. */
+  /** Whether the descriptor is closed; its number may have been reused. */
   private boolean released;
 
   /**
@@ -46,8 +46,7 @@ final class ShellTerminal implements ConsoleBackend {
   }
 
   /**
-   * Reads in a thread of the system's own: one that waits in a system call would keep others from
-   * running.
+   * Reads in a platform thread: a virtual thread that blocks in a system call would starve others.
    */
   @Override
   public void receive(Client client) throws IOException, InterruptedException {
@@ -66,7 +65,7 @@ final class ShellTerminal implements ConsoleBackend {
                 () -> {
                   try {
                     while (!closed && !greeted.await(LOOK_MS, TimeUnit.MILLISECONDS)) {
-                      // Nobody is let in yet.
+                      // The client is not authenticated yet.
                     }
                     show(client);
                   } catch (IOException | InterruptedException | RuntimeException over) {
@@ -82,7 +81,7 @@ final class ShellTerminal implements ConsoleBackend {
     }
   }
 
-  /** The shell and what runs in it hear a hangup. */
+  /** Sends a hangup to the shell and its processes. */
   private synchronized void release() {
     closed = true;
     released = true;

@@ -6,22 +6,22 @@ import java.nio.charset.StandardCharsets;
 import org.quorate.api.ApiException;
 
 /**
- * What a terminal in a browser sends: first {@code USER:TICKET} and a line's end, then messages
- * {@code 0:LENGTH:INPUT}, {@code 1:COLUMNS:ROWS:} and {@code 2}, which only keeps the connection.
- * They may come in any pieces.
+ * Parses the input of a browser terminal: first {@code USER:TICKET} and a newline, then the
+ * messages {@code 0:LENGTH:INPUT}, {@code 1:COLUMNS:ROWS:} and the keep-alive {@code 2}. They may
+ * be fragmented arbitrarily.
  */
 final class TerminalStream {
-  /** Longer than any paste; a length beyond is nonsense. */
+  /** Longer than any paste; a greater length is invalid. */
   private static final int MAX_INPUT_BYTES = 1 << 20;
 
-  /** Of a greeting, or of a message before its input. */
+  /** The limit on a greeting, or on a message's header. */
   private static final int MAX_HEAD_BYTES = 512;
 
   private final String greeting;
   private byte[] rest = new byte[0];
   private boolean greeted;
 
-  /** As the client told it last; before that as terminals have been for ever. */
+  /** The size that the client last reported; initially the traditional default. */
   private Size size = new Size(80, 24);
 
   record Size(int columns, int rows) {}
@@ -30,7 +30,7 @@ final class TerminalStream {
     greeting = console.user() + ":" + console.ticket().reveal();
   }
 
-  /** Whether the client has said who it is. */
+  /** Whether the client has authenticated. */
   boolean isGreeted() {
     return greeted;
   }
@@ -40,7 +40,7 @@ final class TerminalStream {
     return size;
   }
 
-  /** As {@link #take(byte[])}; a client that has just said who it is hears "OK". */
+  /** As {@link #take(byte[])}; replies "OK" to a client that has just authenticated. */
   byte[] take(byte[] piece, ConsoleBackend.Client client) throws IOException {
     boolean known = greeted;
     byte[] input = take(piece);
@@ -51,10 +51,10 @@ final class TerminalStream {
   }
 
   /**
-   * Takes the next piece.
+   * Parses the next fragment.
    *
    * @return the input in it, for the guest
-   * @throws ApiException when it is none of this
+   * @throws ApiException if it violates the protocol
    */
   byte[] take(byte[] piece) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
@@ -86,7 +86,7 @@ final class TerminalStream {
     return end + 1;
   }
 
-  /** The place behind the message at a place; below 0 while it is not complete. */
+  /** The offset after the message that starts at an offset; negative while it is incomplete. */
   private int message(byte[] bytes, int at, ByteArrayOutputStream input) {
     return switch (bytes[at]) {
       case '2', '\n' -> at + 1;

@@ -15,7 +15,9 @@ import org.quorate.api.Verb;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.UserId;
 
-/** {@code /access/vncticket}: programs that carry consoles themselves ask whose a ticket is. */
+/**
+ * {@code /access/vncticket}: verifies a console ticket for programs that proxy consoles themselves.
+ */
 public final class TicketMethods implements MethodSet {
   private final ConsoleTickets consoles;
   private final BiFunction<UserId, String, Set<String>> privileges;

@@ -1,3 +1,3 @@
-/** Guests' screens and serial ports for whoever holds a ticket for one of them. */
+/** Ticket-authenticated access to guests' displays and serial ports. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.api.console;

@@ -153,7 +153,7 @@ public final class ApiDaemon implements AutoCloseable {
     return dispatcher.answer(request);
   }
 
-  /** What it answers, for whoever describes or checks the API. */
+  /** The daemon's methods, for documentation and tests. */
   public List<Method> methods() {
     return table.methods();
   }
@@ -194,7 +194,7 @@ public final class ApiDaemon implements AutoCloseable {
     }
   }
 
-  /** The first tasks may start before there is anyone to tell. */
+  /** The first tasks may start before the publisher exists. */
   private static void wake(@Nullable StatusPublisher publisher) {
     if (publisher != null) {
       publisher.wake();
@@ -229,7 +229,8 @@ public final class ApiDaemon implements AutoCloseable {
     try {
       ApiDaemon daemon = new ApiDaemon(ApiSettings.of(ApiSettings.hostName(), System.getenv()));
       Runtime.getRuntime().addShutdownHook(new Thread(() -> end(daemon), "shutdown"));
-      ServiceManager.ready(); // commands are taken; HTTPS follows when /etc/pve gives a certificate
+      ServiceManager
+          .ready(); // commands are accepted; HTTPS follows when /etc/pve provides a certificate
       daemon.serve();
     } catch (InterruptedException stop) {
       System.exit(0);

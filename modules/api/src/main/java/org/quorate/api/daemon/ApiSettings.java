@@ -9,19 +9,18 @@ import org.quorate.model.Quoted;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * Everything that can differ between a host and a test.
+ * The settings that can differ between a host and a test.
  *
  * @param node this host's name
  * @param address to listen on
- * @param port of HTTPS, 8006 in life; 0 for any free one
+ * @param port of HTTPS, normally 8006; 0 for any free one
  * @param etcPve the replicated configuration
  * @param clusterFsSocket of quorate-clusterfs
- * @param localSocket ours, for commands and the HA daemon
- * @param run pid files and sockets of guests, /run in life
- * @param taskLogs where tasks keep their logs
- * @param state what the node keeps for itself, /var/lib/quorate in life
- * @param pamService the file below /etc/pam.d; when it is missing, what the host has for unnamed
- *     services
+ * @param localSocket this daemon's, for commands and the HA daemon
+ * @param run pid files and sockets of guests, normally /run
+ * @param taskLogs the directory of task logs
+ * @param state the node's persistent state, normally /var/lib/quorate
+ * @param pamService the file below /etc/pam.d; if it is missing, PAM's default service applies
  */
 public record ApiSettings(
     NodeName node,

@@ -118,9 +118,9 @@ final class HaWiring {
   }
 
   /**
-   * Arms HA when the time for which it was disarmed is over.
+   * Rearms HA when its disarm period expires.
    *
-   * @param mine whether it is this node that does it now; one suffices
+   * @param mine whether this node is responsible now; one node suffices
    */
   void scheduleRearming(Scheduler scheduler, BooleanSupplier mine) {
     scheduler.after(

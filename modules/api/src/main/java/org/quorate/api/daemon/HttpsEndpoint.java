@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * HTTPS in both directions. Opens as soon as /etc/pve gives a certificate, makes one where none is,
- * and takes up a new one while it runs.
+ * The HTTPS server and client. It opens as soon as /etc/pve provides a certificate, creates one if
+ * there is none, and reloads a new one at run time.
  */
 final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
   private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
@@ -58,12 +58,12 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
     addresses = HostAddresses.now();
   }
 
-  /** Something below /etc/pve changed that may be a key. */
+  /** Signals a change below /etc/pve that may affect a key. */
   void look() {
     changed.release();
   }
 
-  /** The membership changed: nobody waits for answers of nodes that left. */
+  /** Signals a membership change, which aborts pending requests to nodes that left. */
   void membership(ClusterInfo info) {
     HttpsNodes nodes = others;
     if (nodes != null) {
@@ -72,9 +72,9 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
   }
 
   /**
-   * Makes what is missing now, after the node came under another authority.
+   * Creates the missing keys and certificates after the node's CA has changed.
    *
-   * @throws IOException when /etc/pve cannot be written
+   * @throws IOException if /etc/pve cannot be written
    */
   void renew() throws IOException {
     ensure();
@@ -82,9 +82,9 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
   }
 
   /**
-   * Makes what is missing, and this node's certificate anew.
+   * Creates the missing keys, and reissues this node's certificate.
    *
-   * @return what was written
+   * @return the written files
    */
   synchronized List<Path> replaceCertificate() throws IOException {
     List<Path> written = keys.replace(settings.node(), addresses, Instant.now());
@@ -94,9 +94,9 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
   }
 
   /**
-   * Keeps the door open until interrupted.
+   * Keeps the server running until interrupted.
    *
-   * @throws IOException when the port is in use: nothing will work
+   * @throws IOException if the port is in use, which is fatal
    */
   void keepOpen(Supplier<Dispatcher> dispatcher, Sessions sessions, ConsoleTickets consoles)
       throws IOException, InterruptedException {
@@ -116,7 +116,7 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
     return opened == null ? Optional.empty() : Optional.of(opened.port());
   }
 
-  /** Whom this node trusts and who vouches for it; empty while it has no certificate. */
+  /** The CAs that this node trusts and its own issuer; empty while it has no certificate. */
   Optional<CertificateAuthorityRenewal.TrustReport> authority() {
     return Optional.ofNullable(tls).flatMap(NodeTls::trustReport);
   }
@@ -133,9 +133,10 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
   }
 
   /**
-   * Asks a node where the caller supposes it: without quorum nobody tells where the others are.
+   * Sends a request to a node at a given address: without quorum the members' addresses are
+   * unavailable.
    *
-   * @throws ApiException its error, or why it could not be asked
+   * @throws ApiException its error, or why the request failed
    */
   @Nullable Object askAt(String host, NodeName node, Request request) {
     NodeTls identity = tls;
@@ -152,9 +153,9 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
     }
   }
 
-  /** What is wrong, or empty. */
+  /** Returns the error, or an empty string. */
   private String refresh() {
-    // Below an absent mount lies an ordinary directory, which must not get the keys.
+    // An unmounted /etc/pve is an ordinary directory, to which the keys must not be written.
     if (!Files.exists(settings.etcPve().resolve(".version"))) {
       return "/etc/pve is not mounted, waiting for quorate-clusterfs";
     }
@@ -173,7 +174,7 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
     }
   }
 
-  /** A tree that is not the cluster's yet must not get an authority of its own. */
+  /** A tree that is not yet in sync with the cluster must not get its own CA. */
   private boolean mayWrite() {
     try {
       ClusterInfo info = cluster.info();
@@ -190,7 +191,7 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
     }
   }
 
-  /** Whether there is an identity that serves. */
+  /** Returns whether a usable identity is loaded. */
   private boolean load() throws IOException {
     NodeTls loaded = tls;
     if (loaded == null) {

@@ -34,7 +34,7 @@ record LocalGuestStates(GuestDriver driver, MisplacedGuests misplaced, MetricSto
                 history.guest(guest.vmid(), metrics(guest, row));
               });
     }
-    // Whoever has their configuration must not start them while they run here.
+    // The node that owns their configuration must not start them while they run here.
     misplaced.find().keySet().forEach(vmid -> out.put(vmid, Map.of("status", "running")));
     return out;
   }
@@ -56,7 +56,7 @@ record LocalGuestStates(GuestDriver driver, MisplacedGuests misplaced, MetricSto
     return out;
   }
 
-  /** As the history names them: the row with the guest's limits. */
+  /** The row with the guest's limits, under the names of the metric history. */
   private static Map<String, Object> metrics(GuestStatus guest, Map<String, Object> row) {
     Map<String, Object> out = new LinkedHashMap<>(row);
     out.keySet().removeAll(Set.of(GuestState.QMP_STATUS, GuestState.REASON));

@@ -22,14 +22,14 @@ final class LocalGuests {
   private final RecoveryListener findings;
 
   /**
-   * @param findings hears what became of the work of the daemon before
+   * @param findings receives the outcome of the previous daemon's work
    */
   LocalGuests(Guests guests, RecoveryListener findings) {
     this.guests = guests;
     this.findings = findings;
   }
 
-  /** Finds the guests that outlived the daemon before, as soon as /etc/pve can be read. */
+  /** Finds the guests that outlived the previous daemon, as soon as /etc/pve is readable. */
   void recoverWhenMounted(Scheduler scheduler, Path etcPve) {
     AtomicBoolean started = new AtomicBoolean();
     scheduler.until(
@@ -48,7 +48,7 @@ final class LocalGuests {
         });
   }
 
-  /** Who moves a guest's file here by hand expects its directory. */
+  /** An administrator who moves a guest's file here by hand expects the directory to exist. */
   private boolean hasDirectory() {
     try {
       guests.configs().makeDirectory();

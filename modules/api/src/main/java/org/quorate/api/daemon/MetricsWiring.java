@@ -62,7 +62,7 @@ final class MetricsWiring implements AutoCloseable {
     metrics.store().close();
   }
 
-  /** Below an absent mount there are none, which must not be taken for the truth. */
+  /** An unmounted /etc/pve shows no guests, which must not be taken as fact. */
   private static Set<VmId> existingGuests(Guests guests, Path etcPve) throws IOException {
     if (!Files.exists(etcPve.resolve(".version"))) {
       throw new IOException(etcPve + " is not mounted");

@@ -12,7 +12,7 @@ import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.StorageId;
 import org.quorate.operations.tasks.TaskList;
 
-/** What this node tells the others of itself; the history of figures keeps the same readings. */
+/** The status that this node publishes; the metric history records the same readings. */
 final class NodeState {
   private final HostStatus host;
   private final StorageMethods storages;

@@ -10,8 +10,8 @@ import org.quorate.api.Verb;
 import org.quorate.host.disks.DirectoryMounts;
 
 /**
- * {@code /nodes/{node}/disks/directory}: disks with a file system at {@code /mnt/pve/NAME}, mounted
- * by a unit of systemd's that says which.
+ * {@code /nodes/{node}/disks/directory}: disks with a file system that a systemd unit mounts at
+ * {@code /mnt/pve/NAME}.
  */
 final class DirectoryMethods implements MethodSet {
   private static final String ALL = LocalDiskMethods.DISKS + "/directory";

@@ -7,7 +7,7 @@ import org.quorate.api.Type;
 import org.quorate.host.disks.DiskCleanup;
 import org.quorate.host.disks.DiskOperation;
 
-/** What may be said whenever disks become something, or stop being it. */
+/** The common parameters for creating and removing storage on local disks. */
 final class DiskParameters {
   static final Permission MAY_CREATE = withStorage("add_storage");
   static final Permission MAY_REMOVE = withStorage("cleanup-config");

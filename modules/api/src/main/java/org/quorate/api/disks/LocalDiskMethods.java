@@ -9,7 +9,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.host.disks.PhysicalDisks;
 
-/** {@code /nodes/{node}/disks}: a node's own disks, how they are, and emptying them. */
+/** {@code /nodes/{node}/disks}: lists a node's disks and their health, and wipes them. */
 final class LocalDiskMethods implements MethodSet {
   static final String DISKS = "/nodes/{node}/disks";
   static final Type DEVICE = Type.matching("/dev/[A-Za-z0-9/._:+@-]{1,200}");

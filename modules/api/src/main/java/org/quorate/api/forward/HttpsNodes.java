@@ -39,9 +39,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Repeats a request at the node that it names. The node's certificate proves who asks; the original
- * user travels in a header, and with his ticket when he has one, so that a Proxmox VE node
- * understands it too.
+ * Forwards a request to the node that it names. The node certificate authenticates the sender; the
+ * original user is passed in a header, along with the user's ticket if there is one, so that a
+ * Proxmox VE node accepts it too.
  */
 public final class HttpsNodes implements NodeForwarder {
   /** A dead node's address answers nothing; an administrator should not wait longer for that. */
@@ -50,7 +50,7 @@ public final class HttpsNodes implements NodeForwarder {
   /** The longest that synchronous methods take (allocating disks on slow storage). */
   static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
 
-  /** A large image over a slow line; who sends it may stop at any time. */
+  /** Allows a large image over a slow link; the sender may cancel at any time. */
   private static final Duration TRANSFER_TIMEOUT = Duration.ofHours(12);
 
   private static final int CONNECT_FAILED = 595;
@@ -75,16 +75,16 @@ public final class HttpsNodes implements NodeForwarder {
   }
 
   /**
-   * Asks over new connections from now on, after this node's certificate changed. Whoever just took
-   * an old client may still use it; it ends when nobody does.
+   * Uses new connections from now on, after this node's certificate has changed. An old client
+   * stays usable for current callers, and closes when it is no longer used.
    */
   public void forgetConnections() {
     clients.clear();
   }
 
   /**
-   * Ends the connections to a node that left: waiting for an answer of a dead node would take its
-   * whole time limit. It may still be asked, over a new connection.
+   * Closes the connections to a node that left, so that pending requests do not wait for their full
+   * timeout. New requests to it use a new connection.
    */
   public void lost(NodeName node) {
     HttpClient client = clients.remove(node);
@@ -151,7 +151,7 @@ public final class HttpsNodes implements NodeForwarder {
     }
   }
 
-  /** Who asks: the original user, with his ticket when he has one. */
+  /** The identity headers: the original user, with the ticket if there is one. */
   private static Map<String, String> identity(Request request) {
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put("PVEDisableProxy", "true");
@@ -213,7 +213,8 @@ public final class HttpsNodes implements NodeForwarder {
   }
 
   /**
-   * What a client sent raw ({@code @} and {@code :} in UPIDs are fine) may hold what a URI cannot.
+   * A client's raw path ({@code @} and {@code :} in UPIDs are fine) may contain characters that a
+   * URI cannot.
    */
   private static String encoded(String path) {
     StringBuilder out = new StringBuilder();
@@ -265,7 +266,7 @@ public final class HttpsNodes implements NodeForwarder {
     } catch (SSLException e) {
       throw new ApiException(ANSWER_FAILED, node + ": tls failure: " + reason(e, "handshake"));
     } catch (IOException e) {
-      // The HTTP client's own words, such as "shutdownNow", tell an administrator nothing.
+      // The HTTP client's own messages, such as "shutdownNow", mean nothing to an administrator.
       ApiException broken =
           new ApiException(ANSWER_FAILED, node + ": Connection broken before its answer came");
       broken.initCause(e);

@@ -14,9 +14,7 @@ import org.quorate.api.console.ConsoleBackend;
 final class RemoteConsole implements ConsoleBackend, WebSocket.Listener {
   private static final byte[] END = new byte[0];
 
-  /**
-   * One piece waits while the one before it goes to the client: a slow client slows the guest's.
-   */
+  /** Buffers one chunk while the previous one is sent, so a slow client applies backpressure. */
   private final BlockingQueue<byte[]> pieces = new LinkedBlockingQueue<>();
 
   private @Nullable WebSocket there;

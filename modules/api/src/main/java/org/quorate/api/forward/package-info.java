@@ -1,3 +1,3 @@
-/** Asking another node's API over mutual TLS. */
+/** Forwards requests to other nodes' APIs over mutual TLS. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.api.forward;

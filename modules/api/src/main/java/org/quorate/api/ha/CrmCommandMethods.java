@@ -19,15 +19,17 @@ import org.quorate.ha.status.Disarm;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Commands for the master: moves, stops, maintenance, disarming. They are queued, not awaited. */
+/**
+ * Commands for the master: migrations, stops, maintenance, disarming. They are queued, not awaited.
+ */
 public final class CrmCommandMethods implements MethodSet {
   /** A longer shutdown would outlive the task that waits for it. */
   private static final int TIMEOUT_SECONDS_MAX = 86_400;
 
-  /** A week: whoever needs longer arms it by hand. */
+  /** A week; for longer periods HA has to be rearmed by hand. */
   private static final int MINUTES_MAX = 10_080;
 
-  /** Tells why guests' disks could not do without a node. */
+  /** Reports why guests' disks depend on a node. */
   @FunctionalInterface
   public interface DisksOfNode {
     Optional<String> obstacle(NodeName node);

@@ -26,8 +26,8 @@ import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 
 /**
- * {@code /cluster/ha/quorate/fencing}: a node's power. The node that is asked runs the agents, as
- * the node in question may be down; it answers when the work is done.
+ * {@code /cluster/ha/quorate/fencing}: a node's power control. The receiving node runs the agents,
+ * as the affected node may be down; it responds when the work is done.
  */
 public final class FencingMethods implements MethodSet {
 

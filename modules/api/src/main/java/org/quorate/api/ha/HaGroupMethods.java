@@ -14,7 +14,10 @@ import org.quorate.api.Verb;
 import org.quorate.ha.manage.config.HaGroups;
 import org.quorate.ha.manage.config.HaResources;
 
-/** {@code /cluster/ha/groups}: groups of nodes, older than rules and made rules by the manager. */
+/**
+ * {@code /cluster/ha/groups}: HA groups, the predecessor of rules, which the manager converts to
+ * rules.
+ */
 public final class HaGroupMethods implements MethodSet {
   private static final String GROUPS = "/groups";
   private static final String GROUP = GROUPS + "/{group}";

@@ -14,7 +14,10 @@ import org.quorate.ha.manage.live.AdmissionControl;
 import org.quorate.ha.manage.report.HaInsights;
 import org.quorate.model.ServiceId;
 
-/** {@code /cluster/ha/quorate}: why guests are where they are, and what losses would mean. */
+/**
+ * {@code /cluster/ha/quorate}: explains guests' placement, and forecasts the effect of node
+ * failures.
+ */
 public final class HaInsightMethods implements MethodSet {
   private final HaInsights insights;
   private final AdmissionControl admission;

@@ -10,7 +10,7 @@ import org.quorate.api.Verb;
 final class HaMethod {
   static final String ROOT = "/cluster/ha";
 
-  /** What Proxmox VE has no word for stands below this path. */
+  /** The path of the methods that Proxmox VE does not have. */
   static final String OWN = "/quorate";
 
   private static final Permission AUDIT = Permission.on("/", "Sys.Audit");
@@ -19,7 +19,7 @@ final class HaMethod {
   private HaMethod() {}
 
   /**
-   * A method that only looks.
+   * A read-only method.
    *
    * @param path below {@link #ROOT}
    */
@@ -33,7 +33,7 @@ final class HaMethod {
     return new Method(verb, ROOT + path, description, parameters, CONSOLE, handler);
   }
 
-  /** A directory that anybody may list who is logged in. */
+  /** A directory that every authenticated user may list. */
   static Method open(String path, Handler handler) {
     return new Method(
         Verb.GET,

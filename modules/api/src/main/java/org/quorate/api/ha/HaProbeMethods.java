@@ -19,7 +19,7 @@ import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.probe.HealthCheck;
 import org.quorate.model.ServiceId;
 
-/** {@code /cluster/ha/quorate/probes}: how guests' health is looked at, and how they are. */
+/** {@code /cluster/ha/quorate/probes}: the guests' health probes and their results. */
 public final class HaProbeMethods implements MethodSet {
   private static final String PROBES = HaMethod.OWN + "/probes";
   private static final String PROBE = PROBES + "/{sid}";

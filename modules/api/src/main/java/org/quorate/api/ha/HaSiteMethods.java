@@ -11,7 +11,7 @@ import org.quorate.api.Verb;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.config.HaSites;
 
-/** {@code /cluster/ha/quorate/sites}: which nodes stand together. */
+/** {@code /cluster/ha/quorate/sites}: which nodes share a site. */
 public final class HaSiteMethods implements MethodSet {
   private static final String SITES = "/quorate/sites";
   private static final String SITE = SITES + "/{site}";

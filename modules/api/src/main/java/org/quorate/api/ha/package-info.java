@@ -1,6 +1,6 @@
 /**
- * {@code /cluster/ha/**}: what is under HA management, how it stands, and why. Edits the same files
- * as {@code quorate-ha} reads; nothing is asked of that daemon, so it also tells when it is away.
+ * {@code /cluster/ha/**}: HA resources, their status and its reasons. The methods edit the files
+ * that {@code quorate-ha} reads and never call that daemon, so they also work while it is down.
  */
 @NullMarked
 package org.quorate.api.ha;

@@ -14,9 +14,9 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.host.hardware.HostDevices;
 
-/** {@code /nodes/{node}/hardware}: what a node could lend to its guests. */
+/** {@code /nodes/{node}/hardware}: the devices that a node can pass through to guests. */
 public final class HardwareMethods implements MethodSet {
-  /** Memory controllers, bridges and processors: nobody lends them. */
+  /** Memory controllers, bridges and processors, which are never passed through. */
   private static final List<String> UNFIT = List.of("05", "06", "0b");
 
   private static final String EXCEPT = "pci-class-blacklist";

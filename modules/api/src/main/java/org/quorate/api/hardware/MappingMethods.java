@@ -23,8 +23,8 @@ import org.quorate.host.hardware.ResourceMappings;
 import org.quorate.model.NodeName;
 
 /**
- * {@code /cluster/mapping}: names that stand for a device or directory on each node, so that a
- * guest finds its own wherever it starts.
+ * {@code /cluster/mapping}: resource mappings, which name a device or directory on each node so
+ * that a guest finds it wherever it starts.
  */
 public final class MappingMethods implements MethodSet {
   private static final String[] SEES = {"Mapping.Audit", "Mapping.Use", "Mapping.Modify"};
@@ -115,7 +115,7 @@ public final class MappingMethods implements MethodSet {
         : all;
   }
 
-  /** What another node says of its devices, by name. */
+  /** Another node's check results for its devices, by name. */
   private Map<String, Object> askedFor(MappingKind kind, NodeName node) {
     Map<String, Object> lacks = new LinkedHashMap<>();
     Request same =

@@ -14,7 +14,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Verb;
 import org.quorate.host.status.HostStatus;
 
-/** What a node tells about its host. */
+/** The status and settings of a node's host. */
 public final class HostMethods implements MethodSet {
   private final HostStatus host;
   private final InstantSource clock;
@@ -55,7 +55,9 @@ public final class HostMethods implements MethodSet {
         Verb.GET, "/nodes/{node}/" + name, description, Parameters.none(), permission, handler);
   }
 
-  /** {@code localtime} is the wall clock's figure counted as if it were UTC, as clients expect. */
+  /**
+   * {@code localtime} is the local wall-clock time encoded as if it were UTC, as clients expect.
+   */
   private Map<String, Object> time() {
     ZonedDateTime now = clock.instant().atZone(ZoneId.systemDefault());
     Map<String, Object> out = new LinkedHashMap<>();

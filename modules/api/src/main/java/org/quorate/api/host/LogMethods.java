@@ -12,7 +12,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.host.system.SystemLog;
 
-/** {@code /nodes/{node}/syslog} and {@code journal}: what journalctl(1) tells. */
+/** {@code /nodes/{node}/syslog} and {@code journal}: the output of journalctl(1). */
 public final class LogMethods implements MethodSet {
   private static final int LINES = 500;
 

@@ -3,12 +3,12 @@ package org.quorate.api.host;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The version clients see: that of the Proxmox VE API we answer like. */
+/** The version that clients see: that of the Proxmox VE API with which Quorate is compatible. */
 public final class ProductVersion {
   public static final String RELEASE = "9.2";
   public static final String VERSION = "9.2.3";
 
-  /** Whose build it is. */
+  /** Identifies the origin of the build. */
   public static final String REPOSITORY = "quorate-0.1.0";
 
   private ProductVersion() {}

@@ -14,7 +14,7 @@ import org.quorate.api.disclosure.ClusterFileView;
 import org.quorate.api.disclosure.InterfacesView;
 import org.quorate.host.system.Diagnostics;
 
-/** {@code /nodes/{node}/report}: what whoever is asked for help wants to know of a node. */
+/** {@code /nodes/{node}/report}: a node's system report for support requests. */
 public final class ReportMethods implements MethodSet {
 
   private static final String OMITTED = "(omitted: you lack the privilege to read this)";
@@ -29,7 +29,7 @@ public final class ReportMethods implements MethodSet {
           "ha/rules.cfg",
           "ha/manager_status");
 
-  /** A command, and who may read its output: whoever gets the same facts from another method. */
+  /** A command, and who may read its output: callers who get the same facts from another method. */
   private record Command(Predicate<Call> readers, List<String> argv) {
     static Command of(Predicate<Call> readers, String... argv) {
       return new Command(readers, List.of(argv));

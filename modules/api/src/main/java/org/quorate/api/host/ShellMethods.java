@@ -42,7 +42,7 @@ public final class ShellMethods implements MethodSet {
         consoles.socket(NODE, MAY));
   }
 
-  /** Root is known already; everybody else says who they are on the host. */
+  /** Root is already authenticated; all other users log in to the host. */
   private static List<String> getty(UserId user) {
     List<String> argv = new ArrayList<>(GETTY);
     if (user.equals(UserId.ROOT)) {

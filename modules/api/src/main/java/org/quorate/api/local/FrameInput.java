@@ -7,8 +7,8 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
 /**
- * A command's input. Nothing is asked of the client before the first read; a full queue holds the
- * client back.
+ * A command's input. It is requested from the client only at the first read; a full queue applies
+ * backpressure.
  */
 final class FrameInput extends InputStream {
   private static final int MAX_QUEUED_FRAMES = 16;
@@ -82,7 +82,7 @@ final class FrameInput extends InputStream {
     return copy(target, offset, length);
   }
 
-  /** One byte of what an earlier {@link #askSecret} brings, or -1 at the end. */
+  /** Reads one byte of the input that {@link #askSecret} requested, or -1 at the end. */
   int readSecret() throws IOException {
     if (!fill()) {
       return -1;

@@ -25,9 +25,9 @@ import org.quorate.model.NodeName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Listens on the Unix socket; only one user, root in life, may connect. */
+/** Listens on the Unix socket; only one user, normally root, may connect. */
 public final class LocalServer implements AutoCloseable {
-  /** Commands and calls at once; further ones wait in the backlog. */
+  /** The maximum of concurrent commands and calls; further ones wait in the backlog. */
   static final int MAX_CONNECTIONS = 256;
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalServer.class);

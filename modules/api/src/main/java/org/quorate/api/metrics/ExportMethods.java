@@ -14,7 +14,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.disclosure.ClusterFileView;
 import org.quorate.metrics.query.MetricExport;
 
-/** {@code /cluster/metrics/export}: all figures at once, for programs that fetch them. */
+/** {@code /cluster/metrics/export}: all metrics at once, for programs that poll them. */
 public final class ExportMethods implements MethodSet {
   static final String PATH = "/cluster/metrics/export";
 
@@ -47,7 +47,7 @@ public final class ExportMethods implements MethodSet {
             call -> Map.of("data", visible(call, export.points(query(call))))));
   }
 
-  /** The figures of what the caller sees in {@code /cluster/resources}. */
+  /** The metrics of what the caller sees in {@code /cluster/resources}. */
   private static List<Object> visible(Call call, List<Object> points) {
     if (call.isRoot()) {
       return points;

@@ -14,7 +14,7 @@ import org.quorate.metrics.rrd.Timeframe;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.StorageId;
 
-/** {@code rrddata}: how a node, a guest or a storage was in the last hour, day, …. */
+/** {@code rrddata}: the metric history of a node, guest or storage for the last hour, day, …. */
 public final class RrdMethods implements MethodSet {
   private static final Parameters WHICH =
       Parameters.builder()

@@ -122,7 +122,7 @@ public final class OptionMethods implements MethodSet {
             call -> node.change(call, OptionStore.pathOf(call.node()))));
   }
 
-  /** What a login window and a console need is for every user. */
+  /** Every user may read the options that the login window and consoles need. */
   private Object datacenter(Call call) throws IOException {
     Map<String, Object> all = cluster.read(call, OptionStore.DATACENTER);
     if (!call.may("/", "Sys.Audit")) {

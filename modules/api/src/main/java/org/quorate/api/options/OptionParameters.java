@@ -60,14 +60,14 @@ final class OptionParameters {
     return this;
   }
 
-  /** As {@link #parts}, shown as the text that stands in the file. */
+  /** As {@link #parts}, but shown as the raw text of the file. */
   OptionParameters text(String name, String description, String... parts) {
     known.put(name, new Option(name, Type.text(4096), List.of(parts), true));
     parameters.optional(name, Type.text(4096), description);
     return this;
   }
 
-  /** Options that are kept for others, and not looked into. */
+  /** Options that are stored for other software and not validated. */
   OptionParameters kept(String names, String description) {
     families = Pattern.compile(names);
     parameters.pattern(names, Type.text(4096), description);

@@ -12,7 +12,7 @@ import org.quorate.api.Verb;
 import org.quorate.cluster.options.OptionStore;
 import org.quorate.host.network.WakeOnLan;
 
-/** Wakes nodes that are off by the packet that their network card listens for. */
+/** Wakes powered-off nodes with Wake-on-LAN. */
 public final class WakeMethods implements MethodSet {
 
   private final OptionStore options;
@@ -32,7 +32,7 @@ public final class WakeMethods implements MethodSet {
             "Wake a node that is off, as its option 'wakeonlan' says.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.PowerMgmt"),
-            Target.ANY_NODE, // the node itself hears nothing
+            Target.ANY_NODE, // the node itself is off and cannot answer
             this::wake));
   }
 

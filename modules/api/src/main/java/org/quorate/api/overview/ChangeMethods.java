@@ -13,11 +13,11 @@ import org.quorate.api.Verb;
 import org.quorate.cluster.status.ChangeCounter;
 
 /**
- * {@code /cluster/quorate/changes}: answers when something changed, so that who shows the cluster
- * asks anew at once instead of often.
+ * {@code /cluster/quorate/changes}: a long poll that returns when something changes, so that
+ * clients refresh immediately instead of polling often.
  */
 public final class ChangeMethods implements MethodSet {
-  /** Shorter than what browsers and proxies wait for an answer. */
+  /** Shorter than the timeouts of browsers and proxies. */
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final ChangeCounter changes;

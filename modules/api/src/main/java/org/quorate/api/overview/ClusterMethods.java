@@ -32,7 +32,7 @@ import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.guest.config.NextId;
 import org.quorate.model.VmId;
 
-/** {@code /cluster/…} and {@code /nodes}: what every node can tell about all of them. */
+/** {@code /cluster/…} and {@code /nodes}: cluster-wide information that any node can provide. */
 public final class ClusterMethods implements MethodSet {
   /** As many recent tasks as each node publishes. */
   public static final int RECENT_TASKS = 25;

@@ -7,16 +7,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One look at something for all who ask at the same time. Who asks while a look is under way shares
- * the next one, so that nobody is told what was before he asked.
+ * Shares one read among concurrent callers. A caller that arrives during a read shares the next
+ * one, so that no result is older than its request.
  */
 final class CoalescedRead<T> {
   private final Supplier<T> look;
 
-  /** Held by who looks. */
+  /** Held by the thread that reads. */
   private final ReentrantLock looking = new ReentrantLock();
 
-  /** The look that has not begun; empty when nobody waits for one. */
+  /** The next read, not yet started; empty if no caller waits for one. */
   private final AtomicReference<@Nullable CompletableFuture<T>> next = new AtomicReference<>();
 
   CoalescedRead(Supplier<T> look) {

@@ -27,8 +27,8 @@ import org.quorate.model.config.FileText;
 import org.quorate.storage.StorageConfig;
 
 /**
- * {@code /cluster/quorate/notices}: what of the configuration in {@code /etc/pve} was skipped or
- * read with a guess, with file, line and reason.
+ * {@code /cluster/quorate/notices}: the configuration lines in {@code /etc/pve} that were skipped
+ * or interpreted by guessing, with file, line and reason.
  */
 public final class NoticeMethods implements MethodSet {
   private static final String COROSYNC = "corosync.conf";

@@ -11,9 +11,9 @@ import org.quorate.cluster.status.ClusterResources;
 import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.model.VmId;
 
-/** What of the cluster's lists a caller sees. */
+/** Filters the cluster's lists by what a caller may see. */
 public final class ResourceVisibility {
-  /** Of a node that the caller may not look into. */
+  /** The fields that are shown of a node that the caller may not audit. */
   private static final Set<String> NODE = Set.of("id", "type", "node", "status", "level");
 
   private ResourceVisibility() {}

@@ -13,8 +13,8 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterView;
 
 /**
- * The answers of /cluster/resources, which programs ask for every few seconds, kept until something
- * changes that they tell of.
+ * Caches the responses of /cluster/resources, which programs poll every few seconds, until their
+ * content changes.
  */
 final class ResponseCache {
   /** One for each kind of caller and type; of 10,000 guests an answer has some megabytes. */
@@ -24,7 +24,7 @@ final class ResponseCache {
   private record State(TreeVersion version, ClusterInfo info) {}
 
   /**
-   * @param rights of two callers who see the same they are equal
+   * @param rights equal for two callers who see the same
    */
   private record Question(Object rights, String type) {}
 
@@ -40,9 +40,9 @@ final class ResponseCache {
   }
 
   /**
-   * The kept answer, or a new one.
+   * The cached response, or a new one.
    *
-   * @param make makes it from what is there now
+   * @param make builds it from the current state
    */
   Object answer(Call call, String type, Supplier<Object> make) {
     Optional<TreeVersion> version = versions.get();

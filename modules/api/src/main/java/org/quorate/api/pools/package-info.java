@@ -1,3 +1,3 @@
-/** Pools: guests and storages that are given and listed together. */
+/** Resource pools: groups of guests and storages that share permissions. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.api.pools;

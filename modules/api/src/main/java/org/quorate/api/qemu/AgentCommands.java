@@ -18,7 +18,7 @@ import org.quorate.guest.agent.AgentOperations;
 import org.quorate.guest.agent.GuestAgent;
 import org.quorate.guest.vm.Guests;
 
-/** What the program in a guest does when asked: tell of it, run commands, carry files. */
+/** The guest agent's commands: queries, program execution and file transfer. */
 final class AgentCommands {
   private static final String AUDIT = "VM.GuestAgent.Audit";
   private static final String FILE_SYSTEMS = "VM.GuestAgent.FileSystemMgmt";
@@ -28,7 +28,10 @@ final class AgentCommands {
   private static final String AGENT = QemuMethods.GUEST + "/agent";
   private static final int MAX_FILE = 16 << 20;
 
-  /** A command without arguments, named by the path; the protocol says {@code guest-} before it. */
+  /**
+   * A command without arguments, named by the path; its protocol name has the prefix {@code
+   * guest-}.
+   */
   private record Simple(Verb verb, String name, String privilege) {}
 
   private static final List<Simple> SIMPLE =

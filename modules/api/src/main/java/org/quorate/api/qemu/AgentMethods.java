@@ -14,15 +14,15 @@ import org.quorate.api.Verb;
 import org.quorate.guest.agent.AgentChannel;
 import org.quorate.guest.vm.Guests;
 
-/** The program in a guest that speaks for it. */
+/** The methods of the QEMU guest agent. */
 final class AgentMethods {
-  /** An agent that lives answers sooner. */
+  /** A running agent responds sooner. */
   private static final int TIMEOUT_DEFAULT_SECONDS = 3;
 
   /** As long as a health probe may wait. */
   private static final int TIMEOUT_MAX_SECONDS = 30;
 
-  /** Told apart from an agent that is silent: nothing is known of this one. */
+  /** Distinct from an agent that does not respond: this agent's state is unknown. */
   private static final int UNAVAILABLE = 503;
 
   private final Guests guests;

@@ -10,7 +10,7 @@ import org.quorate.guest.vm.Guests;
 import org.quorate.model.StorageId;
 
 /**
- * How fast a call copies disks.
+ * The bandwidth limit of a call's disk copies.
  *
  * @param datacenter the text of datacenter.cfg
  */

@@ -18,7 +18,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 
-/** Guests made from others. */
+/** The methods for clones and templates. */
 final class CloneMethods implements MethodSet {
   private static final int MAX_DESCRIPTION = 8192;
 
@@ -102,7 +102,7 @@ final class CloneMethods implements MethodSet {
     }
   }
 
-  /** A linked clone that is asked for is where its template is, and as that one is now. */
+  /** A requested linked clone must use its template's storage and current state. */
   private void requireWhole(Call call, VmId vmid) throws IOException {
     boolean linked = call.optional("full").isPresent() && !call.flag("full", false);
     if (linked && guests.config(vmid).isTemplate()) {

@@ -21,7 +21,7 @@ import org.quorate.guest.vm.Guests;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.VolumeId;
 
-/** What a guest reads on its cloud-init drive. */
+/** The methods for a guest's cloud-init drive. */
 final class CloudInitMethods {
   private static final String DRIVE = QemuMethods.GUEST + "/cloudinit";
   private static final Permission MAY_LOOK = Permission.on("/vms/{vmid}", "VM.Audit");

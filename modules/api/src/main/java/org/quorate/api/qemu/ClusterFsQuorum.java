@@ -15,7 +15,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
-/** Asks quorate-clusterfs, at each look anew, whether /etc/pve is what a majority has. */
+/** Queries quorate-clusterfs, without caching, whether /etc/pve is in sync with a majority. */
 public final class ClusterFsQuorum implements Quorum {
   private static final String NO_QUORUM =
       "cluster not ready - no quorum? Another node may run it, and running twice destroys its"
@@ -75,9 +75,9 @@ public final class ClusterFsQuorum implements Quorum {
   }
 
   /**
-   * Right after a node came back it is quorate and still shows its old files. They are the
-   * cluster's when the members have opened an epoch together; those with a member that knows no
-   * epochs, when they have exchanged their files.
+   * A node that has just rejoined is quorate but still shows its old files. They are in sync once
+   * the members have opened an epoch together or, if a member does not support epochs, have
+   * exchanged their files.
    *
    * @param member whether the files say that this node belongs to a cluster
    */

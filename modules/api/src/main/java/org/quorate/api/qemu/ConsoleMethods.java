@@ -18,7 +18,7 @@ import org.quorate.api.console.ConsoleTickets;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.VmId;
 
-/** A guest's screen and serial ports: a ticket first, then the WebSocket that it opens. */
+/** A guest's display and serial ports: a ticket first, then the WebSocket that it opens. */
 public final class ConsoleMethods implements MethodSet {
   private static final Permission MAY = Permission.on("/vms/{vmid}", "VM.Console");
 

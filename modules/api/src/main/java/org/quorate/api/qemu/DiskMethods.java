@@ -25,7 +25,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 
-/** What is done with a guest's disks as they are. */
+/** The methods that operate on a guest's existing disks. */
 final class DiskMethods implements MethodSet {
   private static final String DISK =
       "ide[0-3]|sata[0-5]|scsi([12]?[0-9]|30)|virtio(1?[0-9])|efidisk0|tpmstate0";

@@ -16,7 +16,9 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 
-/** {@code …/feature}: what clients ask before they offer a button. */
+/**
+ * {@code …/feature}: whether a guest supports a feature, which clients check before offering it.
+ */
 final class FeatureMethods implements MethodSet {
   private final Guests guests;
 

@@ -13,10 +13,10 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 
 /**
- * What becomes of a guest that was just made.
+ * The actions after a guest was created.
  *
- * @param start whether it runs at once
- * @param managed whether HA looks after it from now on
+ * @param start whether to start it immediately
+ * @param managed whether to add it to HA
  */
 record FirstStart(boolean start, boolean managed) {
   private static final String MANAGED = "ha-managed";

@@ -13,9 +13,9 @@ import org.quorate.model.VmId;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
 
-/** What is left of a destroyed guest in the cluster's files, HA's aside. */
+/** The references to a destroyed guest in the cluster's files, other than HA's. */
 public final class GuestRegistrations {
-  /** How a file reads without a guest. */
+  /** Removes a guest from a file's text. */
   private interface Edit {
     String without(String text, VmId vmid);
   }
@@ -36,15 +36,16 @@ public final class GuestRegistrations {
     this.lock = lock;
   }
 
-  /** Puts new guests where they belong from the start. */
+  /** Adds new guests to their pools. */
   PoolPlacement pools() {
     return new PoolPlacement(tree, lock);
   }
 
   /**
-   * Removes them. The guest is gone, so a file that resists is only named.
+   * Removes the references. The guest is already gone, so a file that cannot be changed is only
+   * reported.
    *
-   * @param purge also from jobs of backup and replication
+   * @param purge also from backup and replication jobs
    */
   void remove(VmId vmid, boolean purge, Progress log) throws InterruptedException {
     remove(vmid, PERMISSIONS, log);

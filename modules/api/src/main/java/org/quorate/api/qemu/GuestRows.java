@@ -13,9 +13,9 @@ final class GuestRows {
   private GuestRows() {}
 
   /**
-   * A guest that runs on this node although its configuration says nothing of it.
+   * The row of a guest that runs on this node without a local configuration.
    *
-   * @param owner the node that has its configuration; empty when none has
+   * @param owner the node that has its configuration; empty if none has
    */
   static Map<String, Object> misplaced(VmId vmid, Optional<NodeName> owner) {
     GuestStatus.Run run = new GuestStatus.Run(0, Duration.ZERO, "", 0, 0, 0, 0, 0, 0);

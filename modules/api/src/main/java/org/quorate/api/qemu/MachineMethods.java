@@ -21,7 +21,7 @@ import org.quorate.guest.launch.CommandPreview;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.StorageId;
 
-/** A guest's machine as its QEMU shows it: paused, typed at, asked by its monitor. */
+/** The methods that control a guest's machine: pause, key presses and QEMU's monitor. */
 final class MachineMethods {
   /** QEMU's names of keys, several of them pressed together: {@code ctrl-alt-delete}. */
   private static final Pattern KEYS = Pattern.compile("[a-z0-9_]{1,20}(-[a-z0-9_]{1,20}){0,7}");

@@ -38,8 +38,8 @@ import org.quorate.operations.tasks.TaskBody;
 import org.quorate.storage.VolumeId;
 
 /**
- * Moving a guest to another node, while it runs or while it is stopped. A guest that HA steers is
- * moved by HA's own call, which carries {@code ha=1}; others only order it.
+ * Migrates a running or stopped guest. An HA-managed guest is migrated by HA's own call, which
+ * carries {@code ha=1}; other calls only send a request to HA.
  */
 final class MigrateMethods {
   private static final String MIGRATE = QemuMethods.GUEST + "/migrate";
@@ -218,7 +218,8 @@ final class MigrateMethods {
   }
 
   /**
-   * What a guest has in its memory is not for others to read, unless the cluster's owner says so.
+   * A guest's memory is confidential, unless the cluster's administrator allows an unencrypted
+   * transfer.
    */
   private void requireMayChoose(Call call) {
     boolean insecure = call.optional(TYPE).filter("insecure"::equals).isPresent();
@@ -234,7 +235,7 @@ final class MigrateMethods {
     return call.tasks().start(type, call.vmid().toString(), call.user(), body).toString();
   }
 
-  /** The order to the HA manager has no place for these. */
+  /** A request to the HA manager cannot carry these options. */
   private void refuseTransferOptions(Call call, VmId vmid) {
     String set = MigrationOptions.isInsecure(datacenter.get()) ? "insecure" : "secure";
     for (String option :
@@ -274,7 +275,7 @@ final class MigrateMethods {
         .sending(call.flag("compressed", false), call.flag("auto-converge", true));
   }
 
-  /** With the speed it is limited to, or else those of usual networks. */
+  /** Estimates for the bandwidth limit, or else for typical network speeds. */
   private Object forecast(Call call) throws IOException, InterruptedException {
     VmId vmid = call.vmid();
     long limit =

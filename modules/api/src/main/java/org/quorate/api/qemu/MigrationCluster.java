@@ -16,7 +16,9 @@ import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 
-/** The cluster as a migration needs it; while nobody tells, this node counts as alone. */
+/**
+ * The cluster as a migration needs it; while membership is unknown, this node counts as standalone.
+ */
 public final class MigrationCluster implements Cluster {
   private final ClusterView cluster;
   private final NodeForwarder others;

@@ -32,8 +32,8 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 
 /**
- * What the node that a guest leaves asks of the node that it goes to. Only root may call these;
- * another node proves by its certificate that it may speak for root.
+ * The calls of a migration's source to its target. Only root may call these; another node's
+ * certificate authorizes it to act as root.
  */
 final class MigrationTargetMethods {
   private static final String INCOMING = QemuMethods.GUEST + "/incoming";
@@ -44,7 +44,7 @@ final class MigrationTargetMethods {
 
   static final String EJECTED = "ejected";
 
-  /** The source asks again, for {@link org.quorate.guest.migration.OutgoingState#PATIENCE}. */
+  /** The source retries for {@link org.quorate.guest.migration.OutgoingState#PATIENCE}. */
   static final int NOT_YET = 503;
 
   /** The source's offer of several connections, and the target's answer. */
@@ -180,7 +180,7 @@ final class MigrationTargetMethods {
     return values;
   }
 
-  /** Looks twice: what began to protect the guest may end while its QEMU starts. */
+  /** Checks twice: HA's protection of the guest may end while its QEMU starts. */
   private Object prepare(Call call) throws IOException, InterruptedException {
     Migration migration = migration(call);
     requireProtection(migration.vmid());
@@ -256,7 +256,7 @@ final class MigrationTargetMethods {
     return null;
   }
 
-  /** What began to protect the guest may have ended meanwhile: then its source takes it back. */
+  /** HA's protection of the guest may have ended meanwhile; the source then takes it back. */
   private Object resume(Call call) throws IOException, InterruptedException {
     boolean mayRun = protection.covers(call.vmid());
     return Map.of("state", word(migrations.resume(call.vmid(), id(call), mayRun)));

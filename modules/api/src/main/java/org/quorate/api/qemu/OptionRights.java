@@ -37,7 +37,7 @@ final class OptionRights {
   private static final String CDROM = "VM.Config.CDROM";
   private static final String CLOUD_INIT = "VM.Config.Cloudinit";
 
-  /** What is in none of them is {@code VM.Config.Options}. */
+  /** An option that matches none of them needs {@code VM.Config.Options}. */
   private static final Map<Pattern, List<String>> PRIVILEGES = new LinkedHashMap<>();
 
   static {
@@ -127,7 +127,7 @@ final class OptionRights {
 
   /**
    * Refuses unless the caller may clone or restore a guest with these values. An administrator who
-   * publishes a template has chosen its hook script and arguments, and any stored card without a
+   * publishes a template has chosen its hook script and arguments, and any stored NIC without a
    * bridge.
    */
   static void requireCopy(Call call, Map<String, String> values, boolean template) {

@@ -55,7 +55,7 @@ final class PoolPlacement {
     if (name.isPresent() && !pools.exists(name.get())) {
       throw ApiException.parameter(POOL, "no such pool '" + Quoted.of(name.get()) + "'");
     }
-    // Whoever may restore this VMID's own backup brings the earlier guest back.
+    // A caller who may restore this VMID's own backup brings the earlier guest back.
     boolean returns =
         call.optional("archive")
             .flatMap(BackupName::parse)
@@ -74,7 +74,10 @@ final class PoolPlacement {
     return new PreallocatedDisks(tree, lock);
   }
 
-  /** Puts the guest there. It is made, so a pool that is gone meanwhile is only named. */
+  /**
+   * Adds the guest to its pool. The guest already exists, so a pool that was deleted meanwhile is
+   * only reported.
+   */
   void put(Placement placement, Progress log) throws IOException {
     VmId vmid = placement.vmid();
     Optional<String> wanted = placement.pool();

@@ -25,8 +25,8 @@ import org.quorate.model.VmId;
 import org.quorate.operations.tasks.TaskBody;
 
 /**
- * A guest's power switches. For a guest that HA steers, start, stop and shutdown only tell HA what
- * is wanted and end at once; HA's own calls carry {@code ha=1} and do the work.
+ * A guest's power operations. For an HA-managed guest, start, stop and shutdown only send a request
+ * to HA and return immediately; HA's own calls carry {@code ha=1} and do the work.
  */
 final class PowerMethods {
   private static final int SHUTDOWN_SECONDS = 60;
@@ -259,7 +259,7 @@ final class PowerMethods {
   }
 
   private boolean forHa(VmId vmid, boolean fromHa) throws IOException {
-    // HA steers the guest where its configuration is, not one that was left here.
+    // HA manages the guest on the node of its configuration, not a stray instance here.
     return !fromHa
         && ha.steered(GuestType.VM.service(vmid))
         && !guests.misplaced().find().containsKey(vmid);

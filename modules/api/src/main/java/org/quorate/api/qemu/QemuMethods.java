@@ -36,7 +36,7 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
 
-/** Making, changing and looking at guests; {@link PowerMethods} has their power switches. */
+/** Creates, changes and queries guests; {@link PowerMethods} has their power operations. */
 public final class QemuMethods implements MethodSet {
   static final String GUESTS = "/nodes/{node}/qemu";
   static final String GUEST = GUESTS + "/{vmid}";
@@ -55,8 +55,8 @@ public final class QemuMethods implements MethodSet {
   private final GuestRegistrations traces;
 
   /**
-   * @param protectedHere whether this node's quorate-ha answers for a managed guest now
-   * @param datacenter the text of datacenter.cfg; empty when there is none
+   * @param protectedHere whether this node's quorate-ha currently protects a managed guest
+   * @param datacenter the text of datacenter.cfg; empty if there is none
    */
   public QemuMethods(
       Guests guests,
@@ -264,7 +264,7 @@ public final class QemuMethods implements MethodSet {
   private Object list(Call call) throws IOException, InterruptedException {
     List<Map<String, Object>> rows = new ArrayList<>();
     for (GuestStatus guest : guests.driver().list()) {
-      // Only a visible guest is worth a question to its QEMU.
+      // QEMU is queried only for guests that the caller may see.
       boolean ask =
           call.flag("full", false)
               && guest.run().isPresent()
@@ -414,7 +414,7 @@ public final class QemuMethods implements MethodSet {
                 })
             .toString();
     int delay = call.integer("background_delay", 0);
-    // One that failed is told by its task, which says why.
+    // A failure is reported by the task, with its reason.
     return delay > 0 && done.completeOnTimeout(false, delay, TimeUnit.SECONDS).join() ? null : task;
   }
 

@@ -37,12 +37,12 @@ import org.quorate.model.config.Flag;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeId;
 
-/** Another node's {@link MigrationTargetMethods}, asked by this node as root. */
+/** The client for another node's {@link MigrationTargetMethods}, called as root. */
 final class RemoteTargetNode implements TargetNode {
-  /** The call did not go out. */
+  /** The request was not sent. */
   private static final int CONNECT_FAILED = 595;
 
-  /** The call went out, and no answer came. */
+  /** The request was sent, but no response arrived. */
   private static final int ANSWER_FAILED = 596;
 
   /** Parameters that a migration can do without. */
@@ -76,7 +76,7 @@ final class RemoteTargetNode implements TargetNode {
           ? missing.stream().map(String::valueOf).toList()
           : List.of();
     } catch (Refused unknown) {
-      return List.of(); // an earlier release, which says it when the QEMU is to be started there
+      return List.of(); // an earlier release, which reports obstacles only when its QEMU is started
     }
   }
 

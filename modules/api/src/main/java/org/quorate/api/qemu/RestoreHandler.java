@@ -13,7 +13,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 
-/** Making a guest from its backup, as an order to create one. */
+/** Handles a create request that restores a guest from a backup. */
 record RestoreHandler(Guests guests, HaRequests ha, PoolPlacement pools, BandwidthLimit speed) {
   /** Checks what can be checked, and restores in a task. */
   Object start(Call call) throws IOException {

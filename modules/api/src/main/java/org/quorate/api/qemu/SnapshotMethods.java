@@ -21,7 +21,7 @@ import org.quorate.guest.vm.Guests;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.TaskBody;
 
-/** States of a guest to which it can go back. */
+/** The methods for a guest's snapshots. */
 final class SnapshotMethods implements MethodSet {
   private static final String SNAPSHOTS = QemuMethods.GUEST + "/snapshot";
   private static final String SNAPSHOT = SNAPSHOTS + "/{snapname}";

@@ -17,7 +17,7 @@ import org.quorate.api.Verb;
 import org.quorate.guest.replication.job.ReplicationJobs;
 import org.quorate.model.config.Section;
 
-/** {@code /nodes/{node}/replication}: how the jobs of a node's guests are doing. */
+/** {@code /nodes/{node}/replication}: the status of the jobs of a node's guests. */
 public final class NodeReplicationMethods implements MethodSet {
   private static final String ALL = "/nodes/{node}/replication";
   private static final String ONE = ALL + "/{id}";

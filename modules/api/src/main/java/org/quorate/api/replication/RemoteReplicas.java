@@ -24,11 +24,11 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
-/** Another node's {@link ReplicaHostMethods}, asked by this node as root. */
+/** The client for another node's {@link ReplicaHostMethods}, called as root. */
 public final class RemoteReplicas implements ReplicaHost {
   private static final int CONNECT_FAILED = 595;
 
-  /** The call went out, and no answer came. */
+  /** The request was sent, but no response arrived. */
   private static final int ANSWER_FAILED = 596;
 
   private static final int NO_SUCH_METHOD = 501;

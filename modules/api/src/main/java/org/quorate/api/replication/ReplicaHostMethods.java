@@ -25,8 +25,8 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 
 /**
- * What a guest's node asks of the one that keeps its replica. Only root may call these; another
- * node proves by its certificate that it may speak for root.
+ * The calls of a guest's node to the node that stores its replica. Only root may call these;
+ * another node's certificate authorizes it to act as root.
  */
 public final class ReplicaHostMethods implements MethodSet {
   static final String REPLICA = "/nodes/{node}/qemu/{vmid}/quorate/replica";

@@ -4,9 +4,9 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Limits the open connections of one client, so that none without a login takes them all. */
+/** Limits the open connections per client, so that an unauthenticated one cannot exhaust them. */
 final class ClientConnections {
-  /** Half of the server's: a reverse proxy or another node speaks for many users. */
+  /** Half of the server's limit: a reverse proxy or another node serves many users. */
   static final int MAX_PER_CLIENT = RestServer.MAX_CONNECTIONS / 2;
 
   private record Admitted(Socket socket, String client) {}

@@ -14,7 +14,7 @@ import org.quorate.model.Refused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A browser's WebSocket, joined with the console that it opened. */
+/** Connects a browser's WebSocket to the console that it opened. */
 final class ConsoleConnection implements ServerConnection {
   private static final Logger LOG = LoggerFactory.getLogger(ConsoleConnection.class);
 
@@ -58,14 +58,15 @@ final class ConsoleConnection implements ServerConnection {
             open = false;
           }
           default -> {
-            // An answer to a ping, or a kind that is still to be invented.
+            // A pong, or an unknown frame type.
           }
         }
       }
     } catch (IOException | ApiException over) {
       LOG.debug("console closed: {}", over.getMessage());
     } catch (RuntimeException gone) {
-      LOG.debug("console closed by its client: {}", gone.getMessage()); // Helidon's way to say so
+      LOG.debug(
+          "console closed by its client: {}", gone.getMessage()); // Helidon signals it this way
     } finally {
       watch.interrupt();
     }
@@ -115,7 +116,7 @@ final class ConsoleConnection implements ServerConnection {
     browser.dataWriter().writeNow(BufferData.create(WebSocketFrames.write(kind, content)));
   }
 
-  /** Whoever only looks is not idle. */
+  /** A client that only watches is not idle. */
   @Override
   public Duration idleTime() {
     return Duration.ZERO;

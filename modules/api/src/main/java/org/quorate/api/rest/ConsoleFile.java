@@ -11,7 +11,7 @@ final class ConsoleFile {
 
   ConsoleFile(String type, byte[] content) {
     this.type = type;
-    // Weak, for it names the content in either encoding.
+    // A weak ETag, because it identifies the content in either encoding.
     this.tag = "W/\"" + DigestUtils.sha256Hex(content).substring(0, 32) + "\"";
     this.plain = content;
     this.compressed = Replies.gzip(content);

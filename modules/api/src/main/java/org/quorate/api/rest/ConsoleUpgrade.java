@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Turns {@code GET …/vncwebsocket} into a WebSocket. The method itself says who may and whether the
- * ticket is good; a request that is refused goes on as an ordinary one, which answers why.
+ * Upgrades {@code GET …/vncwebsocket} to a WebSocket. The method itself checks permission and
+ * ticket; a refused request continues as an ordinary one, whose response gives the reason.
  */
 final class ConsoleUpgrade implements Http1Upgrader {
   private static final Logger LOG = LoggerFactory.getLogger(ConsoleUpgrade.class);
@@ -102,7 +102,7 @@ final class ConsoleUpgrade implements Http1Upgrader {
     }
   }
 
-  /** noVNC offers {@code binary}; a name with anything strange in it is not repeated. */
+  /** noVNC offers {@code binary}; a name with unexpected characters is not echoed. */
   private static String first(String offered) {
     return offered.split(",", 2)[0].replaceAll("[^A-Za-z0-9._-]", "");
   }

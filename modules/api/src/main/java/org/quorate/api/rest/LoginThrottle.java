@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import org.quorate.api.ApiException;
 
 /**
- * Has passwords guessed slowly. A refusal is sent late, and of one address only so many logins are
- * checked or refused at once; more wait for their turn, as those of a tool that logs in for each of
- * its tasks.
+ * Throttles password guessing. Refusals are delayed, and each address has a limited number of
+ * concurrent logins; further ones queue, such as those of a tool that logs in for each of its
+ * tasks.
  */
 final class LoginThrottle {
   /** With the delay of a refusal, some 7 guesses a second. */
@@ -19,7 +19,7 @@ final class LoginThrottle {
   /** Most clients give up sooner. */
   static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  /** However many addresses somebody has, they share these. */
+  /** Addresses share this many groups, which also bounds an attacker with many addresses. */
   private static final int GROUPS = 256;
 
   private final List<Semaphore> places = new ArrayList<>();
@@ -33,9 +33,9 @@ final class LoginThrottle {
   }
 
   /**
-   * Waits for the address's turn; {@link #leave} ends it.
+   * Waits for a slot for the address; {@link #leave} releases it.
    *
-   * @throws ApiException status 429 when it does not come in time
+   * @throws ApiException status 429 on timeout
    */
   void enter(String address) throws InterruptedException {
     if (!of(address).tryAcquire(patience.toMillis(), TimeUnit.MILLISECONDS)) {

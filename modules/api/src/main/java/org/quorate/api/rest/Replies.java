@@ -31,8 +31,8 @@ final class Replies {
   private static final int COMPRESS_ABOVE_BYTES = 1024;
 
   /**
-   * What is longer goes out in pieces of this size: Helidon makes a copy of what it is given, and
-   * copies of megabytes would fill the daemon's small heap at each request.
+   * Longer replies are written in chunks of this size: Helidon copies each write, and copies of
+   * megabytes would fill the daemon's small heap at each request.
    */
   private static final int PIECE_BYTES = 64 << 10;
 
@@ -44,7 +44,7 @@ final class Replies {
 
   private record Moment(long second, String text) {}
 
-  /** The time as the last reply told it; whole seconds are long for a busy server. */
+  /** The cached date of the last reply; a busy server sends many within one second. */
   private static volatile Moment last = new Moment(0, "");
 
   private Replies() {}
@@ -129,7 +129,7 @@ final class Replies {
     response.contentLength(body.length);
     try (OutputStream out = response.outputStream()) {
       for (int at = 0; at < body.length; at += PIECE_BYTES) {
-        // Of its own array: Helidon 4.3.1 counts wrongly in a part of one.
+        // Uses a separate array: Helidon 4.3.1 miscounts a slice of one.
         out.write(Arrays.copyOfRange(body, at, Math.min(at + PIECE_BYTES, body.length)));
       }
     } catch (IOException gone) {

@@ -10,7 +10,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The two shapes of a reply: {@code json} and {@code extjs}. */
 enum ReplyFormat {
-  /** The HTTP status says how it went. */
+  /** The HTTP status reports the result. */
   JSON {
     @Override
     int status(int status) {
@@ -29,7 +29,7 @@ enum ReplyFormat {
       return out;
     }
   },
-  /** Always 200; the body says how it went. */
+  /** Always 200; the body reports the result. */
   EXTJS {
     @Override
     int status(int status) {

@@ -13,13 +13,13 @@ import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
 
-/** Finds out who sent a request. */
+/** Authenticates the sender of a request. */
 final class RequestAuthenticator {
   /**
-   * What a request says about its sender.
+   * A request's credentials.
    *
-   * @param certificates what the client showed when it connected
-   * @param userHeader the user on whose behalf another node asks
+   * @param certificates those that the client presented in the handshake
+   * @param userHeader the user on whose behalf another node calls
    * @param forwarded the loop guard is set
    */
   record Evidence(
@@ -56,7 +56,7 @@ final class RequestAuthenticator {
    * @throws Refused when the ticket or token is not valid
    */
   Caller caller(Verb verb, boolean open, Evidence evidence) {
-    // Only another node's word counts about whom it asks for; anyone can write headers.
+    // The user header is trusted only from another node; anyone can write headers.
     boolean trusted = nodes.test(evidence.certificates());
     String address =
         trusted ? evidence.clientAddress().orElse(evidence.peerAddress()) : evidence.peerAddress();
@@ -74,7 +74,7 @@ final class RequestAuthenticator {
 
     Optional<String> token = Credentials.apiToken(evidence.authorization());
     if (token.isPresent()) {
-      // No browser sends this header by itself, so that no other site can borrow it.
+      // No browser sends this header automatically, so another site cannot abuse it.
       return new Caller(sessions.token(token.get()), address, null, null, evidence.forwarded());
     }
     String ticket =

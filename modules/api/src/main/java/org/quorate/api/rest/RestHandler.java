@@ -36,7 +36,7 @@ final class RestHandler implements Handler {
 
   static final HeaderName CLIENT_ADDRESS = HeaderNames.create("PVEClientIP");
 
-  /** The user on whose behalf another node asks; worth nothing without its certificate. */
+  /** The user on whose behalf another node calls; ignored without that node's certificate. */
   static final HeaderName USER = HeaderNames.create("Quorate-User");
 
   private static final Logger LOG = LoggerFactory.getLogger(RestHandler.class);
@@ -90,7 +90,7 @@ final class RestHandler implements Handler {
         : peer.host();
   }
 
-  /** What changes something without a ticket checks a secret. */
+  /** A modifying request without a ticket verifies a secret, so it counts as a login. */
   private boolean isLogin(ServerRequest request, String path) {
     return request.prologue().method().text().equals(Verb.POST.name())
         && dispatcher.isOpen(Verb.POST, path);

@@ -33,10 +33,7 @@ public final class RestServer implements AutoCloseable {
   /** Enough for every browser and tool of a large site; beyond, new ones wait in the backlog. */
   static final int MAX_CONNECTIONS = 1000;
 
-  /**
-   * Else the end of a long answer waits until the client confirms what came before, which it does
-   * after 40 ms.
-   */
+  /** Otherwise the end of a long response waits for the client's delayed ACK, which takes 40 ms. */
   private static final SocketOptions AT_ONCE = SocketOptions.builder().tcpNoDelay(true).build();
 
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);

@@ -17,9 +17,9 @@ import org.quorate.api.ApiException;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * The web console, which the module web builds: its page at {@code /}, and what that loads from
- * {@code /console/}. Browsers keep what lies in {@code assets/}, whose names change with the
- * contents; for the rest they ask each time, so that an upgrade is seen at once.
+ * Serves the web console, which the module web builds: its page at {@code /}, and its resources
+ * below {@code /console/}. Browsers cache {@code assets/}, whose names change with the contents,
+ * and revalidate the rest, so that an upgrade takes effect immediately.
  */
 final class WebConsoleFiles implements Handler {
   static final String BASE = "/console/";
@@ -27,7 +27,9 @@ final class WebConsoleFiles implements Handler {
   private static final String PAGE = "index.html";
   private static final String ASSETS = "assets/";
 
-  /** Leaves no way out of the directory: one level below it, no dot but the ending's. */
+  /**
+   * Prevents path traversal: at most one level below the directory, and no dot but the extension's.
+   */
   private static final Pattern NAME =
       Pattern.compile("(?:assets/)?[A-Za-z0-9_-]{1,80}\\.(html|js|css|svg|txt)");
 
@@ -40,8 +42,8 @@ final class WebConsoleFiles implements Handler {
           "txt", "text/plain;charset=UTF-8");
 
   /**
-   * Only what this server sends runs, and no text can become markup but by Svelte's templates.
-   * Pictures as data are the parts of a guest's screen and its mouse pointer.
+   * Only scripts from this server run, and only Svelte's templates can turn text into markup. Data
+   * URL images are needed for a guest's display and mouse pointer.
    */
   private static final Map<HeaderName, String> SAFETY =
       Map.of(

@@ -16,12 +16,12 @@ final class WebSocketFrames {
   static final int PING = 9;
   static final int PONG = 10;
 
-  /** Clients type and click; the longest is a clipboard. */
+  /** Clients send only input events; the largest message is a clipboard. */
   static final int MAX_BYTES = 4 << 20;
 
   private static final String KEY_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
-  /** Bytes that come. */
+  /** The incoming bytes. */
   @FunctionalInterface
   interface Source {
     byte[] read(int count) throws IOException;
@@ -49,9 +49,9 @@ final class WebSocketFrames {
   }
 
   /**
-   * Reads one that a client sent.
+   * Reads a client's frame.
    *
-   * @throws IOException when it is none, or too long
+   * @throws IOException if it is invalid or too long
    */
   static Frame read(Source source) throws IOException {
     byte[] head = source.read(2);
@@ -73,7 +73,7 @@ final class WebSocketFrames {
     return new Frame(head[0] & 0x0f, content);
   }
 
-  /** One for the client, whole and without a mask. */
+  /** Encodes an unfragmented, unmasked frame for the client. */
   static byte[] write(int kind, byte[] content) {
     ByteBuffer frame = ByteBuffer.allocate(content.length + 10);
     frame.put((byte) (0x80 | kind));

@@ -12,7 +12,7 @@ public final class NetworkRights {
   private NetworkRights() {}
 
   /**
-   * Refuses unless the caller may use every network that the card reaches: its tag or else the
+   * Refuses unless the caller may use every network that the NIC reaches: its tag or else the
    * untagged bridge, and each of its trunks.
    *
    * @throws ApiException status 403

@@ -15,7 +15,7 @@ public final class ApiPage {
   /** More names than this are no help in a table's row. */
   private static final int NAMED = 14;
 
-  /** Fewer methods than this stand with those above them. */
+  /** A group with fewer methods is merged into its parent's table. */
   private static final int OWN_TABLE = 5;
 
   private static final String HEAD =

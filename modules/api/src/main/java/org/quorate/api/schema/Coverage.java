@@ -13,7 +13,7 @@ import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 
 /**
- * How much of what Proxmox VE's clients know is answered here.
+ * How much of the API that Proxmox VE's clients know is implemented.
  *
  * @param areas by name
  * @param own methods that only Quorate has
@@ -24,8 +24,8 @@ public record Coverage(List<Area> areas, List<String> own) {
    *
    * @param whole methods with all known parameters
    * @param lacking the parameters that a method lacks, by method
-   * @param missing methods that are not there
-   * @param elsewhere why none of them will be; empty when they belong to Quorate
+   * @param missing methods that are not implemented
+   * @param elsewhere why none of them will be; empty if they are in Quorate's scope
    */
   public record Area(
       String name,

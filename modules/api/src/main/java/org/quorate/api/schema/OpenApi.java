@@ -89,7 +89,7 @@ public final class OpenApi {
     return operation;
   }
 
-  /** {@code getNodesNodeQemuVmidConfig}: unique, and a name in every language. */
+  /** {@code getNodesNodeQemuVmidConfig}: unique, and a valid identifier in every language. */
   private static String id(Method method) {
     StringBuilder id = new StringBuilder(method.verb().name().toLowerCase(Locale.ROOT));
     Matcher words = Pattern.compile("[A-Za-z0-9]+").matcher(method.path());

@@ -3,7 +3,7 @@ package org.quorate.api.storage;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 
-/** What storage.cfg may say of a storage, as parameters. */
+/** The options of a storage in storage.cfg, as parameters. */
 final class DefinitionParameters {
   private static final Type WORD = Type.matching("[^\\s\\p{Cntrl}]{1,255}");
   private static final Type LINE = Type.matching("[^\\p{Cntrl}]{1,1024}");
@@ -28,7 +28,7 @@ final class DefinitionParameters {
             "skip-cert-verification");
   }
 
-  /** Those that can be changed later. */
+  /** The parameters that can be changed later. */
   static Parameters.Builder changing(Parameters.Builder to) {
     return notHere(to)
         .optional("blocksize", Type.matching("[0-9]+[kKmM]?"), "Of ZFS volumes")
@@ -73,7 +73,7 @@ final class DefinitionParameters {
         .optional("username", WORD, "Who logs in");
   }
 
-  /** Those that say which storage it is. */
+  /** The fixed parameters that identify the storage. */
   static Parameters.Builder defining(Parameters.Builder to) {
     return changing(to)
         .notHere(SAN, "iscsiprovider")

@@ -23,7 +23,7 @@ import org.quorate.storage.image.OvaArchive;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeUses;
 
-/** Volumes that are copied, and what guests of other products are made of. */
+/** The methods for copying volumes and reading the import metadata of other products' guests. */
 public final class ImportMethods implements MethodSet {
   private final Storages storages;
   private final Guests guests;

@@ -23,7 +23,7 @@ import org.quorate.storage.StoredFile;
 import org.quorate.storage.node.BackupPruning;
 import org.quorate.storage.node.Storages;
 
-/** {@code …/prunebackups}: which backups stay, and removing the others. */
+/** {@code …/prunebackups}: previews and applies backup retention. */
 final class PruneMethods implements MethodSet {
   private static final String PRUNE = StorageMethods.ONE + "/prunebackups";
 

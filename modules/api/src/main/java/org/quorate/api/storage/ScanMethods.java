@@ -15,7 +15,7 @@ import org.quorate.api.Verb;
 import org.quorate.model.Secret;
 import org.quorate.storage.scan.Scan;
 
-/** {@code /nodes/{node}/scan}: what there is to make storages of. */
+/** {@code /nodes/{node}/scan}: discovers resources that can back a storage. */
 final class ScanMethods implements MethodSet {
   private static final String SCAN = "/nodes/{node}/scan";
   private static final Type SERVER = Type.matching("[A-Za-z0-9_][A-Za-z0-9_.:-]{0,252}");

@@ -32,7 +32,7 @@ import org.quorate.storage.node.VolumeUses;
 import org.quorate.storage.scan.Scan;
 import org.quorate.storage.usage.PreallocatedDisks;
 
-/** Storages: what is defined, how full they are, and what lies on them. */
+/** The storage methods: definitions, usage and content. */
 public final class StorageMethods implements MethodSet {
   private static final Parameters FILTER =
       Parameters.builder()
@@ -131,7 +131,7 @@ public final class StorageMethods implements MethodSet {
   private Object list(Call call) throws IOException {
     List<String> kinds = call.list("content");
     return usable().stream()
-        // Asking a storage for its usage takes time, so those that are not shown are skipped.
+        // Querying a storage's usage takes time, so those that are not shown are skipped.
         .filter(storage -> call.may("/storage/" + storage.id(), MAY_SEE))
         .filter(storage -> kinds.isEmpty() || kinds.stream().anyMatch(storage.content()::contains))
         .filter(storage -> !call.flag("enabled", false) || !storage.disabled())
@@ -209,7 +209,7 @@ public final class StorageMethods implements MethodSet {
     return out;
   }
 
-  /** A storage that hangs or fails is told with the seconds since it was last there. */
+  /** A storage that hangs or fails is reported with the seconds since it was last available. */
   private void tellAbsence(
       StorageDefinition storage, Storage.Space space, Map<String, Object> row) {
     if (space.total() == 0 && !storage.disabled()) {

@@ -25,7 +25,7 @@ import org.quorate.storage.node.Storages;
 import org.quorate.storage.transfer.Checksum;
 import org.quorate.storage.transfer.FileTransfers;
 
-/** Files that come to a storage: sent by a client, or fetched from a web server. */
+/** Uploads of files to a storage, and downloads from a web server. */
 final class TransferMethods implements MethodSet {
   private static final Type KIND = Type.oneOf("iso", "vztmpl", "import");
 

@@ -8,16 +8,16 @@ import java.util.SortedMap;
 import org.quorate.model.NodeName;
 
 /**
- * A clock that is wrong.
+ * A clock that is out of sync.
  *
- * @param node whose it is, as far as the others tell
+ * @param node the node whose clock is wrong, judged by the others
  */
 public record ClockFinding(NodeName node, ClockOffset.Level level, String sentence) {
   private static final String REMEDY = "set it by NTP there ('timedatectl set-ntp true')";
 
   /**
-   * Judges the clocks of a cluster as one node sees them. Where most others differ in the same way,
-   * it is the node's own that is wrong.
+   * Evaluates the cluster's clocks from one node's view. If most others have the same offset, this
+   * node's own clock is wrong.
    */
   public static List<ClockFinding> of(NodeName self, SortedMap<NodeName, ClockOffset> others) {
     List<Map.Entry<NodeName, ClockOffset>> wrong =

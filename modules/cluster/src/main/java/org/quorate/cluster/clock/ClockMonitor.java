@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures how far the other nodes' clocks are from this one's. Logs, tickets and certificates need
- * clocks that agree; nothing that keeps guests safe does.
+ * Measures the offsets of the other nodes' clocks. Logs, tickets and certificates need synchronized
+ * clocks; the safety of guests does not.
  */
 public final class ClockMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(ClockMonitor.class);
@@ -35,7 +35,7 @@ public final class ClockMonitor {
 
   private static final Duration FIRST_DELAY = Duration.ofSeconds(5);
 
-  /** A question after another has its connection already. */
+  /** Repeated queries reuse the connection of the first. */
   private static final int QUESTIONS = 2;
 
   private static final String TIME = "time-ms";
@@ -46,15 +46,15 @@ public final class ClockMonitor {
   private final InstantSource clock;
   private final BiConsumer<ClockOffset.Level, String> log;
 
-  /** As last measured; replaced as a whole by each look. */
+  /** The last measurements; replaced as a whole by each check. */
   private volatile SortedMap<NodeName, ClockOffset> offsets = new TreeMap<>();
 
-  /** What was said of each node; only a change is said again. */
+  /** The level last logged for each node; only changes are logged. */
   private Map<NodeName, ClockOffset.Level> said = Map.of();
 
   /**
-   * @param members the other nodes that are there
-   * @param log hears of clocks that became wrong, or right again
+   * @param members the other online nodes
+   * @param log receives a message when a clock goes out of sync or recovers
    */
   public ClockMonitor(
       NodeName self,
@@ -69,7 +69,7 @@ public final class ClockMonitor {
     this.log = log;
   }
 
-  /** Measures once, and tells the log what changed. */
+  /** Measures once and logs the changes. */
   void check() throws InterruptedException {
     List<NodeName> present = members.get();
     SortedMap<NodeName, ClockOffset> measured = new TreeMap<>();

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * How far another clock is ahead of this one, as a question and its answer tell.
+ * The offset of another clock, measured by one request and its response.
  *
- * @param aheadMs the best guess; negative when it is behind
- * @param errorMs the truth is no further from the guess than this
+ * @param aheadMs the estimate; negative if the other clock is behind
+ * @param errorMs the maximum error of the estimate
  */
 public record ClockOffset(long aheadMs, long errorMs) {
   /** Logs of several nodes can no longer be read side by side. */
@@ -16,32 +16,32 @@ public record ClockOffset(long aheadMs, long errorMs) {
   /** Tickets, certificates and the ages of locks begin to be misjudged. */
   public static final Duration ERROR = Duration.ofSeconds(10);
 
-  /** What is to be made of an offset. */
+  /** The severity of an offset. */
   public enum Level {
     OK,
     WARNING,
     ERROR;
 
-    /** As the API tells it. */
+    /** The name in the API. */
     String label() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
   /**
-   * The other clock was read at some moment between question and answer.
+   * Estimates the offset; the other clock was read between request and response.
    *
-   * @param askedMs this clock when the question was sent
-   * @param tookMs until the answer was there
-   * @param theirsMs what the answer says
-   * @param coarseMs how much later than that it may have been: 1000 where it tells whole seconds
+   * @param askedMs the local time when the request was sent
+   * @param tookMs the round-trip time
+   * @param theirsMs the time in the response
+   * @param coarseMs the resolution of that time: 1000 for whole seconds
    */
   public static ClockOffset measured(long askedMs, long tookMs, long theirsMs, long coarseMs) {
     long spread = tookMs + coarseMs;
     return new ClockOffset(theirsMs + coarseMs / 2 - askedMs - tookMs / 2, spread / 2 + spread % 2);
   }
 
-  /** Judges only what is sure: a slow answer is no wrong clock. */
+  /** Rates only the offset beyond the error bound: a slow response is not a wrong clock. */
   public Level level() {
     long sure = Math.abs(aheadMs) - errorMs;
     return sure > ERROR.toMillis()
@@ -49,7 +49,7 @@ public record ClockOffset(long aheadMs, long errorMs) {
         : sure > WARNING.toMillis() ? Level.WARNING : Level.OK;
   }
 
-  /** The more exact of two. */
+  /** The more precise of two measurements. */
   public ClockOffset orBetter(ClockOffset other) {
     return other.errorMs() < errorMs ? other : this;
   }

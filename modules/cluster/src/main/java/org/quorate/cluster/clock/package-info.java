@@ -1,3 +1,3 @@
-/** How far the clocks of hosts are apart. Nothing that keeps guests safe depends on it. */
+/** The clock offsets between hosts. The safety of guests does not depend on them. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.cluster.clock;

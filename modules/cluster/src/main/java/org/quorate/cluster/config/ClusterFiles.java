@@ -29,17 +29,17 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database) {
   /** corosync-keygen(8) makes 2048 bits; corosync refuses fewer than 1024. */
   private static final int AUTH_KEY_BYTES = 256;
 
-  /** For root's eyes only. */
+  /** Readable by root only. */
   public static final Set<PosixFilePermission> SECRET =
       PosixFilePermissions.fromString("r--------");
 
   private static final List<String> DATABASE =
       List.of("config.db", "config.db-wal", "config.db-shm");
 
-  /** In a backup: the node's database is complete there. */
+  /** Marks a backup that contains the node's complete database. */
   private static final String BACKUP_COMPLETE = "complete";
 
-  /** In a backup: what is in the database's place by now is the node's own. */
+  /** Marks in a backup that the files now in the database's place are the node's own. */
   private static final String CLEARED = "returning";
 
   private static final Set<PosixFilePermission> PUBLIC =
@@ -89,10 +89,10 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database) {
   }
 
   /**
-   * Gives Corosync another configuration.
+   * Replaces Corosync's local configuration.
    *
-   * @param version of the present one
-   * @return where the present one is kept
+   * @param version of the current one
+   * @return the backup path of the current one
    */
   public Path replaceLocal(long version, byte[] conf) throws IOException {
     Path kept = etcCorosync.resolve("corosync.conf.version-" + Long.toUnsignedString(version));
@@ -112,7 +112,7 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database) {
     DurableFile.write(localConf(), conf, PUBLIC);
   }
 
-  /** Takes the node out of Corosync's hands; its key goes too. */
+  /** Removes Corosync's local configuration and its key. */
   public void removeLocal() throws IOException {
     Files.deleteIfExists(localConf());
     Files.deleteIfExists(authKey());
@@ -125,12 +125,12 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database) {
     return key;
   }
 
-  /** Where a node's own files go that joins a cluster. */
+  /** The backup directory for the files of a node that joins a cluster. */
   public Path backupFor(Instant now) {
     return database.resolve("backup").resolve("before-join-" + STAMP.format(now));
   }
 
-  /** Puts the configuration of a cluster away that does not have this node any more. */
+  /** Moves the configuration of a cluster that has removed this node to the backup. */
   public void moveMembershipToBackup(Path backup) throws IOException {
     Files.createDirectories(backup);
     for (Path file : List.of(authKey(), localConf())) {
@@ -141,9 +141,7 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database) {
     removeLocal();
   }
 
-  /**
-   * Brings back what {@link #moveMembershipToBackup} put away; returns whether there was anything.
-   */
+  /** Reverts {@link #moveMembershipToBackup}; returns whether there was anything to restore. */
   public boolean restoreMembership(Path backup) throws IOException {
     Path conf = backup.resolve(localConf().getFileName());
     Path key = backup.resolve(authKey().getFileName());
@@ -155,7 +153,8 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database) {
   }
 
   /**
-   * Puts the node's own database away: it gets the cluster's. May be called again after a crash.
+   * Moves the node's own database to the backup, to receive the cluster's. May be repeated after a
+   * crash.
    */
   public void moveDatabaseToBackup(Path backup) throws IOException {
     Files.createDirectories(backup);
@@ -165,7 +164,7 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database) {
     }
   }
 
-  /** Brings back what {@link #moveDatabaseToBackup} put away. May be called again after a crash. */
+  /** Reverts {@link #moveDatabaseToBackup}. May be repeated after a crash. */
   public void restoreDatabase(Path backup) throws IOException {
     if (Files.exists(backup.resolve(BACKUP_COMPLETE)) && !Files.exists(backup.resolve(CLEARED))) {
       for (String name : DATABASE) {

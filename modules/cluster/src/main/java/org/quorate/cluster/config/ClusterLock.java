@@ -8,8 +8,8 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 
 /**
- * A lock all nodes see: a directory below {@code priv/lock}. One that was left behind is dropped by
- * the file system 120 s after its last touch, when somebody sets its time to 0.
+ * A cluster-wide lock: a directory below {@code priv/lock}. The file system drops a stale lock 120
+ * s after its last touch, when a client sets its time to 0.
  */
 public final class ClusterLock implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -22,9 +22,9 @@ public final class ClusterLock implements AutoCloseable {
   }
 
   /**
-   * Takes the lock.
+   * Acquires the lock.
    *
-   * @throws IOException when another holds it for longer than the limit
+   * @throws IOException if another holder keeps it beyond the timeout
    */
   public static ClusterLock take(Path etcPve, String name)
       throws IOException, InterruptedException {
@@ -52,7 +52,7 @@ public final class ClusterLock implements AutoCloseable {
     try {
       Files.setLastModifiedTime(directory, FileTime.fromMillis(0));
     } catch (IOException expected) {
-      // The file system always refuses (EACCES); asking is what makes it look at the lock's age.
+      // The file system always refuses (EACCES), but the request makes it check the lock's age.
     }
   }
 

@@ -6,22 +6,22 @@ import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.model.Progress;
 
-/** What the cluster file system says of the cluster, and waiting for it to change. */
+/** Reads the cluster's state from the cluster file system, and waits for changes. */
 public final class ClusterState {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
-  /** The cluster file system's word; it fails while that is down. */
+  /** Queries the cluster file system; fails while that is down. */
   public interface Source {
     ClusterInfo info() throws IOException;
   }
 
-  /** Whether the cluster file system takes changes; it fails while that is down. */
+  /** Whether the cluster file system accepts writes; fails while that is down. */
   public interface Acceptance {
     boolean given() throws IOException;
   }
 
-  /** What is waited for. */
+  /** A condition to wait for. */
   public interface Condition {
     boolean holds(ClusterInfo info) throws IOException;
   }
@@ -43,11 +43,12 @@ public final class ClusterState {
   }
 
   /**
-   * Returns once this node is in a quorate cluster, has its files and may change them. For a moment
-   * after it has them it may not: the groups hear of a new member before all count its vote.
+   * Waits until this node is in a quorate cluster, has its files and may change them. Writes are
+   * briefly refused after the files arrive: the groups learn of a new member before all nodes count
+   * its vote.
    *
    * @param what completes "waiting until …" and the error
-   * @throws IOException after the limit, naming what was missing and where to look
+   * @throws IOException on timeout, naming what was missing and where to look
    */
   public void awaitMember(String what, Duration limit, Progress log)
       throws IOException, InterruptedException {
@@ -67,7 +68,7 @@ public final class ClusterState {
     return info.clustered() && info.quorate() && info.synced() && acceptance.given();
   }
 
-  /** As below, in silence. */
+  /** As below, without progress messages. */
   public void await(String what, Duration limit, Condition condition)
       throws IOException, InterruptedException {
     await(what, limit, Progress.SILENT, condition);

@@ -6,7 +6,7 @@ import org.quorate.corosync.conf.CorosyncConf;
 
 /** Reads and writes the cluster's corosync.conf. */
 public interface CorosyncConfiguration {
-  /** As it is; refused on a node without cluster or quorum. */
+  /** Reads the current configuration; refused on a node without cluster or quorum. */
   CorosyncConf read() throws IOException;
 
   void change(UnaryOperator<CorosyncConf> edit) throws IOException, InterruptedException;

@@ -13,8 +13,8 @@ import org.quorate.ha.locks.EtcPveLocks;
 import org.quorate.model.tree.Tree;
 
 /**
- * Lets one node at a time edit a file of {@code /etc/pve}. Each file has a lock of its own, named
- * as Proxmox VE names it; those of the HA manager have one together.
+ * Lets one node at a time edit a file of {@code /etc/pve}. Each file has its own lock, named as in
+ * Proxmox VE; the HA manager's files share one.
  */
 public final class FileLocks {
   private final Path run;
@@ -34,7 +34,7 @@ public final class FileLocks {
   }
 
   /**
-   * Runs an edit while nobody else edits the file.
+   * Runs an edit while holding the file's lock.
    *
    * @param file its path below {@code /etc/pve}
    */

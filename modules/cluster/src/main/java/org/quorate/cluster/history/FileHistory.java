@@ -21,7 +21,7 @@ import org.quorate.model.config.GuestConfig;
 
 /** The changes of a file as rows of the API. */
 public final class FileHistory {
-  /** Of one change's difference, in characters; a person reads no more of it. */
+  /** The maximum length of one change's diff, in characters; nobody reads more. */
   private static final int DIFFERENCE_MAX = 64 << 10;
 
   private final ClusterFsClient clusterFs;

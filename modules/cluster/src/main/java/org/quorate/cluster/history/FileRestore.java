@@ -14,7 +14,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
-/** Takes a file back to what it was, as a change like any other: it can be taken back too. */
+/** Restores an earlier version of a file. This is an ordinary change, which can be reverted too. */
 public final class FileRestore {
   private static final int SYSLOG_NOTICE = 5;
   private static final DateTimeFormatter TIME =
@@ -29,7 +29,7 @@ public final class FileRestore {
   }
 
   /**
-   * Writes the file as it was after the change; what was done, in one sentence.
+   * Writes the file as it was after the change, and returns a one-sentence summary.
    *
    * @param user for the cluster log
    */

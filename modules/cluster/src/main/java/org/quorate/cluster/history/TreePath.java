@@ -6,7 +6,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 
 /**
- * A path of the tree as people type it: with or without /etc/pve, through the links of its root.
+ * Normalizes a path as users type it: with or without /etc/pve, and through the links in its root.
  */
 public final class TreePath {
   private static final String MOUNT = "/etc/pve/";
@@ -17,9 +17,9 @@ public final class TreePath {
   private TreePath() {}
 
   /**
-   * The path below /etc/pve without links.
+   * The path below /etc/pve with links resolved.
    *
-   * @throws Refused when it cannot be one
+   * @throws Refused if it is not a valid path
    */
   public static String of(String typed, NodeName me) {
     String path = typed.startsWith(MOUNT) ? typed.substring(MOUNT.length()) : typed;

@@ -14,23 +14,23 @@ import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.NodeName;
 
 /**
- * What speaks against a node's joining a cluster, judged before anything is changed.
+ * Checks whether a node can join a cluster, before anything is changed.
  *
  * @param newcomer the node
  * @param cluster as one of its members describes it
- * @param clock the member's, as the node sees it
- * @param silent each link's addresses of members that did not answer the node on it
+ * @param clock the member's offset, as the node measured it
+ * @param silent for each link, the addresses of members that did not respond on it
  */
 public record JoinCheck(
     Newcomer newcomer, Cluster cluster, ClockOffset clock, Map<Integer, Set<String>> silent) {
-  /** The version of the join procedure that is spoken here: 1 since there are links. */
+  /** The version of the join protocol: 1 since links were introduced. */
   public static final int API_VERSION = 1;
 
   /**
-   * Who wants to join.
+   * The joining node.
    *
-   * @param replaces it takes the place of a node of its name that is gone for good
-   * @param guests numbers of the guests it has
+   * @param replaces it replaces a permanently failed node of the same name
+   * @param guests the IDs of its guests
    */
   public record Newcomer(
       NodeName name,
@@ -39,9 +39,9 @@ public record JoinCheck(
       boolean replaces,
       Set<Integer> guests) {}
 
-  /** Where it wants to go. */
+  /** The cluster to join. */
   public record Cluster(int apiVersion, List<Member> members, Set<Integer> guests) {
-    /** Each link's addresses of its members. */
+    /** The members' addresses, by link. */
     public SortedMap<Integer, List<String>> links() {
       SortedMap<Integer, List<String>> links = new TreeMap<>();
       members.forEach(
@@ -59,13 +59,13 @@ public record JoinCheck(
   public record Member(String name, String nodeId, SortedMap<Integer, String> links) {}
 
   /**
-   * Something to know.
+   * One result of the check.
    *
-   * @param refuses whether the node must not join like this
+   * @param refuses whether it prevents the join
    */
   public record Finding(boolean refuses, String sentence) {}
 
-  /** Everything at once, so that nobody mends one thing only to hear of the next. */
+  /** All findings at once, so that the administrator can fix them in one pass. */
   public List<Finding> findings() {
     List<Finding> found = new ArrayList<>();
     version(found);
@@ -172,7 +172,7 @@ public record JoinCheck(
             });
   }
 
-  /** The addresses that ought to answer; not that of the node whose place is taken. */
+  /** The addresses that should respond, without that of the replaced node. */
   private List<String> others(int link) {
     return cluster.members().stream()
         .filter(member -> !member.name().equals(newcomer.name().value()))

@@ -16,17 +16,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Where a node joins, as one block of text to copy: JSON in base64, the "join information" of
- * Proxmox VE's page. A block with a token needs no password.
+ * The details for joining a cluster, as one block of text to copy: JSON in base64, the "join
+ * information" of Proxmox VE's web interface. A block with a token needs no password.
  *
  * @param host a member of the cluster
- * @param fingerprint of the certificate that it shows
+ * @param fingerprint of that member's certificate
  */
 public record JoinInformation(String host, Fingerprint fingerprint, Optional<Secret> token) {
   private static final String TOKEN = "quorateToken";
   private static final JsonMapper JSON = JsonMapper.shared();
 
-  /** Any beginning of JSON, at a length that no part of a host's name has. */
+  /** Matches the start of encoded JSON, at a length that no label of a host name has. */
   private static final Pattern BLOCK = Pattern.compile("(?:ey|ew)[A-Za-z0-9+/=_-]{62,}");
 
   private static final int LENGTH_MAX = 64 << 10;
@@ -36,7 +36,7 @@ public record JoinInformation(String host, Fingerprint fingerprint, Optional<Sec
     return "join information of " + host;
   }
 
-  /** Whether a text is meant to be such a block, and no host's name. */
+  /** Whether a text looks like such a block rather than a host name. */
   public static boolean matches(String text) {
     return text.length() <= LENGTH_MAX && BLOCK.matcher(text.replaceAll("\\s", "")).matches();
   }
@@ -71,7 +71,7 @@ public record JoinInformation(String host, Fingerprint fingerprint, Optional<Sec
             .map(Secret::of));
   }
 
-  /** The answer of {@code GET /cluster/config/join} itself will do, too. */
+  /** The raw response of {@code GET /cluster/config/join} is accepted too. */
   private static JsonNode preferred(JsonNode block) {
     String name = block.path("preferred_node").asString("");
     for (JsonNode node : block.path("nodelist")) {

@@ -9,17 +9,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The tokens with which one node each may join, as a file has them: {@code HASH END}, one a line,
- * the end in seconds since 1970. Immutable.
+ * The one-time join tokens, in their file format: one {@code HASH END} per line, with the expiry in
+ * seconds since 1970. Immutable.
  */
 public record JoinTokens(List<Token> tokens) {
-  /** Long enough to install a host, too short to be found in somebody's notes later. */
+  /**
+   * Long enough to install a host, and short enough that a token found in old notes has expired.
+   */
   public static final Duration LIFE = Duration.ofHours(3);
 
   private static final Pattern LINE = Pattern.compile("([0-9a-f]{64}) ([0-9]{1,12})");
 
   /**
-   * One of them.
+   * One token.
    *
    * @param hash of the secret
    */
@@ -35,7 +37,7 @@ public record JoinTokens(List<Token> tokens) {
     tokens = List.copyOf(tokens);
   }
 
-  /** Reads any text; a line that is none is no token. */
+  /** Parses any text; invalid lines are ignored. */
   public static JoinTokens parse(String text) {
     List<Token> tokens = new ArrayList<>();
     for (String line : text.lines().toList()) {
@@ -47,25 +49,25 @@ public record JoinTokens(List<Token> tokens) {
     return new JoinTokens(tokens);
   }
 
-  /** With one more, without those that ended. */
+  /** A copy with a new token and without the expired ones. */
   public JoinTokens with(String secret, Instant now) {
     List<Token> more = new ArrayList<>(living(now));
     more.add(new Token(OneTimeSecret.hash(secret), now.plus(LIFE).getEpochSecond()));
     return new JoinTokens(more);
   }
 
-  /** The one for a secret, if it has not ended. */
+  /** The token for a secret, unless it has expired. */
   public Optional<Token> find(String secret, Instant now) {
     String hash = OneTimeSecret.hash(secret);
     return living(now).stream().filter(token -> token.hash().equals(hash)).findFirst();
   }
 
-  /** Without one that was used. */
+  /** A copy without a used token. */
   public JoinTokens without(Token used) {
     return new JoinTokens(tokens.stream().filter(token -> !token.equals(used)).toList());
   }
 
-  /** With one that was not used after all. */
+  /** A copy with a token restored that was not used after all. */
   public JoinTokens with(Token back) {
     List<Token> more = new ArrayList<>(tokens);
     more.add(back);

@@ -6,23 +6,23 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/** Secrets that are known to whom they were given, and kept as hashes. */
+/** Secrets that only their recipient knows; they are stored as hashes. */
 public final class OneTimeSecret {
-  /** Nobody guesses 256 bits, so that a plain hash keeps them. */
+  /** 256 bits cannot be guessed, so a plain hash is sufficient. */
   private static final int BYTES = 32;
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private OneTimeSecret() {}
 
-  /** A new one, 64 hexadecimal digits. */
+  /** Generates a secret of 64 hexadecimal digits. */
   public static String make() {
     byte[] bytes = new byte[BYTES];
     RANDOM.nextBytes(bytes);
     return HexFormat.of().formatHex(bytes);
   }
 
-  /** What is kept of it. */
+  /** The stored hash of a secret. */
   public static String hash(String secret) {
     try {
       return HexFormat.of()

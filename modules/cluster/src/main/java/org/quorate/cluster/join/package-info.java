@@ -1,6 +1,3 @@
-/**
- * What a node that joins is told and asked, as values and decisions; touches neither files nor
- * hosts.
- */
+/** The values and decisions of a join; no file or network access. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.cluster.join;

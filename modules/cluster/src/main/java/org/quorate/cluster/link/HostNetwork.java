@@ -14,24 +14,26 @@ import java.util.List;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.NodeName;
 
-/** This host's addresses, and whom they reach. */
+/** This host's addresses, and the reachability of other hosts from them. */
 public interface HostNetwork {
   HostNetwork OF_THIS_HOST = new Real();
 
-  /** Without the loopback's and those of one link only. */
+  /** The addresses, without loopback and link-local ones. */
   List<InterfaceAddress> addresses() throws IOException;
 
-  /** The addresses to which the host's name leads. */
+  /** The addresses that the host's name resolves to. */
   List<String> named(NodeName host);
 
-  /** Whether a host answers at the address when it is asked from one of this host's. */
+  /** Whether a host responds at the address to a connection from one of this host's addresses. */
   boolean reaches(LinkAddress from, String address);
 
-  /** The kernel's answers. */
+  /** The implementation that queries the kernel. */
   final class Real implements HostNetwork {
     private static final Duration LIMIT = Duration.ofSeconds(2);
 
-    /** Any port will do, for a refusal is an answer too; this one is open on every node. */
+    /**
+     * Any port works, since a refused connection is a response too; this one is open on every node.
+     */
     private final int port;
 
     Real() {

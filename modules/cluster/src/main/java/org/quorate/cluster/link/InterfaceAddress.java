@@ -11,15 +11,15 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
 /**
- * An address of this host and how many bits of it name its network.
+ * An address of this host, with its prefix length.
  *
  * @param text an IP address
  */
 public record InterfaceAddress(String text, int prefix) {
   /**
-   * This host's address for each link: the one in the network where the members are.
+   * This host's address for each link: the one in the members' network.
    *
-   * @param members each link's addresses of the cluster's members
+   * @param members the members' addresses, by link
    * @throws InvalidInput naming a link for which there is none, or more than one
    */
   public static SortedMap<Integer, LinkAddress> choose(
@@ -53,8 +53,8 @@ public record InterfaceAddress(String text, int prefix) {
   /**
    * This host's address for a new cluster.
    *
-   * @param named the addresses to which its name leads
-   * @throws InvalidInput when there are several, or none
+   * @param named the addresses that its name resolves to
+   * @throws InvalidInput if there are several, or none
    */
   public static LinkAddress only(List<InterfaceAddress> own, List<String> named) {
     List<String> all = own.stream().map(InterfaceAddress::text).distinct().toList();
@@ -72,9 +72,9 @@ public record InterfaceAddress(String text, int prefix) {
   }
 
   /**
-   * Reads {@code 10.0.1.1/24}; of a network's address, too.
+   * Parses {@code 10.0.1.1/24}, which may also be a network address.
    *
-   * @throws InvalidInput when it is none
+   * @throws InvalidInput if it is malformed
    */
   public static InterfaceAddress parse(String text) {
     String[] parts = text.strip().split("/", -1);

@@ -17,15 +17,15 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 
 /**
- * Adds, moves and removes links of a running cluster. All nodes have to be there. Before a link is
- * touched, another one connects everybody; each step waits until all nodes have taken it over, and
- * a link that does not come up is taken back.
+ * Adds, changes and removes links of a running cluster. All nodes must be online. A link is changed
+ * only while another one connects all nodes; each step waits until all nodes have applied it, and a
+ * link that does not come up is rolled back.
  */
 public final class LinkChange {
   /** Every node reloads within seconds; a busy one may take longer. */
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** Asks a node. */
+  /** Queries a node. */
   public interface Nodes {
     /**
      * @throws IOException when it does not answer
@@ -38,7 +38,7 @@ public final class LinkChange {
   private final Duration pause;
 
   /**
-   * @param pause between two looks at the nodes
+   * @param pause the interval between two polls of the nodes
    */
   public LinkChange(CorosyncConfiguration configuration, Nodes nodes, Duration pause) {
     this.configuration = configuration;
@@ -46,7 +46,7 @@ public final class LinkChange {
     this.pause = pause;
   }
 
-  /** With one more link, on which each node has its address in the network. */
+  /** Adds a link, using each node's address in the network. */
   public void add(int link, InterfaceAddress network, Progress log)
       throws IOException, InterruptedException {
     if (links().contains(link)) {
@@ -107,7 +107,7 @@ public final class LinkChange {
     log.line("no node uses link " + link + " any more");
   }
 
-  /** Until it is so on all nodes, with the newest configuration. */
+  /** Waits until the condition holds on all nodes, with the newest configuration. */
   private void await(String what, Predicate<LinkReport> condition)
       throws IOException, InterruptedException {
     long version = configuration.read().configVersion();

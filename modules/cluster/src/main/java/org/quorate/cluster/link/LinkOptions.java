@@ -40,7 +40,7 @@ public final class LinkOptions {
   }
 
   /**
-   * @throws InvalidInput when an address is none of this host's: Corosync would never come up
+   * @throws InvalidInput if an address does not belong to this host: Corosync would never start
    */
   public static void requireLocal(SortedMap<Integer, LinkAddress> links) {
     links.forEach(

@@ -11,12 +11,12 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 
 /**
- * What a node tells of itself when links are changed.
+ * A node's report during a link change.
  *
  * @param addresses of the host
- * @param version of the corosync.conf in force, unsigned
- * @param links each link's number, and whether every other node is connected on it
- * @param latenciesMs how long a message to the farthest node and back takes on a link, where known
+ * @param version of the active corosync.conf, unsigned
+ * @param links by link number, whether every other node is connected on it
+ * @param latenciesMs by link, the round-trip time to the farthest node, where known
  */
 public record LinkReport(
     List<InterfaceAddress> addresses,
@@ -35,7 +35,7 @@ public record LinkReport(
     return links.getOrDefault(link, false);
   }
 
-  /** As the API answers. */
+  /** The report as an API response. */
   public Map<String, Object> answer() {
     Map<String, Object> answer = new LinkedHashMap<>();
     answer.put("addresses", addresses.stream().map(InterfaceAddress::toString).toList());
@@ -57,9 +57,9 @@ public record LinkReport(
   }
 
   /**
-   * Reads another node's answer.
+   * Parses another node's response.
    *
-   * @throws Refused when it is none
+   * @throws Refused if it is malformed
    */
   public static LinkReport read(NodeName node, Object data) {
     if (data instanceof Map<?, ?> told

@@ -1,3 +1,3 @@
-/** Corosync's links of a running cluster, changed in steps that never lose the ring. */
+/** Changes the Corosync links of a running cluster, in steps that never break the ring. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.cluster.link;

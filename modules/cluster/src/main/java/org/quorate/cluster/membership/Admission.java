@@ -33,10 +33,10 @@ import org.quorate.model.Secret;
 import org.quorate.model.config.FileDigest;
 import org.quorate.model.io.ReadLimit;
 
-/** The cluster's side of a join: what a new node must know, and letting it in. */
+/** The cluster's side of a join: provides the join information and admits the new node. */
 public final class Admission {
 
-  /** Corosync tells the others at once that it ends. */
+  /** Corosync notifies the other nodes immediately when it stops. */
   private static final Duration LEAVE_LIMIT = Duration.ofSeconds(10);
 
   private final ClusterFiles files;
@@ -68,7 +68,7 @@ public final class Admission {
     answer.put("nodelist", nodes);
     answer.put("preferred_node", self.value());
     answer.put("totem", totem(conf));
-    answer.put("quorate", 1); // knows nodes again by their secret
+    answer.put("quorate", 1); // recognizes returning nodes by their secret
     return answer;
   }
 
@@ -110,10 +110,10 @@ public final class Admission {
   }
 
   /**
-   * Who is to be let in.
+   * The node to admit.
    *
-   * @param force takes the place of a node of this name that is gone
-   * @param secret by which it is known again; a Proxmox VE node has none
+   * @param force replaces a failed node of this name
+   * @param secret identifies it on a repeated attempt; a Proxmox VE node has none
    */
   public record Applicant(
       NodeName name,
@@ -129,8 +129,8 @@ public final class Admission {
   }
 
   /**
-   * {@code POST /cluster/config/nodes/{node}}: the new node is in the configuration afterwards, on
-   * all members. One that is known again by its secret is let in once more.
+   * {@code POST /cluster/config/nodes/{node}}: adds the new node to the configuration on all
+   * members. A node that is recognized by its secret is admitted again.
    */
   public Map<String, Object> admit(Applicant applicant) throws IOException, InterruptedException {
     var unused = requireCluster();
@@ -166,16 +166,16 @@ public final class Admission {
         cleanup.forgetIdentity(name);
       }
     }
-    // A node that has no vote yet is missed by nobody when it does not come.
+    // A node without a vote does not affect quorum if it never joins.
     int votes = applicant.secret().isPresent() ? 0 : applicant.votes();
-    // The id of the one whose place is taken is not given again: it may still have its key.
+    // The replaced node's ID is not reused: that node may still have its key.
     Set<Integer> avoided =
         old.filter(node -> !known).map(ConfNode::nodeId).stream().collect(Collectors.toSet());
     int id = applicant.nodeId().orElseGet(() -> conf.freeNodeId(avoided));
     return others.withNode(new ConfNode(name, id, votes, applicant.links()));
   }
 
-  /** Whether this is the node that was let in under the name and is not there yet. */
+  /** Whether this is the node that was admitted under the name and has not joined yet. */
   boolean isExpected(NodeName name, Secret secret) throws IOException {
     return pendingJoins.isExpected(name, secret);
   }
@@ -189,9 +189,7 @@ public final class Admission {
     }
   }
 
-  /**
-   * A node that was let in takes it back. Nothing happens to one that is not known by its secret.
-   */
+  /** Withdraws an admission at the node's request. Nothing happens unless the secret matches. */
   public void withdraw(NodeName name, Secret secret) throws IOException, InterruptedException {
     if (pendingJoins.isExpected(name, secret)) {
       state.await(
@@ -207,9 +205,9 @@ public final class Admission {
   }
 
   /**
-   * {@code DELETE /cluster/config/nodes/{node}}. What an earlier attempt left is removed, too.
+   * {@code DELETE /cluster/config/nodes/{node}}. Also removes the remains of an earlier attempt.
    *
-   * @return what is left to be decided, a sentence each
+   * @return what the administrator still has to decide, one sentence each
    */
   public List<String> remove(NodeName name) throws IOException, InterruptedException {
     requireQuorum();

@@ -13,8 +13,8 @@ import org.quorate.model.Progress;
 import org.quorate.model.Secret;
 
 /**
- * Makes this node the first of a cluster; undoes what it began when a step fails. Each step may be
- * done again after a crash, see {@link FormationState}.
+ * Creates a cluster with this node as its first member, and rolls back if a step fails. Each step
+ * can be repeated after a crash, see {@link FormationState}.
  */
 public final class ClusterCreation {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -80,7 +80,7 @@ public final class ClusterCreation {
     return state.isMember();
   }
 
-  /** What is left to do once the cluster is quorate. */
+  /** Runs the remaining steps once the cluster is quorate. */
   void complete(Progress log) throws IOException {
     CorosyncConf conf = CorosyncConf.parse(files.local().orElse(new byte[0]));
     if (!Files.exists(files.sharedConf())) {

@@ -26,8 +26,8 @@ import org.quorate.model.Secret;
 import tools.jackson.databind.JsonNode;
 
 /**
- * This node's side of a join. Everything is checked before anything is changed, here or there; when
- * a later step fails, the node stands alone again and the cluster forgets it.
+ * This node's side of a join. All checks run before either side is changed; if a later step fails,
+ * the node becomes standalone again and the cluster removes it.
  */
 public final class ClusterJoin {
 
@@ -56,7 +56,7 @@ public final class ClusterJoin {
     this.formation = formation;
   }
 
-  /** What speaks against joining at all, before anyone types a password or is asked. */
+  /** Refuses an impossible join before any password prompt or request. */
   void requireCanJoin() throws IOException {
     Optional<CorosyncConf> present = files.conf();
     if (present.isPresent()
@@ -85,7 +85,10 @@ public final class ClusterJoin {
     }
   }
 
-  /** Whether an earlier attempt got so far that it could be ended; else it is undone. */
+  /**
+   * Completes an earlier attempt that got far enough, or rolls it back; returns whether it
+   * completed.
+   */
   private boolean resume(FormationState.Work before, Progress log)
       throws IOException, InterruptedException {
     log.line("an earlier '" + before + "' did not end");
@@ -112,7 +115,7 @@ public final class ClusterJoin {
     boolean known =
         formation
             .work(FormationState.Kind.JOIN)
-            .isPresent(); // the cluster may have let it in already
+            .isPresent(); // the cluster may have admitted it already
     SortedMap<Integer, LinkAddress> links =
         request.links().isEmpty()
             ? InterfaceAddress.choose(cluster.links(), host.addresses())
@@ -187,7 +190,7 @@ public final class ClusterJoin {
     }
   }
 
-  /** Asks all members on all links at once. */
+  /** Probes all members on all links in parallel. */
   private Map<Integer, Set<String>> silent(
       SortedMap<Integer, LinkAddress> links, JoinCheck.Cluster cluster)
       throws InterruptedException {
@@ -202,7 +205,7 @@ public final class ClusterJoin {
     return silent;
   }
 
-  /** Without the node whose place is taken: it is off. */
+  /** Excludes the replaced node, which is off. */
   private SortedMap<Integer, List<String>> members(JoinCheck.Cluster cluster) {
     return new JoinCheck.Cluster(
             cluster.apiVersion(),

@@ -8,8 +8,8 @@ import org.quorate.model.Progress;
 import org.quorate.operations.journal.Recovery;
 
 /**
- * Ends what a power cut or the daemon's death interrupted while this node made or joined a cluster:
- * once it is a member, the rest is done; where it had not got so far, it stands alone again.
+ * Recovers a cluster creation or join that a power failure or a daemon crash interrupted. If the
+ * node is already a member, the remaining steps run; otherwise it becomes standalone again.
  */
 public final class FormationRecovery {
 
@@ -32,10 +32,10 @@ public final class FormationRecovery {
     this.membership = membership;
   }
 
-  /** Does what can be done now. */
+  /** Performs the recovery steps that are possible now. */
   Recovery.Outcome recover(Progress log) throws IOException, InterruptedException {
     if (!formation.lock.tryLock()) {
-      return Recovery.Outcome.RETRY; // a command works on it
+      return Recovery.Outcome.RETRY; // a command is working on it
     }
     try {
       Optional<FormationState.Work> work = formation.work();
@@ -53,7 +53,7 @@ public final class FormationRecovery {
     switch (work.kind()) {
       case CREATE -> {
         if (!here) {
-          formation.done(); // it had only been about to begin
+          formation.done(); // it had not started yet
           return true;
         }
         startServices();
@@ -64,7 +64,7 @@ public final class FormationRecovery {
       }
       case JOIN -> {
         if (work.backup().isEmpty()) {
-          return true; // nothing changed here; the same command will know its secret
+          return true; // nothing changed here; a repeated command reuses the secret
         }
         if (!here) {
           return membership.undo(work, log);

@@ -16,23 +16,23 @@ import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * What this node began of making or joining a cluster and did not end, in a file that is on the
- * disk before the first change: after a power cut it is ended or undone.
+ * The record of an unfinished cluster creation or join. It is durable before the first change, so
+ * that the operation is completed or rolled back after a power failure.
  */
 public final class FormationState {
-  /** Which command began. */
+  /** The command that started the operation. */
   enum Kind {
     CREATE,
     JOIN
   }
 
   /**
-   * The work.
+   * The recorded operation.
    *
-   * @param target the new cluster's name, or the member that was asked
-   * @param secret by which the cluster knows the node again that it let in; empty for CREATE
-   * @param votes that the node gets when it is there
-   * @param backup where its own database is put; empty as long as nothing is changed here
+   * @param target the new cluster's name, or the member that was contacted
+   * @param secret by which the cluster recognizes the admitted node; empty for CREATE
+   * @param votes that the node gets once it has joined
+   * @param backup the backup location of its own database; empty while nothing is changed here
    */
   record Work(Kind kind, String target, Secret secret, int votes, String backup) {
     Work withBackup(Path directory) {
@@ -51,7 +51,7 @@ public final class FormationState {
   private final Path file;
   private final long requiredSpace;
 
-  /** Held by whoever works on it: a command, or the daemon after a restart. */
+  /** Held by the command that runs the operation, or by the daemon after a restart. */
   final ReentrantLock lock = new ReentrantLock();
 
   /**
@@ -100,9 +100,9 @@ public final class FormationState {
   }
 
   /**
-   * Writes down what begins, or how far it is.
+   * Records the start or the progress of the operation.
    *
-   * @throws IOException also when the disk is too full to begin
+   * @throws IOException also if the disk is too full to begin
    */
   void begin(Work work) throws IOException {
     Path directory = Files.createDirectories(file.toAbsolutePath().getParent());

@@ -16,8 +16,8 @@ import org.quorate.model.Secret;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A cluster's door, as a node that wants in finds it at one of the members: opened by root's
- * password there or by a token.
+ * The joining node's client for a cluster member, authenticated by that member's root password or
+ * by a token.
  */
 public final class JoinClient {
   private static final String TOKEN_JOIN = "/cluster/quorate/join";
@@ -27,15 +27,15 @@ public final class JoinClient {
   private final Optional<Secret> token;
   private final Secret secret;
 
-  /** Whether the member knows nodes again by their secret; a Proxmox VE node does not. */
+  /** Whether the member recognizes nodes by their secret; a Proxmox VE node does not. */
   private boolean quorate;
 
-  /** Whether a member said that this node is in. */
+  /** Whether a member has confirmed this node's admission. */
   private boolean entered;
 
   /**
-   * @param peer with a login, unless there is a token
-   * @param secret of this attempt to join, by which the cluster knows the node again
+   * @param peer logged in, unless there is a token
+   * @param secret of this join attempt, by which the cluster recognizes the node
    */
   JoinClient(PeerClient peer, NodeName self, Optional<Secret> token, Secret secret) {
     this.peer = peer;
@@ -44,7 +44,7 @@ public final class JoinClient {
     this.secret = secret;
   }
 
-  /** Looks in; nothing changes. */
+  /** Fetches the cluster's description, without changing anything. */
   JoinCheck.Cluster describe() throws IOException, InterruptedException {
     if (token.isPresent()) {
       JsonNode answer = peer.post(TOKEN_JOIN, credentials("look"));
@@ -79,7 +79,7 @@ public final class JoinClient {
     return new JoinCheck.Cluster(version, members, taken);
   }
 
-  /** Goes in: the node is in the cluster's configuration when this returns. */
+  /** Requests admission: the node is in the cluster's configuration when this returns. */
   JsonNode enter(Map<String, String> options) throws IOException, InterruptedException {
     Map<String, String> parameters = new LinkedHashMap<>(options);
     parameters.put("apiversion", Integer.toString(JoinCheck.API_VERSION));
@@ -97,7 +97,7 @@ public final class JoinClient {
     return answer;
   }
 
-  /** Takes it back: the cluster forgets the node, if it let it in. */
+  /** Withdraws the request: the cluster removes the node if it has admitted it. */
   void leave() throws IOException, InterruptedException {
     if (quorate) {
       var unused = peer.post(TOKEN_JOIN, credentials("leave"));

@@ -7,12 +7,12 @@ import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.Secret;
 
 /**
- * What {@code pvecm add} was given.
+ * The arguments of {@code pvecm add}.
  *
  * @param host any member, by name or address
  * @param password of root there; empty with a token
  * @param links this host's addresses; none to choose those in the members' networks
- * @param force takes the place of a node of this name that is gone
+ * @param force replaces a failed node of this name
  */
 public record JoinRequest(
     String host,

@@ -29,7 +29,7 @@ public final class JoinTokenFile {
     this.clock = clock;
   }
 
-  /** Makes one; it is told only now. */
+  /** Creates a token; its secret is revealed only now. */
   public String make() throws IOException, InterruptedException {
     String token = OneTimeSecret.make();
     edit(tokens -> tokens.with(token, clock.instant()));
@@ -40,7 +40,7 @@ public final class JoinTokenFile {
     return read().find(token, clock.instant()).isPresent();
   }
 
-  /** Takes it, so that nobody else uses it; empty when there is none such. */
+  /** Consumes a token, so that it cannot be used again; empty if there is no such token. */
   Optional<JoinTokens.Token> take(String token) throws IOException, InterruptedException {
     AtomicReference<Optional<JoinTokens.Token>> taken = new AtomicReference<>(Optional.empty());
     if (has(token)) {
@@ -53,7 +53,7 @@ public final class JoinTokenFile {
     return taken.get();
   }
 
-  /** It was not used after all. */
+  /** Restores a token that was not used after all. */
   void restore(JoinTokens.Token token) throws IOException, InterruptedException {
     edit(tokens -> tokens.with(token));
   }

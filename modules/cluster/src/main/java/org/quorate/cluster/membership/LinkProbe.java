@@ -13,7 +13,7 @@ import org.quorate.corosync.conf.LinkAddress;
 
 /** Whether a member answers this host on one link. */
 record LinkProbe(int link, String address, boolean answers) {
-  /** Asks everybody at once, each from this host's address on the link. */
+  /** Probes all members in parallel, each from this host's address on the link. */
   static List<LinkProbe> all(
       HostNetwork host, Map<Integer, LinkAddress> own, SortedMap<Integer, List<String>> members)
       throws InterruptedException {

@@ -18,8 +18,8 @@ import org.quorate.model.Progress;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * Makes this node a member of a cluster that let it in, and takes that back. Each step may be done
- * again: after a crash they are gone through once more, by {@link FormationState}.
+ * Makes this node a member of a cluster that has admitted it, or reverts that. Each step can be
+ * repeated: after a crash {@link FormationState} causes them to run again.
  */
 public final class LocalMembership {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -48,13 +48,13 @@ public final class LocalMembership {
     this.formation = formation;
   }
 
-  /** Goes in with what the cluster gave. Returns the work as it stands for {@link #undo}. */
+  /** Joins with the data that the cluster sent, and records the progress for {@link #undo}. */
   void enter(FormationState.Work begun, byte[] conf, byte[] authKey, Progress log)
       throws IOException, InterruptedException {
     Path backup = files.backupFor(Instant.now());
     boolean removed = files.localCluster().isPresent();
     if (!removed) {
-      preJoinConfigs.save(backup); // what a removed node has is an old copy of the cluster's
+      preJoinConfigs.save(backup); // a removed node's database is an old copy of the cluster's
     }
     FormationState.Work work = begun.withBackup(backup);
     formation.begin(work);
@@ -78,7 +78,7 @@ public final class LocalMembership {
     return state.isMember();
   }
 
-  /** What is left to do once the node is there. */
+  /** Runs the remaining steps once the node is a member. */
   void complete(FormationState.Work work, Progress log) throws IOException, InterruptedException {
     certificate.make();
     log.line("generated new node certificate");
@@ -103,9 +103,9 @@ public final class LocalMembership {
   }
 
   /**
-   * The node is as it was before, with its own files.
+   * Restores the node's former state, with its own files.
    *
-   * @return whether it does; if not, the log says what to do
+   * @return whether that succeeded; if not, the log says what to do
    */
   boolean undo(FormationState.Work work, Progress log) throws InterruptedException {
     if (work.backup().isEmpty()) {

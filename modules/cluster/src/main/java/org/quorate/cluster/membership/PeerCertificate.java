@@ -3,14 +3,14 @@ package org.quorate.cluster.membership;
 import java.io.IOException;
 import org.quorate.cluster.pki.Fingerprint;
 
-/** The certificate a future peer shows, for its administrator to confirm. */
+/** The certificate of a future peer, for the administrator to confirm. */
 public final class PeerCertificate {
   private PeerCertificate() {}
 
   /**
-   * Asks the host's port 8006; nothing but the handshake is sent.
+   * Connects to the host's port 8006 for the TLS handshake only.
    *
-   * @throws IOException when it does not answer
+   * @throws IOException if it does not respond
    */
   public static Fingerprint fingerprintOf(String host) throws IOException, InterruptedException {
     return PeerClient.learn(host);

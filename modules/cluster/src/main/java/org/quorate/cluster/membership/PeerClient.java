@@ -35,7 +35,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The node of another cluster that this one asks to be let in: REST with a pinned certificate. */
+/** A REST client with a pinned certificate, for a member of the cluster that this node joins. */
 final class PeerClient {
   /** The API's port on every node. */
   static final int PORT = 8006;
@@ -70,12 +70,12 @@ final class PeerClient {
   private String ticket = "";
   private String csrf = "";
 
-  /** Gets better with every answer; at first nothing is known. */
+  /** Refined by every response; initially unknown. */
   private ClockOffset clock = new ClockOffset(0, Long.MAX_VALUE);
 
   /**
    * @param host name or address
-   * @param fingerprint what its certificate must be; null only to learn what it is
+   * @param fingerprint the expected certificate; null only to fetch it
    */
   PeerClient(String host, int port, @Nullable Fingerprint fingerprint) {
     if (!host.matches("[A-Za-z0-9.:\\[\\]-]{1,255}")) {
@@ -87,7 +87,7 @@ final class PeerClient {
     this.http = HttpClient.newBuilder().sslContext(context(pin)).build();
   }
 
-  /** The fingerprint the peer shows now, to be confirmed by the administrator. */
+  /** Fetches the peer's current fingerprint, for the administrator to confirm. */
   static Fingerprint learn(String host) throws IOException, InterruptedException {
     PeerClient peer = new PeerClient(host, PORT, null);
     try {
@@ -133,7 +133,7 @@ final class PeerClient {
     return ask("DELETE", path, Map.of());
   }
 
-  /** Its clock, as its answers so far tell. */
+  /** The peer's clock offset, estimated from its responses so far. */
   ClockOffset clock() {
     return clock;
   }
@@ -166,7 +166,10 @@ final class PeerClient {
     return answer.path("data");
   }
 
-  /** Tells a wrong address in seconds, which a slow handshake may take as well. */
+  /**
+   * Detects a wrong address within seconds with a plain TCP connection; a TLS handshake may be
+   * slow.
+   */
   private void reach() throws IOException {
     if (!reached) {
       try (Socket socket = new Socket()) {
@@ -211,7 +214,7 @@ final class PeerClient {
     }
   }
 
-  /** Every answer has the time, in whole seconds. */
+  /** Every response carries the time, in whole seconds. */
   private void read(HttpResponse<String> response, long askedMs, long tookMs) {
     try {
       response
@@ -225,7 +228,7 @@ final class PeerClient {
                           ClockOffset.measured(
                               askedMs, tookMs, date.toInstant().toEpochMilli(), 1000)));
     } catch (DateTimeParseException none) {
-      // Then nothing is known of its clock.
+      // The peer's clock then stays unknown.
     }
   }
 

@@ -12,9 +12,9 @@ import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * Nodes that were let in and are not there yet. Each is known again by a secret of its own, whose
- * hash lies in {@code /etc/pve/priv/quorate-joining}; it has no vote until it is there, so that the
- * others do not miss it when it never comes.
+ * Nodes that were admitted but have not joined yet. Each is recognized by its own secret, whose
+ * hash is stored in {@code /etc/pve/priv/quorate-joining}. It has no vote until it has joined, so
+ * that quorum is unaffected if it never does.
  */
 final class PendingJoins {
   private final Path directory;
@@ -29,7 +29,7 @@ final class PendingJoins {
         file(node), (OneTimeSecret.hash(secret.reveal()) + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Whether this is the node that was let in under the name. */
+  /** Whether this is the node that was admitted under the name. */
   boolean isExpected(NodeName node, Secret secret) throws IOException {
     try {
       return ReadLimit.DEFAULT
@@ -41,7 +41,7 @@ final class PendingJoins {
     }
   }
 
-  /** It is there, or will not come any more. */
+  /** Removes the entry of a node that has joined or given up. */
   void forget(NodeName node) throws IOException {
     Files.deleteIfExists(file(node));
   }

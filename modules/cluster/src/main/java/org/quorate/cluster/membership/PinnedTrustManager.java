@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.cluster.pki.Fingerprint;
 
 /**
- * Trusts one certificate: before a node has joined, its administrator's word for the fingerprint is
- * all there is. Without a wanted fingerprint it trusts none, but remembers what was shown.
+ * Trusts one certificate: before a node has joined, the fingerprint that its administrator
+ * confirmed is the only trust anchor. Without an expected fingerprint it trusts none, but records
+ * the presented one.
  */
 final class PinnedTrustManager extends X509ExtendedTrustManager {
   private final @Nullable Fingerprint wanted;
@@ -20,7 +21,7 @@ final class PinnedTrustManager extends X509ExtendedTrustManager {
     this.wanted = wanted;
   }
 
-  /** What the peer showed, null before a handshake. */
+  /** The fingerprint that the peer presented; null before a handshake. */
   @Nullable Fingerprint shown() {
     return shown;
   }

@@ -22,8 +22,8 @@ import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * What a node brings along when it joins a cluster, whose files take the place of its own: its
- * guests, and the storages that only it defines.
+ * The configuration that a node keeps when the cluster's files replace its own: its guests, and the
+ * storages that only it defines.
  */
 final class PreJoinConfigs {
   private static final List<String> GUESTS = GuestType.directories();
@@ -38,7 +38,7 @@ final class PreJoinConfigs {
     this.self = self;
   }
 
-  /** The numbers of this node's guests. */
+  /** The IDs of this node's guests. */
   Set<Integer> guests() throws IOException {
     Set<Integer> numbers = new TreeSet<>();
     for (String kind : GUESTS) {
@@ -53,7 +53,7 @@ final class PreJoinConfigs {
     return numbers;
   }
 
-  /** Copies them; the originals go with the node's database. */
+  /** Saves copies; the originals are moved with the node's database. */
   void save(Path backup) throws IOException {
     for (String kind : GUESTS) {
       Path bag = Files.createDirectories(backup.resolve(kind));
@@ -67,7 +67,7 @@ final class PreJoinConfigs {
     }
   }
 
-  /** Puts them where the cluster has them. What is there already stays; may be called again. */
+  /** Restores them into the cluster's files. Existing entries are kept; may be repeated. */
   void restore(Path backup, Progress log) throws IOException, InterruptedException {
     for (String kind : GUESTS) {
       for (Path file : configurations(backup.resolve(kind))) {

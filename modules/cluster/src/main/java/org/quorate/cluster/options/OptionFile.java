@@ -9,13 +9,13 @@ import java.util.stream.Collectors;
 import org.quorate.model.config.OptionLine;
 
 /**
- * The text of a file of {@code key: value} lines and, before them, a description in comments.
- * Changes leave all other lines as they are. Immutable.
+ * The text of a file of {@code key: value} lines, preceded by a description in comments. Changes
+ * preserve all other lines. Immutable.
  */
 public record OptionFile(String text) {
   public static final String DESCRIPTION = "description";
 
-  /** What it says: of two lines with one key the last counts. */
+  /** The options; for a duplicate key the last line wins. */
   public Map<String, String> values() {
     Map<String, String> values = new LinkedHashMap<>();
     String description =

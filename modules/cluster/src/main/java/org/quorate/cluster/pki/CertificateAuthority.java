@@ -32,7 +32,9 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.quorate.model.NodeName;
 
-/** One cluster's authority: vouches for the certificates of its nodes. Touches no files. */
+/**
+ * A cluster's certificate authority (CA), which signs its nodes' certificates. It does no file I/O.
+ */
 public record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
   private static final Duration AUTHORITY_LIFE = Duration.ofDays(3650);
 
@@ -46,7 +48,7 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
 
   private static final String SIGNATURE = "SHA256withRSA";
 
-  /** Makes the authority of a new cluster. */
+  /** Creates the CA of a new cluster. */
   public static CertificateAuthority create(
       String id, KeyPair keys, BigInteger serial, Instant now) {
     X500Name name =
@@ -73,7 +75,7 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
   }
 
   /**
-   * Issues a node's certificate, good for serving and for asking other nodes.
+   * Issues a node's certificate, valid for server and client authentication.
    *
    * @param addresses the node's own, as text; the name, localhost and loopback are always included
    */
@@ -108,7 +110,7 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
     }
   }
 
-  /** Whether a cluster made this authority for itself; else an administrator brought it. */
+  /** Whether a cluster generated this CA; otherwise an administrator supplied it. */
   static boolean isMade(X509Certificate authority) {
     return authority.getSubjectX500Principal().getName().contains("O=" + ORGANIZATION);
   }

@@ -14,9 +14,9 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * The cluster's authority below /etc/pve. While it is renewed, {@code pve-root-ca.pem} holds the
- * old and the new one; which of them signs is told by {@code priv/pve-root-ca.key} alone, so that
- * one rename changes it. What an administrator added to that file for browsers vouches for no node.
+ * The cluster CA's files below /etc/pve. During a renewal {@code pve-root-ca.pem} holds the old and
+ * the new CA; {@code priv/pve-root-ca.key} alone determines which one signs, so one rename switches
+ * it. Certificates that an administrator added to that file for browsers are not trusted for nodes.
  */
 final class CertificateAuthorityFiles {
   private final Path etcPve;
@@ -33,12 +33,12 @@ final class CertificateAuthorityFiles {
     return etcPve.resolve("priv/pve-root-ca.key");
   }
 
-  /** The key of the one that everybody is to trust before it signs. */
+  /** The key of the next CA, which all nodes must trust before it signs. */
   private Path nextKey() {
     return etcPve.resolve("priv/quorate-next-ca.key");
   }
 
-  /** The certificate of the one that is renewed: it is trusted until no node needs it. */
+  /** The certificate of the former CA, which is trusted until no node needs it. */
   private Path former() {
     return etcPve.resolve("priv/quorate-former-ca.pem");
   }
@@ -51,7 +51,7 @@ final class CertificateAuthorityFiles {
     return Pem.certificates(ReadLimit.DEFAULT.readString(certificate()), certificate().toString());
   }
 
-  /** Who signs new ones. */
+  /** The CA certificate that signs new certificates. */
   X509Certificate signing() throws IOException {
     return signing(all());
   }
@@ -60,12 +60,12 @@ final class CertificateAuthorityFiles {
     return all.size() == 1 ? all.getFirst() : owner(all, key()).orElse(all.getFirst());
   }
 
-  /** With its key. */
+  /** The signing CA with its key. */
   CertificateAuthority authority() throws IOException {
     return new CertificateAuthority(signing(), read(key()));
   }
 
-  /** By whom the certificates of nodes may be signed. */
+  /** The CAs that are trusted for node certificates. */
   List<X509Certificate> trusted() throws IOException {
     List<X509Certificate> all = all();
     return Stream.of(Optional.of(signing(all)), next(all), old(all))
@@ -108,14 +108,14 @@ final class CertificateAuthorityFiles {
     return Pem.privateKey(ReadLimit.DEFAULT.readString(key), key.toString());
   }
 
-  /** The cluster's first. */
+  /** Creates the cluster's first CA. */
   void create(CertificateAuthority made, List<Path> written) throws IOException {
     SharedFile.secret(key(), Pem.write(made.key()), written);
     SharedFile.open(certificate(), Pem.write(made.certificate()), written);
   }
 
   /**
-   * Both are trusted from now on; the nodes read them again when the last of these files changes.
+   * Adds the next CA to the trusted ones; the nodes reload when the last of these files changes.
    */
   void announce(CertificateAuthority made) throws IOException {
     List<X509Certificate> all = new ArrayList<>(all());
@@ -125,13 +125,13 @@ final class CertificateAuthorityFiles {
     write(all);
   }
 
-  /** The next one signs from now on. */
+  /** Makes the next CA the signing one. */
   void switchOver() throws IOException {
     Files.move(
         nextKey(), key(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** The former one is trusted no longer. */
+  /** Removes the former CA from the trusted ones. */
   void retire() throws IOException {
     List<X509Certificate> all = new ArrayList<>(all());
     X509Certificate old =

@@ -11,9 +11,9 @@ import java.util.function.Predicate;
 import org.quorate.model.NodeName;
 
 /**
- * Replaces the cluster's authority while the nodes go on talking to each other: at every moment all
- * of them trust whoever signed the certificates that are shown. Decides only; each step may be done
- * by any node, and again after a power cut.
+ * Replaces the cluster CA without interrupting communication between the nodes: at all times all of
+ * them trust the issuers of the presented certificates. Decisions only; each step may be run by any
+ * node, and again after a power cut.
  *
  * <pre>
  * signs  trusted too  the nodes                    step
@@ -27,12 +27,12 @@ import org.quorate.model.NodeName;
  */
 public final class CertificateAuthorityRenewal {
   /**
-   * No node's certificate, which lives two years, outlives the authority that signed it; this is
-   * half a year more, for clusters in which a node is off.
+   * A node certificate is valid for two years and must not outlive its CA; this adds half a year
+   * for clusters with an offline node.
    */
   static final Duration BEFORE_END = Duration.ofDays(730 + 180);
 
-  /** What is to be done next. */
+  /** The next step of a renewal. */
   public enum Step {
     ANNOUNCE,
     SWITCH,
@@ -42,11 +42,11 @@ public final class CertificateAuthorityRenewal {
   }
 
   /**
-   * The authorities in the files that all nodes share.
+   * The CAs in the shared files.
    *
-   * @param signing who signs new certificates
-   * @param next who will, once everybody trusts it
-   * @param former who did, and is trusted until no node needs it
+   * @param signing signs new certificates
+   * @param next will sign once all nodes trust it
+   * @param former signed before, and is trusted until no node needs it
    */
   public record Authorities(
       Fingerprint signing, Optional<Fingerprint> next, Optional<Fingerprint> former) {
@@ -57,10 +57,10 @@ public final class CertificateAuthorityRenewal {
   }
 
   /**
-   * What a node says of itself.
+   * A node's report of its trust state.
    *
-   * @param trusted the authorities that it took up
-   * @param issuer who signed the certificate that it shows
+   * @param trusted the CAs that it has loaded
+   * @param issuer the CA that signed the certificate that it presents
    */
   public record TrustReport(Set<Fingerprint> trusted, Fingerprint issuer) {
     public TrustReport {
@@ -81,16 +81,16 @@ public final class CertificateAuthorityRenewal {
 
   private CertificateAuthorityRenewal() {}
 
-  /** Whether it is time to renew an authority that nobody asked to renew. */
+  /** Whether a CA is due for automatic renewal. */
   public static boolean isDue(Instant end, Instant now) {
     return end.isBefore(now.plus(BEFORE_END));
   }
 
   /**
-   * Decides.
+   * Decides the next step.
    *
-   * @param wanted a new authority is asked for; without effect on a renewal that has begun
-   * @param words of all the cluster's nodes; empty when one does not answer
+   * @param wanted a new CA is requested; ignored once a renewal has begun
+   * @param words the reports of all nodes; empty for one that does not respond
    */
   public static Decision decide(
       boolean wanted, Authorities authorities, Map<NodeName, Optional<TrustReport>> words) {

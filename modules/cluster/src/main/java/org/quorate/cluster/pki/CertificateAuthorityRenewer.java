@@ -34,9 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out {@link CertificateAuthorityRenewal}: when somebody asks for it, and by itself before
- * the authority ends. What one node began and did not end, because another was off, any node ends
- * later.
+ * Executes {@link CertificateAuthorityRenewal}, on request or automatically before the CA expires.
+ * Any node can later finish a renewal that stalled because a node was offline.
  */
 public final class CertificateAuthorityRenewer {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateAuthorityRenewer.class);
@@ -44,7 +43,7 @@ public final class CertificateAuthorityRenewer {
   private static final Duration PAUSE = Duration.ofMillis(300);
   private static final Duration CHECK_INTERVAL = Duration.ofMinutes(5);
 
-  /** Every node takes up new files within seconds; a busy one may take longer. */
+  /** Every node loads new files within seconds; a busy one may take longer. */
   public static final Duration LIMIT = Duration.ofSeconds(90);
 
   /** The progress is in {@code /etc/pve}, so that any node can finish a renewal. */
@@ -110,7 +109,7 @@ public final class CertificateAuthorityRenewer {
     return keys.isCaRenewalDue(clock.instant()) || keys.authorities().isChanging();
   }
 
-  /** Ends what was begun, and renews an authority that will end. */
+  /** Finishes a renewal in progress, and renews a CA that expires soon. */
   private Recovery.Outcome recover(Progress log) throws IOException, InterruptedException {
     if (!isWritable()) {
       return Recovery.Outcome.RETRY;
@@ -122,10 +121,10 @@ public final class CertificateAuthorityRenewer {
   }
 
   /**
-   * Makes a new authority, after what another attempt left is ended: a node that was removed
-   * meanwhile may know that one, too.
+   * Creates a new CA after finishing any earlier attempt, whose CA a since removed node may also
+   * know.
    *
-   * @throws IOException when a node does not take part
+   * @throws IOException if a node does not take part
    */
   public void renew(Progress log) throws IOException, InterruptedException {
     try (TrackedOperation _ = journal.track(KIND.of(SUBJECT))) {
@@ -186,7 +185,9 @@ public final class CertificateAuthorityRenewer {
     return decision.waitingFor().stream().map(NodeName::value).collect(Collectors.joining(", "));
   }
 
-  /** Asks all, decides, and does it; the files change by one node at a time. */
+  /**
+   * Queries all nodes, decides and executes one step; only one node at a time changes the files.
+   */
   private Decision step(boolean asked) throws IOException, InterruptedException {
     Map<NodeName, Optional<TrustReport>> reports = reports();
     try (ClusterLock lock = ClusterLock.take(etcPve, LOCK)) {

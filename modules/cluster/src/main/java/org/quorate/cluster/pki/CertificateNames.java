@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The names and addresses a certificate vouches for. */
+/** The names and addresses for which a certificate is valid. */
 public final class CertificateNames {
   private static final int DNS_NAME = 2;
   private static final int IP_ADDRESS = 7;
@@ -34,7 +34,7 @@ public final class CertificateNames {
     return out;
   }
 
-  /** One spelling for an address, so that IPv6 addresses can be compared. */
+  /** Normalizes an address, so that IPv6 addresses can be compared. */
   public static String plain(String address) {
     try {
       return InetAddress.ofLiteral(address).getHostAddress();

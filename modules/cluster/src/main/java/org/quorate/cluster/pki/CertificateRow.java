@@ -15,7 +15,7 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x500.style.IETFUtils;
 
-/** A certificate as the API tells it, in OpenSSL's words. */
+/** A certificate as the API reports it, in OpenSSL's notation. */
 final class CertificateRow {
   private CertificateRow() {}
 

@@ -30,11 +30,11 @@ import org.quorate.model.io.ReadLimit;
 import org.quorate.model.tls.TicketKeys;
 
 /**
- * The key files under /etc/pve. A node alone makes all of them; one that joins finds the cluster's
- * and only gets a new certificate from the cluster's authority.
+ * The key files under /etc/pve. A standalone node creates all of them; a joining node uses the
+ * cluster's and only gets a new certificate from the cluster CA.
  */
 public final class ClusterKeys {
-  /** A certificate is replaced this long before it ends. */
+  /** A certificate is renewed this long before it expires. */
   private static final Duration RENEW_BEFORE = Duration.ofDays(14);
 
   private static final int SERIAL_BITS = 64;
@@ -44,7 +44,7 @@ public final class ClusterKeys {
   private final IntFunction<KeyPair> newKeys;
   private final SecureRandom random = new SecureRandom();
 
-  /** Works on the files below {@code etcPve}, /etc/pve in life. */
+  /** Works on the files below {@code etcPve}, normally /etc/pve. */
   public ClusterKeys(Path etcPve) {
     this(etcPve, KeyPairs::rsa);
   }
@@ -71,11 +71,11 @@ public final class ClusterKeys {
   }
 
   /**
-   * Makes what is missing, and a new certificate when the node's is not of this authority, does not
-   * name all its addresses, or ends soon.
+   * Creates missing keys, and renews the node's certificate if it is from another CA, lacks one of
+   * its addresses, or expires soon.
    *
-   * @return what was written, for the log; empty when all was there
-   * @throws IOException when /etc/pve cannot be written: no quorum, or not mounted
+   * @return the written files, for the log; empty if nothing was missing
+   * @throws IOException if /etc/pve cannot be written: no quorum, or not mounted
    */
   public List<Path> ensure(NodeName node, Collection<String> addresses, Instant now)
       throws IOException {
@@ -117,7 +117,7 @@ public final class ClusterKeys {
     return Pem.certificate(read(certificate(node)), certificate(node).toString());
   }
 
-  /** The certificate that the node shows on port 8006: its administrator's, else the cluster's. */
+  /** The certificate that the node presents on port 8006: the custom one, else the cluster's. */
   public X509Certificate readShownCertificate(NodeName node) throws IOException {
     Optional<CustomCertificate> own = customCertificate(node);
     return own.isPresent() ? own.get().chain().getFirst() : readCertificate(node);
@@ -137,9 +137,9 @@ public final class ClusterKeys {
   }
 
   /**
-   * Makes a new certificate for the node, whatever it has.
+   * Issues a new certificate for the node unconditionally.
    *
-   * @return what was written
+   * @return the written files
    */
   public List<Path> replace(NodeName node, Collection<String> addresses, Instant now)
       throws IOException {
@@ -150,41 +150,43 @@ public final class ClusterKeys {
     return written;
   }
 
-  /** Of the authority that signs; while it is renewed, others are trusted, too. */
+  /** The certificate of the signing CA; during a renewal, others are trusted too. */
   public X509Certificate readCaCertificate() throws IOException {
     return authority.signing();
   }
 
-  /** By whom the certificates of this cluster's nodes may be signed. */
+  /** The CAs that are trusted for this cluster's node certificates. */
   List<X509Certificate> trustedCas() throws IOException {
     return authority.trusted();
   }
 
-  /** Whether the authority ends soon; one that an administrator brought is his to renew. */
+  /**
+   * Whether the CA expires soon; a CA that an administrator supplied is not renewed automatically.
+   */
   public boolean isCaRenewalDue(Instant now) throws IOException {
     X509Certificate present = authority.signing();
     return CertificateAuthority.isMade(present)
         && CertificateAuthorityRenewal.isDue(present.getNotAfter().toInstant(), now);
   }
 
-  /** How far a renewal of the authority is. */
+  /** The state of a CA renewal. */
   public CertificateAuthorityRenewal.Authorities authorities() throws IOException {
     return authority.state();
   }
 
-  /** Makes a new authority that all nodes are to trust beside the present one. */
+  /** Creates a new CA for all nodes to trust besides the current one. */
   public void announceCa(Instant now) throws IOException {
     authority.announce(newAuthority(newKeys.apply(KeyPairs.AUTHORITY_BITS), now));
   }
 
-  /** The announced authority signs from now on. */
+  /** Makes the announced CA the signing one. */
   public void switchCa() throws IOException {
     authority.switchOver();
   }
 
   /**
-   * Ends the trust in the former authority. Whoever had its key had those for tickets, too: they
-   * are replaced, and users log in again.
+   * Stops trusting the former CA. Anyone who had its key also had the ticket keys, so those are
+   * replaced and users have to log in again.
    */
   public void retireCa() throws IOException {
     Files.deleteIfExists(oldPublicAuthKey());
@@ -254,7 +256,10 @@ public final class ClusterKeys {
         written);
   }
 
-  /** Random, so that two nodes that issue at once do not give the same; the file names the last. */
+  /**
+   * Random, so that two nodes that issue concurrently get different serials; the file records the
+   * last.
+   */
   private BigInteger nextSerial() {
     return new BigInteger(SERIAL_BITS, random).setBit(SERIAL_BITS - 1);
   }

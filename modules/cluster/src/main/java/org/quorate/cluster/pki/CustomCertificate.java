@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A certificate that the administrator brought for port 8006: {@code pveproxy-ssl.pem} and {@code
- * pveproxy-ssl.key} in the node's directory.
+ * A custom certificate for port 8006: {@code pveproxy-ssl.pem} and {@code pveproxy-ssl.key} in the
+ * node's directory.
  *
- * @param chain the node's first, then those that vouch for it
+ * @param chain the node's certificate first, then its issuers
  */
 record CustomCertificate(PrivateKey key, List<X509Certificate> chain) {
   private static final Logger LOG = LoggerFactory.getLogger(CustomCertificate.class);
@@ -31,13 +31,13 @@ record CustomCertificate(PrivateKey key, List<X509Certificate> chain) {
     return "certificate of " + chain.getFirst().getSubjectX500Principal();
   }
 
-  /** The files, in the order in which they are to be looked at. */
+  /** The files, in the order in which they have to be checked. */
   static List<Path> files(Path nodeDirectory) {
     return List.of(
         nodeDirectory.resolve("pveproxy-ssl.pem"), nodeDirectory.resolve("pveproxy-ssl.key"));
   }
 
-  /** Empty when there is none, or none that could be used: the log tells why. */
+  /** Empty if there is none or it is unusable; the log gives the reason. */
   static Optional<CustomCertificate> read(Path nodeDirectory) {
     List<Path> files = files(nodeDirectory);
     if (!files.stream().allMatch(Files::exists)) {
@@ -71,7 +71,7 @@ record CustomCertificate(PrivateKey key, List<X509Certificate> chain) {
     return own;
   }
 
-  /** While both files are being replaced they may not fit for a moment. */
+  /** The two files may briefly mismatch while they are being replaced. */
   private void requireTogether(String where) {
     if (!KeyPairs.fit(key, chain.getFirst().getPublicKey())) {
       throw new InvalidInput("the key of " + where + " is another one's");

@@ -22,7 +22,7 @@ public record Fingerprint(String value) {
     }
   }
 
-  /** Reads it in either case. */
+  /** Parses a fingerprint in upper or lower case. */
   public static Fingerprint parse(String text) {
     return new Fingerprint(text.strip().toUpperCase(Locale.ROOT));
   }

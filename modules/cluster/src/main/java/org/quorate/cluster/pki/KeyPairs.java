@@ -16,7 +16,10 @@ import java.util.List;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.process.Program;
 
-/** Makes RSA keys, the one kind that every client and Proxmox VE's tickets take; compares any. */
+/**
+ * Generates RSA keys, the only type that every client and Proxmox VE's tickets accept, and compares
+ * keys of any type.
+ */
 final class KeyPairs {
   static final int NODE_BITS = 2048;
   static final int AUTHORITY_BITS = 3072;
@@ -74,7 +77,7 @@ final class KeyPairs {
     }
   }
 
-  /** Whether they are the halves of one pair. */
+  /** Whether the two keys form a pair. */
   static boolean fit(PrivateKey secret, PublicKey open) {
     if (secret instanceof RSAKey one && open instanceof RSAKey other) {
       return one.getModulus().equals(other.getModulus());

@@ -13,7 +13,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ReadLimit;
 
-/** A node's certificates as files, and its administrator's own one, which port 8006 shows. */
+/** A node's certificate files, including the custom certificate that port 8006 presents. */
 public final class NodeCertificates {
   private final ClusterKeys keys;
   private final NodeName node;
@@ -23,7 +23,7 @@ public final class NodeCertificates {
     this.node = node;
   }
 
-  /** The authority's, the cluster's for this node, and the administrator's if there is one. */
+  /** The CA certificate, the node's cluster certificate, and the custom one if there is one. */
   public List<Map<String, Object>> all() throws IOException {
     List<Map<String, Object>> rows = new ArrayList<>();
     for (Path file : List.of(keys.caCertificate(), keys.certificate(node), customCertificate())) {
@@ -31,7 +31,7 @@ public final class NodeCertificates {
         try {
           rows.add(row(file, Pem.certificate(ReadLimit.DEFAULT.readString(file), file.toString())));
         } catch (InvalidInput damaged) {
-          // Port 8006 does not show it either, and the log says why.
+          // Port 8006 does not present it either, and the log says why.
         }
       }
     }
@@ -39,13 +39,13 @@ public final class NodeCertificates {
   }
 
   /**
-   * Takes a certificate for port 8006.
+   * Installs a custom certificate for port 8006.
    *
-   * @param certificates PEM, the node's first, then those that vouch for it
-   * @param key PEM; without it the one that is there stays
-   * @param replace also when there is one
+   * @param certificates PEM, the node's first, then its issuers
+   * @param key PEM; if absent, the existing key is kept
+   * @param replace overwrite an existing certificate
    * @return the certificate
-   * @throws Refused when they do not fit
+   * @throws Refused if key and certificate do not match
    */
   public Map<String, Object> installCustom(
       String certificates, Optional<String> key, boolean replace) throws IOException {
@@ -60,7 +60,7 @@ public final class NodeCertificates {
     CustomCertificate own = checked(keyText, certificates);
     StringBuilder chain = new StringBuilder();
     own.chain().forEach(one -> chain.append(Pem.write(one)));
-    // Between the two files there is none, rather than one that does not fit its key.
+    // Between the two writes there is no certificate, rather than one that does not match its key.
     Files.deleteIfExists(customCertificate());
     if (key.isPresent()) {
       SharedFile.secret(ownKey(), Pem.write(own.key()), new ArrayList<>());
@@ -83,7 +83,7 @@ public final class NodeCertificates {
     }
   }
 
-  /** Has port 8006 show the cluster's certificate again. */
+  /** Removes the custom certificate, so that port 8006 presents the cluster's again. */
   public void removeCustom() throws IOException {
     Files.deleteIfExists(customCertificate());
     Files.deleteIfExists(ownKey());

@@ -26,14 +26,14 @@ import org.quorate.model.NodeName;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * The node's identity in TLS, serving and asking. {@link #reload} takes up new files while
- * connections go on: joining a cluster replaces certificate and authority under the running daemon.
+ * The node's TLS identity as server and client. {@link #reload} loads new files without closing
+ * connections: joining a cluster replaces the certificate and CA of the running daemon.
  */
 public final class NodeTls {
   /** The cluster's certificate, which the other nodes know. */
   private static final String ALIAS = "node";
 
-  /** The administrator's, for those who ask. */
+  /** The custom certificate, for clients that request it. */
   private static final String OWN = "own";
 
   private record Identity(
@@ -87,14 +87,14 @@ public final class NodeTls {
   }
 
   /**
-   * Whether a client showed a node's certificate that still counts. A connection, or a session that
-   * is taken up again, may be older than the authority that is trusted now.
+   * Whether a client presented a node certificate that is still trusted. A connection or a resumed
+   * session may be older than the current CA.
    */
   public boolean isNode(Certificate[] shown) {
     return shown.length > 0 && shown[0] instanceof X509Certificate leaf && issuer(leaf).isPresent();
   }
 
-  /** What this node says of itself while the authority is renewed. */
+  /** This node's trust report for a CA renewal. */
   public Optional<CertificateAuthorityRenewal.TrustReport> trustReport() {
     Identity now = identity;
     Set<Fingerprint> trusted =
@@ -120,13 +120,16 @@ public final class NodeTls {
   }
 
   /**
-   * For the server: shows the node's certificate; a client's must be of the cluster's authority.
+   * The server context: presents the node's certificate; a client's must be from the cluster CA.
    */
   public SSLContext serving() {
     return context(new Trust(null));
   }
 
-  /** For asking one node: its certificate must be of the cluster's authority and carry its name. */
+  /**
+   * The client context for one node, whose certificate must be from the cluster CA and carry its
+   * name.
+   */
   public SSLContext asking(NodeName other) {
     return context(new Trust(other));
   }
@@ -151,7 +154,7 @@ public final class NodeTls {
         stamp);
   }
 
-  /** The times of /etc/pve are whole seconds, in which an authority may come and go. */
+  /** Times in /etc/pve are whole seconds, and a CA may be added and removed within one. */
   private static List<String> stamp(ClusterKeys keys, NodeName node) throws IOException {
     List<String> out = new ArrayList<>();
     for (Path file : List.of(keys.key(node), keys.certificate(node), keys.caCertificate())) {
@@ -235,9 +238,8 @@ public final class NodeTls {
   }
 
   /**
-   * Trusts what the cluster's authority signed, and while that is renewed both. Which name a peer
-   * must have is known here (a node is asked by an address that may change), so the address is not
-   * compared.
+   * Trusts certificates from the cluster CA, or from both CAs during a renewal. It verifies the
+   * expected node name instead of the address, which may change.
    */
   private final class Trust extends X509ExtendedTrustManager {
     private final @Nullable NodeName wanted;
@@ -292,7 +294,7 @@ public final class NodeTls {
       return identity.authorities().toArray(X509Certificate[]::new);
     }
 
-    /** What its administrator brought is in the files that all nodes share. */
+    /** A node's custom certificate is in the shared files. */
     private boolean isOwnOf(NodeName other, X509Certificate leaf) {
       return keys.customCertificate(other)
           .filter(own -> own.chain().getFirst().equals(leaf))

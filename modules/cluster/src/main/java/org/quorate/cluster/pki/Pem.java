@@ -105,7 +105,7 @@ public final class Pem {
         out.add(next);
       }
     } catch (IOException | RuntimeException malformed) {
-      // The parser's refusals of damaged content are runtime exceptions of many kinds.
+      // The parser rejects damaged content with many kinds of runtime exceptions.
       throw unreadable(where, malformed);
     }
     return out;

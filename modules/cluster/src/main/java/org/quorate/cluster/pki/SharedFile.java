@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.quorate.model.io.DurableFile;
 
-/** Writes a file of /etc/pve whole or not at all; /etc/pve sets owners and modes itself. */
+/** Writes a file of /etc/pve atomically; /etc/pve sets owners and modes itself. */
 final class SharedFile {
   private static final Set<PosixFilePermission> SECRET =
       PosixFilePermissions.fromString("rw-------");
@@ -19,15 +19,15 @@ final class SharedFile {
   private SharedFile() {}
 
   /**
-   * For root alone.
+   * Writes a file that only root may read.
    *
-   * @param written gets the file
+   * @param written receives the file
    */
   static void secret(Path file, String text, List<Path> written) throws IOException {
     write(file, text, SECRET, written);
   }
 
-  /** For those who may read /etc/pve. */
+  /** Writes a file for all readers of /etc/pve. */
   static void open(Path file, String text, List<Path> written) throws IOException {
     write(file, text, PUBLIC, written);
   }

@@ -15,8 +15,8 @@ import org.quorate.model.io.ReadLimit;
 import org.quorate.model.tls.TicketKeys;
 
 /**
- * The keys for tickets, read again when their files change: joining a cluster and the daily
- * rotation replace them. While /etc/pve cannot be read, the last ones count.
+ * The ticket keys, reloaded when their files change: joining a cluster and the daily rotation
+ * replace them. While /etc/pve is unreadable, the last keys stay in use.
  */
 public final class TicketKeyFiles implements Supplier<TicketKeys> {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -24,8 +24,8 @@ public final class TicketKeyFiles implements Supplier<TicketKeys> {
       List.of("authkey.pub", "authkey.pub.old", "priv/authkey.key", "pve-www.key");
 
   /**
-   * @param texts of the files, for their times tell whole seconds: hosts that made their keys in
-   *     the same one may join each other
+   * @param texts the files' contents, because their times are whole seconds: hosts that created
+   *     their keys in the same second may join each other
    */
   private record Known(TicketKeys keys, List<Secret> texts) {}
 

@@ -13,8 +13,8 @@ import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
 
 /**
- * A node's keys for the witness, in the database that corosync-qdevice reads. All nodes of a
- * cluster have the same certificate.
+ * A node's QDevice keys, in the database that corosync-qdevice reads. All nodes of a cluster have
+ * the same certificate.
  */
 public final class QDeviceKeys {
   private static final String TOOL = "corosync-qdevice-net-certutil";
@@ -35,29 +35,29 @@ public final class QDeviceKeys {
     return Files.isDirectory(database);
   }
 
-  /** Begins anew, trusting the witness' authority. */
+  /** Creates a new database that trusts the qnetd host's CA. */
   void begin(byte[] authority) throws IOException, InterruptedException {
     remove();
     with(authority, file -> run("-i", "-c", file.toString()));
   }
 
-  /** What the witness has to sign. */
+  /** The certificate request for the qnetd host to sign. */
   byte[] request(String cluster) throws IOException, InterruptedException {
     run("-r", "-n", cluster);
     return ReadLimit.DEFAULT.readBytes(database.resolve("qdevice-net-node.crq"));
   }
 
   /**
-   * Takes the signed certificate.
+   * Imports the signed certificate.
    *
-   * @return certificate and key as the other nodes take them
+   * @return certificate and key, for the other nodes to import
    */
   byte[] complete(byte[] certificate) throws IOException, InterruptedException {
     with(certificate, file -> run("-M", "-c", file.toString()));
     return ReadLimit.DEFAULT.readBytes(database.resolve("qdevice-net-node.p12"));
   }
 
-  /** Takes what another node has. */
+  /** Imports the certificate and key from another node. */
   void take(byte[] authority, byte[] bundle) throws IOException, InterruptedException {
     begin(authority);
     with(bundle, file -> run("-m", "-c", file.toString()));

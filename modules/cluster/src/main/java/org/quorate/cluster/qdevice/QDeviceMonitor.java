@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes whether the witness votes for this node, and writes to the cluster log when that
- * changes. Every node does so for itself: the witness may be unreachable from only one.
+ * Publishes whether the QDevice votes for this node, and logs changes to the cluster log. Every
+ * node does so for itself: the QDevice may be unreachable from only one.
  */
 public final class QDeviceMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(QDeviceMonitor.class);
@@ -33,7 +33,7 @@ public final class QDeviceMonitor {
   private static final int SYSLOG_WARNING = 4;
   private static final int SYSLOG_NOTICE = 5;
 
-  /** Where the news goes. */
+  /** Receives the status and the log entries. */
   interface Cluster {
     void publish(boolean votes) throws IOException;
 
@@ -45,10 +45,10 @@ public final class QDeviceMonitor {
   private final Supplier<Optional<Boolean>> vote;
   private final Cluster cluster;
 
-  /** Looks in a row without the vote. */
+  /** Consecutive checks without the vote. */
   private int misses;
 
-  /** Whether the cluster log's last entry says that the witness does not vote. */
+  /** Whether the cluster log's last entry says that the QDevice does not vote. */
   private boolean reported;
 
   QDeviceMonitor(Path etcPve, NodeName self, Supplier<Optional<Boolean>> vote, Cluster cluster) {
@@ -88,7 +88,7 @@ public final class QDeviceMonitor {
             });
   }
 
-  /** Looks once. An entry that cannot be written is tried again by the next look. */
+  /** Checks once. A log entry that cannot be written is retried by the next check. */
   void check() throws IOException {
     if (!Files.exists(conf)) {
       return;

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's quorum device as corosync.conf says: with a witness it has the cluster's keys
- * and corosync-qdevice runs, without one neither. A device that was set up by hand, whose keys are
- * not shared, is left alone.
+ * Reconciles this node's quorum device with corosync.conf: if a QDevice is configured, the node has
+ * the cluster's keys and runs corosync-qdevice; otherwise neither. A device that was set up by
+ * hand, whose keys are not shared, is left alone.
  */
 public final class QDeviceReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(QDeviceReconciler.class);
@@ -39,7 +39,7 @@ public final class QDeviceReconciler {
     this.services = services;
   }
 
-  /** Looks once, and does what is missing. */
+  /** Checks once and applies the missing steps. */
   void check() throws IOException, InterruptedException {
     Path file = etcPve.resolve("corosync.conf");
     if (!Files.exists(file)) {

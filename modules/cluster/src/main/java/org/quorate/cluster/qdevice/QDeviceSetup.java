@@ -148,7 +148,7 @@ public final class QDeviceSetup {
     log.line("the nodes ask " + host.address() + " from now on: see 'pvecm qdevice status'");
   }
 
-  /** Every node takes the keys when it sees the witness in corosync.conf. */
+  /** Every node imports the keys when it sees the QDevice in corosync.conf. */
   private void finish(QnetdHost host, SharedQDeviceKeys made)
       throws IOException, InterruptedException {
     made.write(shared);

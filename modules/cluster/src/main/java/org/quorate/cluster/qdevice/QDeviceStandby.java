@@ -10,9 +10,9 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * The witness as nodes come and go: it votes while their number is even, where it breaks a tie, and
- * rests while it is odd, where the cluster would only depend on it. One that was set up for an odd
- * number on purpose, or by hand, is left alone.
+ * Adapts the QDevice to the number of nodes. It votes while the number is even, where it breaks a
+ * tie, and is on standby while it is odd, where it would only add a dependency. One that was set up
+ * for an odd number on purpose, or by hand, is left alone.
  */
 public final class QDeviceStandby {
   private static final String FORCED = "lms";
@@ -26,9 +26,9 @@ public final class QDeviceStandby {
   }
 
   /**
-   * A configuration whose nodes changed, with its witness as it fits.
+   * Adapts the QDevice in a configuration whose nodes have changed.
    *
-   * @param notes gets a sentence when the witness begins or ends to rest
+   * @param notes receives a sentence when the QDevice enters or leaves standby
    */
   public CorosyncConf fit(CorosyncConf conf, List<String> notes) throws IOException {
     boolean even = conf.nodes().stream().filter(node -> node.votes() > 0).count() % 2 == 0;
@@ -47,12 +47,12 @@ public final class QDeviceStandby {
     }
     if (votes.isEmpty() && even && rests.isPresent()) {
       notes.add("the witness " + rests.get() + " votes again");
-      return conf.withWitness(rests.get()); // the note of its rest is passed over from now on
+      return conf.withWitness(rests.get()); // the standby note is ignored from now on
     }
     return conf;
   }
 
-  /** The witness that rests. */
+  /** The address of the QDevice on standby. */
   Optional<String> address() throws IOException {
     try {
       return Optional.of(ReadLimit.DEFAULT.readString(address).strip())

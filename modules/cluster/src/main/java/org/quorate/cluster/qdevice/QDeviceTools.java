@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import org.quorate.model.process.Program;
 
-/** Runs corosync-qdevice's programs, which know by themselves where their files are. */
+/** Runs corosync-qdevice's programs, which locate their own files. */
 @FunctionalInterface
 public interface QDeviceTools {
   Program.Result run(List<String> argv, Duration limit) throws IOException, InterruptedException;

@@ -11,11 +11,11 @@ import org.quorate.model.Quoted;
 import org.quorate.model.process.Program;
 
 /**
- * The host with corosync-qnetd. What has to be done there are two commands for a shell: run over
- * ssh, or pasted by an administrator. Each prints one line of Base64.
+ * The host that runs corosync-qnetd. Its setup consists of two shell commands, run over ssh or
+ * pasted by an administrator. Each prints one line of Base64.
  *
  * @param address its name or address
- * @param from this host's address from which it is asked; any when empty
+ * @param from the local source address; any if empty
  */
 public record QnetdHost(String address, Optional<String> from) {
   private static final String AUTHORITY = "/etc/corosync/qnetd/nssdb/qnetd-cacert.crt";
@@ -28,7 +28,7 @@ public record QnetdHost(String address, Optional<String> from) {
     }
   }
 
-  /** Prints its authority, which is made when there is none. */
+  /** The command that prints its CA certificate, creating the CA if needed. */
   static String printCaCommand() {
     return "corosync-qnetd-certutil -i >/dev/null 2>&1; base64 -w0 " + AUTHORITY + "; echo";
   }

@@ -10,10 +10,10 @@ import java.util.Optional;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * The keys for the witness where every node finds them, {@code /etc/pve/priv/qdevice}: a node that
- * joins later, or was off, takes them from there.
+ * The shared QDevice keys in {@code /etc/pve/priv/qdevice}, from which a node that joins later or
+ * was offline imports them.
  *
- * @param authority the witness' certificate authority
+ * @param authority the qnetd host's CA certificate
  * @param bundle certificate and key of the nodes
  */
 public record SharedQDeviceKeys(byte[] authority, byte[] bundle) {
@@ -43,7 +43,7 @@ public record SharedQDeviceKeys(byte[] authority, byte[] bundle) {
     Files.deleteIfExists(directory);
   }
 
-  /** Tells whether a node has taken these. */
+  /** Identifies these keys, to check whether a node has imported them. */
   String fingerprint() {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");

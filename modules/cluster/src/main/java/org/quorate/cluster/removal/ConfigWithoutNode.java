@@ -29,19 +29,19 @@ record ConfigWithoutNode(String text, List<String> notes) {
     return new ConfigWithoutNode(text, List.of());
   }
 
-  /** {@code storage.cfg}; a storage that only the node had is gone with it. */
+  /** {@code storage.cfg}; a storage that only this node had is removed. */
   static ConfigWithoutNode storages(String text, NodeName node) {
     return lists(text, node, storage -> true);
   }
 
-  /** {@code ha/quorate-sites.cfg}; a site without nodes is none. */
+  /** {@code ha/quorate-sites.cfg}; a site without nodes is removed. */
   static ConfigWithoutNode sites(String text, NodeName node) {
     return lists(text, node, site -> true);
   }
 
   /**
-   * {@code ha/rules.cfg} and {@code ha/groups.cfg}. A preference for this node alone means nothing
-   * any more; that guests may run nowhere else is not given up for the administrator.
+   * {@code ha/rules.cfg} and {@code ha/groups.cfg}. A mere preference for only this node is
+   * removed; a strict restriction to it is left for the administrator to decide.
    */
   static ConfigWithoutNode placement(String text, NodeName node) {
     return lists(
@@ -78,7 +78,10 @@ record ConfigWithoutNode(String text, List<String> notes) {
     return new ConfigWithoutNode(config.text(), notes);
   }
 
-  /** {@code ha/fence.cfg}: its connections and settings, and the devices that had no other. */
+  /**
+   * {@code ha/fence.cfg}: removes the node's connections and settings, and the devices that served
+   * no other node.
+   */
   static ConfigWithoutNode fenceDevices(String text, NodeName node) {
     List<String> lines = text.lines().toList();
     Set<String> its = new HashSet<>();

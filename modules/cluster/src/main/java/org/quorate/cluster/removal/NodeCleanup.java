@@ -21,8 +21,8 @@ import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
 
 /**
- * Removes what a node that left has in {@code /etc/pve}. Each step may be done again, so that the
- * same command ends what was interrupted.
+ * Removes the files of a deleted node from {@code /etc/pve}. Each step can be repeated, so the same
+ * command completes an interrupted run.
  */
 public final class NodeCleanup {
   private interface Edit {
@@ -57,7 +57,7 @@ public final class NodeCleanup {
     return tree.exists(directory(node));
   }
 
-  /** Another host takes the node's name, guests and rules: only what proves who it is goes. */
+  /** Removes only the node's credentials, for a host that takes over its name, guests and rules. */
   public void forgetIdentity(NodeName node) throws IOException {
     tree.remove(directory(node) + "/pve-ssl.pem");
     tree.remove(directory(node) + "/pve-ssl.key");
@@ -70,7 +70,7 @@ public final class NodeCleanup {
   /**
    * Removes everything but guests, which another node may still need.
    *
-   * @return what is left to be decided, a sentence each
+   * @return what the administrator still has to decide, one sentence each
    */
   public List<String> clean(NodeName node) throws IOException {
     List<String> notes = new ArrayList<>();
@@ -151,7 +151,7 @@ public final class NodeCleanup {
       try {
         tree.touch(path, Instant.EPOCH);
       } catch (IOException expected) {
-        // The file system always refuses; asking is what makes it drop a lock that has run out.
+        // The file system always refuses, but the request makes it drop an expired lock.
       }
       tree.remove(path);
     }

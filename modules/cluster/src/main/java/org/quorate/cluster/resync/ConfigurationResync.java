@@ -21,22 +21,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a node back that was off while the cluster changed its corosync.conf: Corosync lets nobody
- * in who has an older one. While this node has no quorum it asks the others, and does what {@link
- * Renewal} says.
+ * Updates a node that was offline while the cluster changed its corosync.conf: Corosync rejects a
+ * node with an older one. While this node has no quorum it queries the others and follows the
+ * decision of {@link Renewal}.
  */
 public final class ConfigurationResync {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationResync.class);
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
-  /** Longer than a Corosync that can join takes for it, and than most of its short losses. */
+  /** Longer than Corosync takes to join, and than most of its brief outages. */
   static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
-  /** Others who were off may come back at any time. */
+  /** Other offline nodes may return at any time. */
   static final Duration QUERY_INTERVAL = Duration.ofSeconds(20);
 
-  /** Somebody may have added a node again that was removed. */
+  /** A removed node may have been added again. */
   static final Duration QUERY_INTERVAL_WHEN_REMOVED = Duration.ofMinutes(5);
 
   private final ClusterFiles files;
@@ -45,12 +45,12 @@ public final class ConfigurationResync {
   private final MemberPoll others;
   private final IsolationReason isolation;
 
-  /** When the next question is due, on the monotonic clock; reset while there is quorum. */
+  /** When the next query is due, on the monotonic clock; reset while there is quorum. */
   private long nextQuestionMs = Long.MIN_VALUE;
 
   /**
-   * @param query to the other nodes' APIs
-   * @param run where {@code pvecm status} finds what keeps this node outside
+   * @param query reaches the other nodes' APIs
+   * @param run where {@code pvecm status} reads why this node cannot join
    */
   public ConfigurationResync(
       ClusterFiles files, Services services, ClusterState state, AddressedQuery query, Path run) {
@@ -61,13 +61,13 @@ public final class ConfigurationResync {
     this.isolation = new IsolationReason(run);
   }
 
-  /** Looks once; asks and acts when it is time to. */
+  /** Checks once; queries the other nodes and acts when that is due. */
   void check(long nowMs) throws InterruptedException {
     ClusterInfo info;
     try {
       info = state.now();
     } catch (IOException away) {
-      return; // quorate-clusterfs is starting, or says itself why it does not
+      return; // quorate-clusterfs is starting, or logs its own reason for failing
     }
     try {
       if (!info.clustered() || info.quorate()) {
@@ -84,7 +84,7 @@ public final class ConfigurationResync {
     }
   }
 
-  /** Returns how long to wait before the next question. */
+  /** Returns the delay until the next query. */
   private Duration ask(ClusterInfo info) throws IOException, InterruptedException {
     CorosyncConf own = CorosyncConf.parse(files.local().orElse(new byte[0]));
     List<NodeReport> reports = others.ask(own, info);
@@ -129,7 +129,7 @@ public final class ConfigurationResync {
   private void take(CorosyncConf own, CorosyncConf newer, NodeName from)
       throws IOException, InterruptedException {
     if (state.now().quorate()) {
-      return; // it came back by itself while the others were asked
+      return; // it rejoined by itself during the query
     }
     Path kept = files.replaceLocal(own.configVersion(), CorosyncText.of(newer.bytes()));
     LOG.warn(

@@ -20,7 +20,7 @@ import org.quorate.model.Refused;
 
 /**
  * {@code GET /nodes/NODE/quorate/corosync}: the corosync.conf that a node's Corosync reads, and
- * whether it has quorum with it. Asked by a node that cannot join, of each of the others.
+ * whether it has quorum with it. A node that cannot join requests this from each of the others.
  */
 public final class MemberConfiguration {
   private final ClusterFiles files;
@@ -47,7 +47,7 @@ public final class MemberConfiguration {
     return answer;
   }
 
-  /** Reads an answer; empty when it is none, or holds a file that cannot be used. */
+  /** Parses a response; empty if it is malformed or holds an unusable file. */
   static Optional<NodeReport> read(NodeName node, Object data) {
     if (!(data instanceof Map<?, ?> answer)
         || !(answer.get("members") instanceof List<?> listed)

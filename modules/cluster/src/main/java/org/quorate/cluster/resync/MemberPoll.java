@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the other nodes for their corosync.conf, all at once: those of this node's own one, then
- * those that only a newer one names. Each is tried at every address that is known of it.
+ * Queries the other nodes for their corosync.conf in parallel: first those in this node's file,
+ * then those that only a newer one lists. Each is tried at all of its known addresses.
  */
 final class MemberPoll {
   private static final Logger LOG = LoggerFactory.getLogger(MemberPoll.class);
@@ -35,7 +35,7 @@ final class MemberPoll {
     this.query = query;
   }
 
-  /** What those said who answered. */
+  /** The reports of the nodes that responded. */
   List<NodeReport> ask(CorosyncConf own, ClusterInfo info) throws InterruptedException {
     Set<NodeName> asked = new HashSet<>(Set.of(info.node()));
     List<NodeReport> reports = new ArrayList<>(askNew(own.nodes(), asked, info));

@@ -7,16 +7,16 @@ import org.quorate.clusterfs.client.ClusterEvent;
  * Counts the changes of the cluster's configuration and membership, and lets callers wait for one.
  */
 public final class ChangeCounter {
-  /** Renewed all the time by those who hold them. */
+  /** Locks, which their holders refresh constantly. */
   private static final String LOCKS = "priv/";
 
   private final Object lock = new Object();
 
-  /** Counts the changes, from a number on that no earlier process of this node came to. */
+  /** The change counter; it starts above any value of an earlier process on this node. */
   private long last;
 
   /**
-   * @param first higher than at the start before
+   * @param first higher than at the previous start
    */
   public ChangeCounter(long first) {
     last = first;

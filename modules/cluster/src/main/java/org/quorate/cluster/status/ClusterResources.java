@@ -26,7 +26,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The rows of /cluster/resources: configuration from /etc/pve, figures as the nodes publish them.
+ * The rows of /cluster/resources: configuration from /etc/pve, metrics as the nodes publish them.
  */
 public final class ClusterResources {
   private static final List<String> FIGURES =
@@ -44,7 +44,7 @@ public final class ClusterResources {
   private final Path managerStatus;
   private final Supplier<List<Pool>> pools;
 
-  /** Of the last look; replaced by each. */
+  /** The rows of the last query; replaced by each. */
   private volatile GuestRowCache known = new GuestRowCache();
 
   public ClusterResources(ClusterView cluster, Path etcPve) {
@@ -88,7 +88,7 @@ public final class ClusterResources {
     return out;
   }
 
-  /** A node tells of its VMs; its containers are run by others. */
+  /** A node reports only its VMs; other software runs its containers. */
   private static String silent(Guest guest) {
     return guest.type() == GuestType.VM ? "stopped" : "unknown";
   }
@@ -173,12 +173,12 @@ public final class ClusterResources {
     return out;
   }
 
-  /** Every node's view of its storages; a lost node's are gone with it. */
+  /** Every node's view of its storages; those of an offline node are omitted. */
   public List<Map<String, Object>> storageRows() {
     return online().stream().sorted().flatMap(node -> published.storages(node).stream()).toList();
   }
 
-  /** A node that is not in the membership is not there, whatever it last published. */
+  /** A node outside the membership is offline, whatever it last published. */
   public static boolean isOnline(ClusterInfo info, ClusterNode node) {
     return node.member() || node.name().equals(info.node());
   }

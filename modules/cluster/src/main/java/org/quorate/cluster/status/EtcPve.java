@@ -3,7 +3,7 @@ package org.quorate.cluster.status;
 import java.io.IOException;
 import org.quorate.model.Refused;
 
-/** What to say while the configuration cannot be read. */
+/** The error for an unreadable /etc/pve. */
 public final class EtcPve {
   private EtcPve() {}
 

@@ -18,14 +18,16 @@ import org.quorate.model.io.ReadLimit;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The guests as they were read last; those whose number in {@code .vmlist} grew are read again. */
+/**
+ * Caches the guests' configurations; those whose version in {@code .vmlist} has grown are reread.
+ */
 final class GuestConfigCache {
   private record Place(NodeName node, GuestType type, VmId id) {}
 
   private record Read(long version, Guest guest) {}
 
   /**
-   * @param complete false when one moved while it was to be read: look again the next time
+   * @param complete false if a guest moved during the read, so the next call reads again
    */
   private record All(
       TreeVersion.Guests version, boolean complete, Map<Place, Read> read, List<Guest> guests) {}
@@ -37,7 +39,7 @@ final class GuestConfigCache {
     this.etcPve = etcPve;
   }
 
-  /** All guests by their numbers; empty where no {@code .vmlist} can be read. */
+  /** All guests by ID; empty if no {@code .vmlist} can be read. */
   Optional<List<Guest>> all() throws IOException {
     TreeVersion version = TreeVersion.read(etcPve).orElse(null);
     if (version == null) {
@@ -82,9 +84,7 @@ final class GuestConfigCache {
     return new All(version, complete, read, List.copyOf(guests));
   }
 
-  /**
-   * Where each guest is, and the number of its last change; null when the file has another form.
-   */
+  /** The node and configuration version of each guest; null if the file has another format. */
   private @Nullable Map<Place, Long> listed() throws IOException {
     Object json;
     try {
@@ -106,7 +106,7 @@ final class GuestConfigCache {
     return out;
   }
 
-  /** Empty below a directory that is no node's. */
+  /** Empty below a directory that belongs to no node. */
   private static Optional<Place> place(Object id, Map<?, ?> entry) {
     try {
       return Optional.of(

@@ -45,7 +45,7 @@ public final class GuestConfigs {
   }
 
   /**
-   * All guests of all nodes. Directories that are no node's are passed over.
+   * All guests of all nodes. Directories that belong to no node are skipped.
    *
    * @throws Refused while /etc/pve is not mounted
    */
@@ -58,7 +58,7 @@ public final class GuestConfigs {
     }
   }
 
-  /** Where the cluster file system does not list them. */
+  /** Scans for the guests if the cluster file system does not list them. */
   private List<Guest> found() throws IOException {
     List<Guest> out = new ArrayList<>();
     try (DirectoryStream<Path> nodes = Files.newDirectoryStream(etcPve.resolve("nodes"))) {
@@ -124,7 +124,7 @@ public final class GuestConfigs {
     } catch (InvalidInput notAGuest) {
       // A stray file is not a guest.
     } catch (NoSuchFileException moved) {
-      // It moved to another node between listing and reading; the next look finds it there.
+      // It moved to another node between listing and reading; the next call finds it there.
     }
   }
 

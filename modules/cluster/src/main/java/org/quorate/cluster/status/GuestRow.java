@@ -13,11 +13,11 @@ import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.TypeSerializer;
 
-/** A guest's row of /cluster/resources, which nobody changes; its JSON is made once. */
+/** A guest's immutable row of /cluster/resources; its JSON is serialized once. */
 final class GuestRow extends AbstractMap<String, Object> implements JacksonSerializable {
   private final Map<String, Object> values;
 
-  /** Made when it is first asked for. */
+  /** Serialized on first use. */
   private volatile @Nullable SerializedString json;
 
   GuestRow(Map<String, Object> values) {

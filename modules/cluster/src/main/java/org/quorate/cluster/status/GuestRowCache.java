@@ -7,15 +7,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.cluster.status.GuestConfigs.Guest;
 
-/**
- * The guests' rows as they were made last: of thousands only a few change from one look to the
- * next.
- */
+/** Caches the guests' rows: of thousands, only a few change between two queries. */
 final class GuestRowCache {
   /**
-   * What a row is made of.
+   * The inputs of a row.
    *
-   * @param state as the guest's node tells it
+   * @param state as the guest's node reports it
    */
   record Made(
       Map<String, Object> state, @Nullable String haState, @Nullable String pool, GuestRow row) {
@@ -29,14 +26,14 @@ final class GuestRowCache {
 
   private final Map<Guest, Made> before;
 
-  /** By the very object: as long as a guest's file does not change it stays the same. */
+  /** Keyed by identity: the object stays the same while the guest's file is unchanged. */
   private final Map<Guest, Made> now = new IdentityHashMap<>();
 
   GuestRowCache() {
     before = Map.of();
   }
 
-  /** Begins a new look. */
+  /** Starts the cache of a new query. */
   GuestRowCache(GuestRowCache last) {
     before = last.now;
   }

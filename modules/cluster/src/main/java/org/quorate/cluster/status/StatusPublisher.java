@@ -21,12 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Tells the other nodes every few seconds, and at each change, how this one is. */
+/** Publishes this node's status to the other nodes every few seconds and at each change. */
 public final class StatusPublisher {
-  /** Half of Proxmox VE's period: lists follow a guest that ended by itself within this. */
+  /** Half of Proxmox VE's period: lists show within this time that a guest has exited by itself. */
   public static final Duration PERIOD = Duration.ofSeconds(5);
 
-  /** Changes come in bursts; one message tells of all of them. */
+  /** Changes come in bursts; one message covers all of them. */
   private static final Duration SETTLE = Duration.ofMillis(50);
 
   /** Within the cluster status store's limit of 32 KiB. */
@@ -42,7 +42,7 @@ public final class StatusPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(StatusPublisher.class);
   private static final JsonMapper JSON = JsonMapper.shared();
 
-  /** What is told. */
+  /** The sources of the published status. */
   public record Sources(
       Supplier<Map<String, Object>> node,
       GuestStates guests,
@@ -65,14 +65,14 @@ public final class StatusPublisher {
     job = scheduler.every("status-publisher", PERIOD, this::publish);
   }
 
-  /** Something changed: tell it now. */
+  /** Publishes a change immediately. */
   public void wake() {
     if (!changed.getAndSet(true)) {
       job.wake();
     }
   }
 
-  /** The daemon behind the client was restarted and knows nothing of us. */
+  /** Publishes everything again, after the daemon behind the client was restarted and lost it. */
   public void republish() {
     synchronized (told) {
       told.clear();
@@ -85,7 +85,7 @@ public final class StatusPublisher {
       Thread.sleep(SETTLE);
       changed.set(false);
     }
-    // All is read first: its history is kept while there is nobody to tell.
+    // Everything is read first, so that its history is recorded even while publishing fails.
     Map<String, byte[]> state = new LinkedHashMap<>(guestValues(sources.guests()));
     state.put(PublishedStatus.TASKS, JSON.writeValueAsBytes(sources.tasks().get()));
     state.put(PublishedStatus.STORAGES, JSON.writeValueAsBytes(sources.storages().get()));
@@ -118,7 +118,7 @@ public final class StatusPublisher {
     guests.forEach((id, state) -> out.put(id.toString(), state));
     out.values().removeIf(state -> "stopped".equals(state.get("status")) != stopped);
     byte[] json = JSON.writeValueAsBytes(out);
-    // The more guests there are, the less is told of each.
+    // The more guests there are, the less detail is published for each.
     for (Set<String> told : LESS) {
       if (json.length > MAX_BYTES) {
         out.replaceAll((id, state) -> only(told, state));

@@ -12,19 +12,19 @@ import org.quorate.model.io.ReadLimit;
 
 /**
  * {@code /etc/pve/.version}, in which the cluster file system counts the changes of guests, listed
- * files, members and what nodes publish. Read before what depends on it, it never vouches for more
- * than was read.
+ * files, members and published status. Read it before the data that depends on it, so that it is
+ * never newer than that data.
  *
- * @param text all of it
+ * @param text the whole file
  */
 public record TreeVersion(String text) {
-  /** Ten times what there is to say of a small cluster. */
+  /** Ten times the file's size in a small cluster. */
   private static final int ROOM = 32 << 10;
 
   private static final Pattern GUESTS =
       Pattern.compile("\"starttime\": *(\\d+).*?\"vmlist\": *(\\d+)", Pattern.DOTALL);
 
-  /** Empty where nobody counts, as in an ordinary directory. */
+  /** Empty if there is no version file, as in an ordinary directory. */
   public static Optional<TreeVersion> read(Path etcPve) {
     try {
       return Optional.of(new TreeVersion(text(etcPve.resolve(".version"))))
@@ -34,7 +34,7 @@ public record TreeVersion(String text) {
     }
   }
 
-  /** Each question to a FUSE file system takes two switches between processes: this asks once. */
+  /** Each request to a FUSE file system costs two context switches, so this reads only once. */
   private static String text(Path file) throws IOException {
     byte[] bytes = new byte[ROOM];
     try (InputStream in = Files.newInputStream(file)) {
@@ -46,9 +46,9 @@ public record TreeVersion(String text) {
   }
 
   /**
-   * When the counting began, and how many changes of guests' configurations there were since.
+   * When the counting began, and the number of guest configuration changes since.
    *
-   * @param start another one after a restart, when all counters begin anew
+   * @param start changes at a restart, which resets all counters
    */
   record Guests(String start, String changes) {}
 

@@ -6,19 +6,19 @@ import org.quorate.guest.qmp.QmpClient;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The channel to the agent in a guest, as its QEMU sees it: it serves one client, and another one
- * waits without a word, which must not be taken for the agent's silence.
+ * The guest agent's channel, as QEMU sees it. It serves one client at a time; a second client
+ * blocks, which must not be mistaken for an unresponsive agent.
  */
 public final class AgentChannel {
   /** The character device of QEMU's command line. */
   public static final String ID = "qga0";
 
-  /** What QEMU writes before the address where no client is connected. */
+  /** QEMU's prefix of the address when no client is connected. */
   private static final String NOBODY = "disconnected:";
 
   private AgentChannel() {}
 
-  /** Somebody else talks with the agent: it was not asked, and nothing is known of it. */
+  /** Another client is using the agent: no request was sent, and the agent's state is unknown. */
   public static final class Busy extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -30,7 +30,7 @@ public final class AgentChannel {
   /**
    * Whether a client is connected (QEMU QMP Reference, query-chardev).
    *
-   * @throws IOException when QEMU does not tell
+   * @throws IOException if the query fails
    */
   public static boolean isTaken(QmpClient qmp, Duration limit)
       throws IOException, InterruptedException {

@@ -30,7 +30,7 @@ public final class AgentOperations {
     }
   }
 
-  /** Freezing waits for what is being written. */
+  /** A file system freeze waits for pending writes. */
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   private static final Duration LONG_LIMIT = Duration.ofMinutes(10);

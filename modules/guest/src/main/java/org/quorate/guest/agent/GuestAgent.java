@@ -23,13 +23,13 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Speaks with the agent in a guest: lines of JSON on a channel that serves one client at a time and
- * may hold the rest of an answer to an earlier one.
+ * A client of the QEMU guest agent. It exchanges JSON lines on a channel that serves one client at
+ * a time and may still hold part of a response to an earlier client.
  *
  * <p>Source: the QEMU Guest Agent Protocol Reference, guest-sync-delimited.
  */
 public final class GuestAgent {
-  /** An answer to a ping is short; whoever says more says something else. */
+  /** The response to a ping is short; anything longer is not such a response. */
   private static final int ANSWER_MAX_BYTES = 64 * 1024;
 
   /** A file of 16 MiB, encoded. */
@@ -49,21 +49,21 @@ public final class GuestAgent {
                   .build())
           .build();
 
-  /** Tells the agent's parser to begin anew, and precedes its answer. */
+  /** Resets the agent's parser, and precedes its response. */
   private static final int SENTINEL = 0xff;
 
   private GuestAgent() {}
 
-  /** What is done on a channel while it lasts. */
+  /** An exchange on an open channel. */
   private interface Conversation<T> {
     T with(SocketChannel channel) throws IOException;
   }
 
   /**
-   * Returns when the agent answered.
+   * Returns once the agent has responded.
    *
    * @param socket of the guest's agent channel
-   * @throws IOException when nobody listens, or no answer comes within the limit
+   * @throws IOException if the connection fails or the response times out
    */
   public static void ping(Path socket, Duration limit) throws IOException {
     var unused =
@@ -77,12 +77,12 @@ public final class GuestAgent {
   }
 
   /**
-   * Has the agent do something.
+   * Executes an agent command.
    *
-   * @param command as the protocol names it, {@code guest-get-osinfo}
-   * @return its answer as maps, lists, texts and numbers
-   * @throws CommandRejected when the agent says no
-   * @throws IOException when nobody listens, or no answer comes within the limit
+   * @param command its name in the protocol, such as {@code guest-get-osinfo}
+   * @return the result as maps, lists, strings and numbers
+   * @throws CommandRejected if the agent returns an error
+   * @throws IOException if the connection fails or the response times out
    */
   public static Object ask(Path socket, String command, Map<String, ?> arguments, Duration limit)
       throws IOException {
@@ -120,10 +120,10 @@ public final class GuestAgent {
   }
 
   /**
-   * Has the agent power its guest off. The protocol has no answer for success, so this returns when
-   * the limit is over or the channel closes.
+   * Asks the agent to power off the guest. The protocol has no success response, so this returns
+   * when the timeout expires or the channel closes.
    *
-   * @throws IOException when the agent does not answer a ping, or refuses
+   * @throws IOException if the agent does not answer a ping, or returns an error
    */
   public static void shutdown(Path socket, Duration limit) throws IOException {
     AtomicBoolean sent = new AtomicBoolean();
@@ -148,7 +148,7 @@ public final class GuestAgent {
     var unused = result("guest-shutdown", answer);
   }
 
-  /** The agent answered that it did not do it. */
+  /** The agent returned an error. */
   public static final class CommandRejected extends IOException {
     private static final long serialVersionUID = 1L;
 

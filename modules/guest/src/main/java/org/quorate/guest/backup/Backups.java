@@ -58,7 +58,7 @@ import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
 
-/** Guests as files, made while they run. */
+/** Creates backup archives of guests, also while they run. */
 public final class Backups {
 
   /** Without quorum a configuration cannot be unlocked. */
@@ -103,18 +103,18 @@ public final class Backups {
   }
 
   /**
-   * How a backup shall be.
+   * The options of a backup.
    *
    * @param compression {@code zstd} or {@code zlib}; empty for none
-   * @param bytesPerSecond at most; 0 for no limit
+   * @param bytesPerSecond the bandwidth limit; 0 for none
    */
   public record Request(StorageId storage, String compression, long bytesPerSecond) {}
 
-  /** A disk that is saved. */
+  /** A disk that is included in the backup. */
   private record Disk(String key, Volume volume, Image image, boolean seen) {}
 
   /**
-   * Saves a guest's configuration and disks as they are at one moment.
+   * Backs up a guest's configuration and a point-in-time copy of its disks.
    *
    * @param now on this node's clock; names the backup
    */
@@ -146,7 +146,10 @@ public final class Backups {
     }
   }
 
-  /** Names count seconds, and the clock can step back: a backup must not replace an earlier one. */
+  /**
+   * Names have a resolution of seconds, and the clock can step back: a backup must not replace an
+   * earlier one.
+   */
   private static String freeName(
       DirectoryFiles files, StorageId storage, VmId vmid, LocalDateTime now) throws IOException {
     for (LocalDateTime time = now; ; time = time.plusSeconds(1)) {
@@ -206,7 +209,10 @@ public final class Backups {
     }
   }
 
-  /** Snapshots stay behind: they are inside the disks, of which the present state is saved. */
+  /**
+   * Snapshots are omitted: they are stored inside the disks, and only the current state is backed
+   * up.
+   */
   private static String saved(VmConfig config) {
     SortedMap<String, String> values = new TreeMap<>(config.values());
     values.remove("parent");
@@ -317,7 +323,7 @@ public final class Backups {
     guestFreeze.during(vmid, config, progress, () -> moment.take(copyState));
   }
 
-  /** Copies a disk that a program has open, which writes nothing at the moment. */
+  /** Copies a disk that another process has open but is not writing to. */
   private static void copy(Disk disk, PartialFile to) throws IOException, InterruptedException {
     if (disk.image().isLocal()) {
       try (InputStream in = Files.newInputStream(Path.of(disk.image().address()))) {

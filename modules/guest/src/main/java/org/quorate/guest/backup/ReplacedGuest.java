@@ -77,7 +77,9 @@ record ReplacedGuest(DiskSnapshots diskSnapshots, VmId vmid, VmConfig config) {
     return config.snapshot(snapshot).orElseGet(TreeMap::new);
   }
 
-  /** The restored configuration, with the volumes that are neither used nor freed as unused. */
+  /**
+   * The restored configuration; volumes that are neither attached nor freed become unused disks.
+   */
   VmConfig withRemainingDisks(VmConfig restored, Set<VolumeId> replaced) {
     Set<VolumeId> remaining = new TreeSet<>(volumes());
     remaining.removeAll(replaced);
@@ -89,7 +91,10 @@ record ReplacedGuest(DiskSnapshots diskSnapshots, VmId vmid, VmConfig config) {
     return all;
   }
 
-  /** Removes the guest's former snapshots from the disks that stay; nothing names them any more. */
+  /**
+   * Deletes the guest's former snapshots from the remaining disks, since nothing references them
+   * any more.
+   */
   void deleteSnapshots(Set<VolumeId> replaced, Progress progress) throws InterruptedException {
     for (String snapshot : config.snapshots()) {
       for (Map.Entry<String, String> option : options(snapshot).entrySet()) {

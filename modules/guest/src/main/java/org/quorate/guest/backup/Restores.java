@@ -45,7 +45,7 @@ import org.quorate.storage.archive.BackupArchive;
 import org.quorate.storage.image.BlockOptions;
 import org.quorate.storage.node.Storages;
 
-/** Guests made from their backups. */
+/** Restores guests from backups. */
 public final class Restores {
   /** Options that refer to an operation, a snapshot or saved memory, none of which is saved. */
   private static final Set<String> NOT_RESTORED =
@@ -119,7 +119,7 @@ public final class Restores {
     this.bytesPerSecond = bytesPerSecond;
   }
 
-  /** The same, writing at most so many bytes a second; 0 for no limit. */
+  /** A copy with a write limit in bytes per second; 0 for no limit. */
   public Restores limited(long atMost) {
     return new Restores(
         settings,
@@ -137,15 +137,15 @@ public final class Restores {
   }
 
   /**
-   * How a guest shall come back.
+   * The options of a restore.
    *
-   * @param storage for all disks; empty for where they were
-   * @param replace whether a guest of that number may be there, whose disks go then
-   * @param renewed whether it gets addresses and identities of its own
+   * @param storage for all disks; empty for their original storages
+   * @param replace whether to overwrite a guest with that ID, which frees its disks
+   * @param renewed whether to generate new MAC addresses and identifiers
    */
   public record Request(Optional<StorageId> storage, boolean replace, boolean renewed) {}
 
-  /** Where a backup lies on this node. */
+  /** The path of a backup on this node. */
   public Path file(VolumeId backup) throws IOException {
     return storages.path(backup);
   }
@@ -159,7 +159,7 @@ public final class Restores {
     return VmConfig.parse(BackupArchive.config(archive));
   }
 
-  /** Refuses what {@link #restore} would refuse, as far as that needs no reading of disks. */
+  /** Runs the checks of {@link #restore} that do not read the disks. */
   public void check(Path archive, VmId vmid, Request request) throws IOException {
     var readable = config(archive);
     BackupVerification.requireValidDisks(archive);
@@ -245,7 +245,7 @@ public final class Restores {
     }
   }
 
-  /** Tells whether a path still names the same, unchanged file. */
+  /** Detects whether a path still refers to the same, unchanged file. */
   private record FileVersion(String key, long bytes, FileTime modified) {
     static FileVersion of(Path file) throws IOException {
       BasicFileAttributes is = Files.readAttributes(file, BasicFileAttributes.class);

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import org.quorate.model.VmId;
 
 /**
- * Divides a host's memory among guests that can do with less than all of theirs.
+ * Distributes a host's memory among the guests that use ballooning.
  *
  * <pre>
  * the host's memory in use     guests
@@ -16,21 +16,21 @@ import org.quorate.model.VmId;
  * well below the target        get back what there is room for, up to all of theirs
  * </pre>
  *
- * What is above their least is divided by their shares.
+ * Memory above the guests' minimums is distributed by their shares.
  */
 public final class BalloonPolicy {
-  /** Room below the target, in percent of the host's memory, in which nothing changes. */
+  /** The dead band below the target, in percent of the host's memory, in which nothing changes. */
   static final int CALM_PERCENT = 5;
 
   private static final int ALL = 100;
 
   /**
-   * A guest that runs; sizes in bytes.
+   * A running guest; sizes in bytes.
    *
-   * @param least what it is left with in any case
-   * @param most all of its memory
-   * @param now what it has
-   * @param shares its weight beside the others, above 0
+   * @param least its minimum memory
+   * @param most its maximum memory
+   * @param now its current memory
+   * @param shares its relative weight, above 0
    */
   public record Guest(VmId vmid, long least, long most, long now, int shares) {
     private Guest between(long low, long high) {
@@ -45,11 +45,11 @@ public final class BalloonPolicy {
   private BalloonPolicy() {}
 
   /**
-   * What guests shall have from now on; without those that keep what they have.
+   * Computes the new balloon targets; unchanged guests are omitted.
    *
    * @param total the host's memory in bytes
-   * @param used how much of it is in use
-   * @param target how many percent of it are to be in use
+   * @param used the host's used memory in bytes
+   * @param target the target usage in percent
    */
   public static SortedMap<VmId, Long> divide(
       long total, long used, int target, List<Guest> guests) {
@@ -58,7 +58,7 @@ public final class BalloonPolicy {
     if (room >= 0 && room <= total / ALL * CALM_PERCENT) {
       return changes;
     }
-    // A host that is short takes from guests and gives to none, and the other way round.
+    // One round either only reclaims memory or only returns it.
     boolean takes = room < 0;
     List<Guest> open = new ArrayList<>();
     long all = room;
@@ -79,7 +79,7 @@ public final class BalloonPolicy {
             guest -> changes.put(guest.vmid(), guest.least() + (long) (each * guest.shares())));
         break;
       }
-      for (Guest guest : full) { // and the others divide what they leave
+      for (Guest guest : full) { // the other guests share the remainder
         changes.put(guest.vmid(), guest.most());
         all -= guest.spread();
       }

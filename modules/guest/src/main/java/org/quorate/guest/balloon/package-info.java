@@ -1,3 +1,6 @@
-/** How much of its memory each guest is left with when their host runs short; decisions only. */
+/**
+ * Automatic ballooning: how much memory each guest keeps under host memory pressure; decisions
+ * only.
+ */
 @org.jspecify.annotations.NullMarked
 package org.quorate.guest.balloon;

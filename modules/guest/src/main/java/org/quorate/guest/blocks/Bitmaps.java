@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import org.quorate.guest.qmp.QmpException;
 import tools.jackson.databind.JsonNode;
 
-/** Marks of what changes in disks. Those in qcow2 files outlive the program that has them open. */
+/** Dirty bitmaps. Those in qcow2 files persist after the process closes the file. */
 public final class Bitmaps {
   static final int GRANULARITY = 1 << 16;
 
@@ -19,9 +19,10 @@ public final class Bitmaps {
   }
 
   /**
-   * A node's by name.
+   * The names of a node's bitmaps.
    *
-   * @param reliable those of a disk that was not closed may lack something
+   * @param reliable true for the consistent ones, false for those left inconsistent by an unclean
+   *     close
    */
   public Set<String> of(String node, boolean reliable) throws IOException, InterruptedException {
     Set<String> names = new TreeSet<>();
@@ -51,7 +52,7 @@ public final class Bitmaps {
     return true;
   }
 
-  /** Marks what changes from now on. */
+  /** Adds a bitmap that tracks writes from now on. */
   public void add(String node, String name, boolean persistent)
       throws IOException, InterruptedException {
     blocks.execute(
@@ -59,7 +60,7 @@ public final class Bitmaps {
         Map.of("node", node, "name", name, "persistent", persistent, "granularity", GRANULARITY));
   }
 
-  /** Marks also what another bitmap marks, of any node of the same size. */
+  /** Merges another bitmap, from any node of the same size. */
   public void merge(String node, String name, String from, String other)
       throws IOException, InterruptedException {
     blocks.execute(

@@ -24,8 +24,8 @@ import org.quorate.model.process.Uninterruptible;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The block layer of one QEMU program. Its monitor serves one client at a time, so each command has
- * a connection of its own: a job may take hours, in which others ask too.
+ * The block layer of one QEMU process. Its monitor serves one client at a time, so each command
+ * uses its own connection: a job may take hours, during which other clients need the monitor.
  */
 public final class BlockLayer {
   private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -40,7 +40,7 @@ public final class BlockLayer {
   private static final int REMOVE_TRIES = 50;
   private static final int PERCENT = 100;
 
-  /** Of the file that tells a guest that stands still for a moment from one that was paused. */
+  /** Suffix of the marker file that distinguishes a brief internal pause from a requested one. */
   private static final String STILL = "still";
 
   /** One for each guest; it also covers a guest that was paused already, which gets no file. */
@@ -49,13 +49,13 @@ public final class BlockLayer {
   private final Path socket;
 
   /**
-   * @param socket where its monitor listens
+   * @param socket the QMP socket
    */
   public BlockLayer(Path socket) {
     this.socket = socket;
   }
 
-  /** The program's other files are called as its monitor's socket, with another ending. */
+  /** The process's other files have the name of its QMP socket, with another suffix. */
   public Path beside(String ending) {
     return Path.of(socket.toString().replaceFirst("qmp$", ending));
   }
@@ -64,9 +64,7 @@ public final class BlockLayer {
     return PidFile.process(beside("pid"));
   }
 
-  /**
-   * As {@link TcpOptions#answerAtOnce}; where the kernel forbids it, the program is only slower.
-   */
+  /** As {@link TcpOptions#answerAtOnce}; if the kernel denies it, the process is only slower. */
   public void answerAtOnce(int port) throws IOException {
     Optional<ProcessHandle> program = process();
     if (program.isPresent()) {
@@ -74,7 +72,7 @@ public final class BlockLayer {
     }
   }
 
-  /** A connection of one's own, while which nobody else is served. */
+  /** Opens a dedicated connection, which blocks all other clients. */
   public QmpClient connect() throws IOException, InterruptedException {
     return QmpClient.connect(socket, LIMIT);
   }
@@ -95,7 +93,7 @@ public final class BlockLayer {
     execute("blockdev-add", node);
   }
 
-  /** Removes a node, which is in use for a moment longer than its job; one that is gone is fine. */
+  /** Removes a node, which stays busy briefly after its job ends. A missing node is no error. */
   public void remove(String node) throws IOException, InterruptedException {
     for (int tries = 1; true; tries++) {
       try {
@@ -142,7 +140,7 @@ public final class BlockLayer {
     throw new IOException("QEMU has no block node '" + node + "'");
   }
 
-  /** The jobs that there are. */
+  /** The IDs of all jobs. */
   public Set<String> jobs() throws IOException, InterruptedException {
     Set<String> ids = new TreeSet<>();
     for (JsonNode job : execute("query-jobs", Map.of())) {
@@ -151,7 +149,7 @@ public final class BlockLayer {
     return ids;
   }
 
-  /** What a drive's own node is called: {@code drive-KEY}, with an ending after a move. */
+  /** The name of a drive's own node: {@code drive-KEY}, with a suffix after a disk move. */
   public static String own(String drive, Set<String> nodes) throws IOException {
     for (String node : nodes) {
       if (node.equals("drive-" + drive) || node.startsWith("drive-" + drive + "-")) {
@@ -161,7 +159,7 @@ public final class BlockLayer {
     throw new IOException("the running VM has no disk '" + drive + "'");
   }
 
-  /** Lets a guest's drive read and write another node, which shows the same content. */
+  /** Switches a guest's drive to another node with the same content. */
   public void use(String drive, String node) throws IOException, InterruptedException {
     execute(
         "qom-set",
@@ -185,11 +183,11 @@ public final class BlockLayer {
   }
 
   /**
-   * Starts a job and returns when it has ended, or is ready to be completed.
+   * Starts a job and waits until it has ended or is ready.
    *
-   * @param command as {@code blockdev-mirror}
-   * @param percent hears how far it is
-   * @throws IOException when it fails; nothing of it is left then, nor after an interruption
+   * @param command such as {@code blockdev-mirror}
+   * @param percent receives the progress
+   * @throws IOException if it fails; the job is removed then, as it is after an interrupt
    */
   public void run(String id, String command, Map<String, ?> arguments, IntConsumer percent)
       throws IOException, InterruptedException {
@@ -215,7 +213,7 @@ public final class BlockLayer {
     execute(command, all);
   }
 
-  /** Does something while the guest stands still, and none of its writes is under way. */
+  /** Runs work while the guest is paused and has no writes in flight. */
   public void whilePaused(Uninterruptible.Action work) throws IOException, InterruptedException {
     Lock shared = pauseLock().readLock();
     shared.lock();
@@ -257,7 +255,7 @@ public final class BlockLayer {
     }
   }
 
-  /** Lets a guest go on that {@link #whilePaused} stopped, also in a daemon that died meanwhile. */
+  /** Resumes a guest that {@link #whilePaused} paused, even if a previous daemon did that. */
   public void endPause() throws IOException, InterruptedException {
     if (Files.exists(beside(STILL))) {
       execute("cont", Map.of());
@@ -265,16 +263,16 @@ public final class BlockLayer {
     }
   }
 
-  /** From now on the guest stands still because somebody wants it to. */
+  /** Turns an internal pause into a requested one. */
   public void forgetPause() throws IOException {
     Files.deleteIfExists(beside(STILL));
   }
 
   /**
-   * Completes a job that is ready, as a mirror whose copy the guest shall use from now on. The job
-   * stays, to tell of what was begun, until it is cancelled.
+   * Completes a ready job, such as a mirror that switches the guest to its target. The job stays
+   * listed, as a record of the operation, until it is cancelled.
    *
-   * @return why it failed; empty when it did not
+   * @return the error; empty on success
    */
   public String complete(String id) throws IOException, InterruptedException {
     try {
@@ -295,7 +293,7 @@ public final class BlockLayer {
     return find(id).map(job -> job.path("error").asString("")).orElse("it was cancelled");
   }
 
-  /** The error at which a job waits that is not to end by itself; empty when there is none. */
+  /** The error that has paused a job that must not end by itself; empty if there is none. */
   private String stoppedBy(String id) throws IOException, InterruptedException {
     for (JsonNode job : execute("query-block-jobs", Map.of())) {
       String status = job.path("io-status").asString("ok");
@@ -311,12 +309,12 @@ public final class BlockLayer {
     return "";
   }
 
-  /** When a guest is let run, QEMU forgets why its jobs wait, and lets them wait on. */
+  /** When a guest is resumed, QEMU clears the error status of its jobs but leaves them paused. */
   private void meetErrorAgain(String id) throws IOException, InterruptedException {
     try {
       execute("job-resume", Map.of("id", id));
     } catch (QmpException none) {
-      // QEMU itself paused it, for a moment.
+      // QEMU itself paused it briefly.
     }
   }
 
@@ -377,7 +375,7 @@ public final class BlockLayer {
     return find(id).filter(job -> !job.path("status").asString("").equals("concluded")).isEmpty();
   }
 
-  /** Forgets a job that has ended. */
+  /** Dismisses a job that has ended. */
   void dismiss(String id) throws IOException, InterruptedException {
     Optional<JsonNode> job = find(id);
     if (job.isPresent()) {
@@ -389,7 +387,7 @@ public final class BlockLayer {
     }
   }
 
-  /** Ends a job, whatever it is doing; one that is gone is fine. */
+  /** Cancels a job in any state. A missing job is no error. */
   public void cancel(String id) throws IOException, InterruptedException {
     PollBackoff polling = new PollBackoff(SHORT_PAUSE);
     for (Optional<JsonNode> job = find(id); job.isPresent(); job = find(id)) {
@@ -397,7 +395,7 @@ public final class BlockLayer {
       try {
         execute(ended ? "job-dismiss" : "job-cancel", Map.of("id", id));
       } catch (QmpException meanwhile) {
-        // It ended between the two: the next look tells.
+        // It ended between the two commands; the next poll shows that.
       }
       polling.pause();
     }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.IntConsumer;
 import org.quorate.model.process.Uninterruptible;
 
-/** Writes a disk into a file, as qcow2 whose clusters are compressed. */
+/** Writes a disk into a file as compressed qcow2. */
 public final class CompressedCopy {
   private static final String JOB = "backup";
   private static final String PLACE = "backup-place";
@@ -32,7 +32,7 @@ public final class CompressedCopy {
   }
 
   /**
-   * Copies a node to that place of the file, up to its end.
+   * Copies a node to that offset of the file, up to the file's end.
    *
    * @param bytes the disk's size
    */
@@ -71,7 +71,7 @@ public final class CompressedCopy {
     }
   }
 
-  /** Ends a copy, also one that a daemon began which died. */
+  /** Cancels a copy, also one left by a previous daemon. */
   public static void release(BlockLayer blocks) throws IOException, InterruptedException {
     blocks.cancel(JOB);
     blocks.remove(TARGET);

@@ -8,8 +8,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 
 /**
- * A disk that is copied to another node over NBD with TLS. A bitmap says what that still lacks, at
- * every moment: a copy that is broken off can go on from there.
+ * A disk that is copied to another node over NBD with TLS. A bitmap always marks the blocks still
+ * to send, so an interrupted copy can resume.
  */
 public final class DiskTransfer {
   private static final String JOB = "replica-copy";
@@ -21,11 +21,11 @@ public final class DiskTransfer {
   private final BlockLayer blocks;
   private final String node;
 
-  /** Whether the bitmap is known to say what is left, even if it is empty. */
+  /** Whether the bitmap is known to mark all remaining blocks, even if it is empty. */
   private boolean begun;
 
   /**
-   * @param node shows the disk as it was
+   * @param node the point-in-time view of the disk
    */
   public DiskTransfer(BlockLayer blocks, String node) {
     this.blocks = blocks;
@@ -33,10 +33,10 @@ public final class DiskTransfer {
   }
 
   /**
-   * Says what is to be sent.
+   * Selects the blocks to send.
    *
    * @param own the node that has the disk's bitmaps
-   * @param bitmap one of them; empty for all of the disk
+   * @param bitmap one of them; empty for the whole disk
    */
   public void prepare(String own, Optional<String> bitmap)
       throws IOException, InterruptedException {
@@ -47,7 +47,7 @@ public final class DiskTransfer {
     }
   }
 
-  /** Says that nothing is to be sent: the disk did not change. */
+  /** Selects no blocks, for a disk that has not changed. */
   public void prepareNothing() throws IOException, InterruptedException {
     addLeft();
     begun = true;
@@ -62,11 +62,11 @@ public final class DiskTransfer {
   }
 
   /**
-   * Sends it.
+   * Sends the selected blocks.
    *
-   * @param export its name there
-   * @param bytesPerSecond at most; 0 for no limit
-   * @param there whether to go on; else the connection is cut and the copy fails
+   * @param export the export's name on the peer
+   * @param bytesPerSecond the bandwidth limit; 0 for none
+   * @param there whether to continue; otherwise the connection is cut and the copy fails
    */
   public void send(
       Mirrors.Peer peer,
@@ -104,10 +104,10 @@ public final class DiskTransfer {
   }
 
   /**
-   * Keeps what was not sent in a bitmap of the disk.
+   * Saves the unsent blocks in a bitmap of the disk.
    *
-   * @param since marks what changed since the moment that is being sent
-   * @return false when nothing is known that would help
+   * @param since marks the writes since the point in time that is being sent
+   * @return false if there is no progress to save
    */
   public boolean keep(String own, String name, String since, boolean persistent)
       throws IOException, InterruptedException {
@@ -121,7 +121,7 @@ public final class DiskTransfer {
     return true;
   }
 
-  /** Ends a copy that a daemon began which died. */
+  /** Cancels a copy left by a previous daemon. */
   public static void release(BlockLayer blocks) throws IOException, InterruptedException {
     if (blocks.nodes().contains(THERE)) {
       new RemoteDisk(blocks, THERE).cut();

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.util.Map;
 import org.quorate.guest.qmp.QmpException;
 
-/** Disks that a peer with a certificate of the cluster may write to, over NBD with TLS. */
+/** NBD exports with TLS, writable by peers that have a cluster certificate. */
 public final class Exports {
-  /** After those of running guests' memory; so many programs may wait for disks at once. */
+  /**
+   * The port range follows that of memory migration; its size limits the concurrent NBD servers.
+   */
   private static final int FIRST_PORT = 60_051;
 
   private static final int LAST_PORT = 60_100;
@@ -39,7 +41,7 @@ public final class Exports {
     }
   }
 
-  /** Opens a disk; its name is its node's. */
+  /** Exports a node under its own name. */
   public void add(String node) throws IOException, InterruptedException {
     add(node, node);
   }

@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * The temporary images that hold the blocks a guest overwrites during a copy. They never fill their
- * file system: each lies on a raw node with a size limit, which QEMU enforces even if this daemon
+ * file system: each is on a raw node with a size limit, which QEMU enforces even if this daemon
  * dies, and the copy is cancelled when other writers use up the free space.
  */
 final class FleecingImages {
@@ -97,7 +97,7 @@ final class FleecingImages {
       file.setLength(Math.max(file.length(), limit.orElse(0L)));
     }
     blocks.add(Map.of("driver", "file", "node-name", FILE + key, "filename", path));
-    // Without a name, its space is returned when QEMU closes it, whoever dies.
+    // Once the file is unlinked, its space is freed when QEMU closes it, whichever process dies.
     Files.delete(drive.aside());
     Map<String, Object> limited =
         new HashMap<>(Map.of("driver", "raw", "node-name", LIMIT + key, "file", FILE + key));

@@ -12,8 +12,8 @@ import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.image.Image;
 
 /**
- * A snapshot inside a qcow2 file, cut to the size that the disk had then: QEMU shows every snapshot
- * with the file's present size. qemu-nbd serves it to one client, and ends with that.
+ * An internal qcow2 snapshot, truncated to the disk's size at that time: QEMU shows every snapshot
+ * with the file's current size. qemu-nbd serves it to one client and then exits.
  */
 public final class InternalSnapshot implements Closeable {
   // Offsets and lengths of QEMU's docs/interop/qcow2.txt.
@@ -91,7 +91,7 @@ public final class InternalSnapshot implements Closeable {
     return directory.resolve(StorageDaemon.NBD);
   }
 
-  /** What and where it is, for qemu-img. */
+  /** The format and address arguments for qemu-img. */
   public List<String> arguments() {
     return List.of(
         "--image-opts",

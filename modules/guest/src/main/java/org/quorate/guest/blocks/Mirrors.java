@@ -9,8 +9,8 @@ import java.util.function.IntConsumer;
 import org.quorate.guest.qmp.QmpException;
 
 /**
- * Disks of a running guest that are kept equal to those of a QEMU on another node, over NBD with
- * TLS, until the guest runs there.
+ * Mirrors the disks of a running guest to a QEMU on another node, over NBD with TLS, until the
+ * guest runs there.
  */
 public final class Mirrors {
   /** QEMU's credentials for these connections, on both sides. */
@@ -27,23 +27,23 @@ public final class Mirrors {
   }
 
   /**
-   * Where the disks go.
+   * The target of the mirrors.
    *
-   * @param name in its certificate
-   * @param zeroed the keys of the drives whose volumes there are known to read as zeros
+   * @param name the name in its certificate
+   * @param zeroed the keys of the drives whose target volumes are known to read as zeros
    */
   public record Peer(String address, int port, String name, Set<String> zeroed) {
-    /** One of whose volumes nothing is known. */
+    /** A peer without volumes that are known to be zeroed. */
     public Peer(String address, int port, String name) {
       this(address, port, name, Set.of());
     }
   }
 
   /**
-   * Copies a disk and keeps the copy equal.
+   * Copies a disk and keeps the copy in sync.
    *
-   * @param bytesPerSecond at most; 0 for no limit
-   * @param there whether the other side still answers; else the copy fails
+   * @param bytesPerSecond the bandwidth limit; 0 for none
+   * @param there whether the peer still responds; otherwise the copy fails
    */
   public void start(
       String drive, Peer peer, long bytesPerSecond, BooleanSupplier there, IntConsumer percent)
@@ -70,15 +70,15 @@ public final class Mirrors {
   }
 
   /**
-   * Ends the copies of a paused guest: both sides are equal then, and the other side has confirmed
+   * Finishes the mirrors of a paused guest. Both sides are then in sync, and the peer has confirmed
    * that its writes are durable.
    *
-   * @return false when the other side fell silent before
+   * @return false if the peer stopped responding first
    */
   public boolean finish(BooleanSupplier there) throws IOException, InterruptedException {
     for (String job : blocks.jobs()) {
       if (job.startsWith(JOB)) {
-        // Without force: what is under way arrives first.
+        // Without force, so that in-flight writes complete first.
         blocks.execute("block-job-cancel", Map.of("device", job, "force", false));
         while (!blocks.isOver(job)) {
           if (!there.getAsBoolean()) {
@@ -121,7 +121,7 @@ public final class Mirrors {
     }
   }
 
-  /** Ends them all, in whatever state they are; the guest's own disks are as they were. */
+  /** Cancels all mirrors in any state; the guest's own disks are unchanged. */
   public void release() throws IOException, InterruptedException {
     Set<String> nodes = blocks.nodes();
     for (String node : nodes) {

@@ -195,12 +195,12 @@ public final class PointInTimeView implements AutoCloseable {
     images.stopWatching();
   }
 
-  /** Whether the guest's QEMU has nodes of a moment, taken or only prepared. */
+  /** Whether the guest's QEMU has nodes of a point-in-time view, taken or only prepared. */
   public static boolean isPresent(BlockLayer blocks) throws IOException, InterruptedException {
     return FleecingImages.isAmong(blocks.nodes());
   }
 
-  /** Removes a moment from a running guest, also one that a previous daemon left. */
+  /** Removes a point-in-time view from a running guest, also one left by a previous daemon. */
   public static void release(BlockLayer blocks) throws IOException, InterruptedException {
     Set<String> nodes = blocks.nodes();
     for (String view : nodes) {

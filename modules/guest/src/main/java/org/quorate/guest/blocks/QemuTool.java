@@ -84,7 +84,7 @@ final class QemuTool {
       }
       take(line.toString());
     } catch (IOException ended) {
-      // The exit code tells the outcome.
+      // The exit code determines the outcome.
     }
   }
 

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.quorate.guest.process.TcpOptions;
 
 /**
- * Passes on what QEMU sends to another node, at most so many bytes in a second. QEMU's own limit
- * counts the disk's empty blocks, too, which take no time on the way. TLS goes from end to end.
+ * Relays QEMU's traffic to another node with a bandwidth limit. QEMU's own limit also counts empty
+ * blocks, which use no bandwidth. TLS remains end-to-end.
  */
 final class RateLimitedRelay implements Closeable {
   private static final int CONNECT_MS = 10_000;
@@ -42,7 +42,7 @@ final class RateLimitedRelay implements Closeable {
     Thread.ofVirtual().name("relay").start(this::serve);
   }
 
-  /** Whom to connect to instead. */
+  /** The local address to connect to instead of the peer. */
   Mirrors.Peer entrance() {
     return new Mirrors.Peer(
         server.getInetAddress().getHostAddress(), server.getLocalPort(), peer.name());
@@ -70,7 +70,7 @@ final class RateLimitedRelay implements Closeable {
       pass(from, to, true);
       back.join();
     } catch (IOException gone) {
-      // QEMU sees its connection end, and says so.
+      // QEMU reports the closed connection.
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     }

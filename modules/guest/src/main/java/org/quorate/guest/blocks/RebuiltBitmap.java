@@ -13,11 +13,12 @@ import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.block.ProgramRunner;
 
 /**
- * A bitmap that ended with its QEMU, made again from what the storage knows. QEMU cannot be told
- * which bits to set, so an empty image gets the same changes, and its bitmap is merged.
+ * Rebuilds a dirty bitmap that was lost with its QEMU from the changes that the storage reports.
+ * QEMU has no command to set bits, so the changes are replayed on an empty image, whose bitmap is
+ * merged.
  *
- * @param node the disk's, which its guest may write to meanwhile
- * @param scratch where that image lies for a moment
+ * @param node the disk's node, which the guest may write to meanwhile
+ * @param scratch the temporary path of that image
  */
 public record RebuiltBitmap(BlockLayer blocks, String node, DiskSize size, Path scratch) {
   private static final String RECALLED = "recalled";
@@ -26,9 +27,9 @@ public record RebuiltBitmap(BlockLayer blocks, String node, DiskSize size, Path 
   private static final int PARTS_AT_ONCE = 1024;
 
   /**
-   * Adds it to the node, whole or not at all.
+   * Adds the bitmap to the node atomically.
    *
-   * @param changed asked when QEMU marks what changes; as {@link VolumeChanges#since}
+   * @param changed called once QEMU tracks writes; as {@link VolumeChanges#since}
    */
   public void add(String name, Uninterruptible.Work<BitSet> changed)
       throws IOException, InterruptedException {

@@ -14,25 +14,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A disk of another node that is written to from here, over NBD with TLS.
+ * A disk on another node that this node writes to, over NBD with TLS.
  *
- * @param blocks the program that writes to it
- * @param node what it is called there
+ * @param blocks the process that writes to it
+ * @param node its node name in that process
  */
 record RemoteDisk(BlockLayer blocks, String node) {
   private static final Logger log = LoggerFactory.getLogger(RemoteDisk.class);
 
-  /** A guest stands still while its QEMU connects, which without this has no limit. */
+  /** The guest is blocked while its QEMU connects, and by default there is no timeout. */
   private static final int OPEN_SECONDS = 10;
 
   private static final int GREETING_MAX = 1024;
 
-  /** Finds a port that is closed to this node before a guest has to stand still for it. */
+  /** Detects an unreachable port before a connection attempt blocks the guest. */
   static void requireListening(Mirrors.Peer peer) throws IOException {
     try (Socket probe = new Socket()) {
       probe.connect(new InetSocketAddress(peer.address(), peer.port()), OPEN_SECONDS * 1000);
-      // Until the server has let go: QEMU 7.2 hangs when it is to stop one that still greets
-      // somebody.
+      // Wait until the server closes: QEMU 7.2 hangs when it stops an NBD server during a
+      // handshake.
       probe.setSoTimeout(OPEN_SECONDS * 1000);
       probe.shutdownOutput();
       var greeting = probe.getInputStream().readNBytes(GREETING_MAX);
@@ -74,9 +74,9 @@ record RemoteDisk(BlockLayer blocks, String node) {
   }
 
   /**
-   * Runs a job that copies to it, as {@link BlockLayer#run}.
+   * Runs a job that copies to this disk, as {@link BlockLayer#run}.
    *
-   * @param there whether the other side still answers; else the connection is cut and the job fails
+   * @param there whether the peer still responds; otherwise the connection is cut and the job fails
    */
   void copy(
       String id,
@@ -100,7 +100,7 @@ record RemoteDisk(BlockLayer blocks, String node) {
         });
   }
 
-  /** A connection that nobody answers on would keep QEMU waiting. */
+  /** An unresponsive connection would block QEMU. */
   void cut() {
     try {
       Map<String, String> connection = Map.of("type", "block-node", "node-name", node);

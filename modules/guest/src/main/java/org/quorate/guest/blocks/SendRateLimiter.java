@@ -2,14 +2,14 @@ package org.quorate.guest.blocks;
 
 import java.util.concurrent.TimeUnit;
 
-/** When the next bytes may go, so that no more than a number of them go in a second. */
+/** A rate limiter in bytes per second. */
 final class SendRateLimiter {
-  /** What was not used before that long is lost: a pause is followed by no flood. */
+  /** Unused credit expires after this time, which limits the burst after a pause. */
   private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final long bytesPerSecond;
 
-  /** When all that went before is paid for; moves on with each call. */
+  /** The time at which all earlier bytes are within the rate; each call advances it. */
   private long free;
 
   SendRateLimiter(long bytesPerSecond, long now) {
@@ -18,9 +18,9 @@ final class SendRateLimiter {
   }
 
   /**
-   * Nanoseconds to wait before these are sent.
+   * Nanoseconds to wait before sending these bytes.
    *
-   * @param now of a clock that only goes forward, in nanoseconds
+   * @param now monotonic time in nanoseconds
    */
   synchronized long pause(int bytes, long now) {
     if (now - free > BURST_NANOS) {

@@ -18,7 +18,7 @@ import org.quorate.operations.journal.Recovery.Outcome;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** QEMU's block layer without a guest; it ends with this. */
+/** A qemu-storage-daemon: QEMU's block layer without a guest. Closing this object stops it. */
 public final class StorageDaemon implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(StorageDaemon.class);
 
@@ -44,9 +44,9 @@ public final class StorageDaemon implements AutoCloseable {
   }
 
   /**
-   * Returns when it answers.
+   * Starts the process and waits until it responds.
    *
-   * @param in a directory for what it needs while it runs
+   * @param in a directory for its runtime files
    */
   public static StorageDaemon start(Path in) throws IOException, InterruptedException {
     Path directory = newDirectory(in);
@@ -122,7 +122,8 @@ public final class StorageDaemon implements AutoCloseable {
     Path pid = pidFile(directory);
     Optional<ProcessHandle> process = PidFile.end(pid, pid.toString());
     try {
-      // Not onExit(): for what is not its child the JDK looks only every 300 ms or less often.
+      // Not onExit(): the JDK polls a process that is not its child only every 300 ms or less
+      // often.
       if (process.isPresent() && !QemuProcess.awaitEnd(process.get(), QUIT)) {
         process.get().destroyForcibly();
       }

@@ -9,7 +9,7 @@ import org.quorate.guest.config.Startup;
 import org.quorate.model.VmId;
 
 /**
- * Whose turn it is as the guests of a node are started, or shut down, together.
+ * Schedules the guests of a node in a bulk start or shutdown.
  *
  * <pre>
  * | the guest before     | same order, no pause | else
@@ -20,11 +20,11 @@ import org.quorate.model.VmId;
  * | is done, pause over  | begin                | begin
  * </pre>
  *
- * <p>Every guest before it has to let it pass, and no more guests than there are workers are under
- * way. A start has the pause that {@code up} names; a shutdown has none.
+ * <p>A guest begins when no earlier guest blocks it and a worker is free. A start is followed by
+ * the {@code up} delay; a shutdown has no delay.
  */
 public record BulkScheduler(List<Turn> turns, int workers) {
-  /** How far a guest is. */
+  /** The progress of a guest. */
   public enum State {
     WAITING,
     UNDER_WAY,
@@ -35,8 +35,8 @@ public record BulkScheduler(List<Turn> turns, int workers) {
   /**
    * One guest's turn.
    *
-   * @param place guests of the same place go together
-   * @param pauseMs after it is done, for those behind it
+   * @param place guests with the same value run in parallel
+   * @param pauseMs the delay for later guests after it is done
    * @param endedMs when it was done, by the clock of {@link #step}
    */
   public record Turn(VmId vmid, long place, long pauseMs, State state, long endedMs) {
@@ -45,20 +45,20 @@ public record BulkScheduler(List<Turn> turns, int workers) {
     }
   }
 
-  /** What happened. */
+  /** An event. */
   public sealed interface Input {
     /** Time passed. */
     record Look() implements Input {}
 
-    /** A guest that was begun is started, or has shut down; or that failed. */
+    /** A guest's start or shutdown has completed or failed. */
     record Ended(VmId vmid, boolean well) implements Input {}
   }
 
   /**
-   * What follows.
+   * The result of a step.
    *
-   * @param begin guests to begin with now
-   * @param lookAtMs when to look again although none has ended; empty when only an end matters
+   * @param begin the guests to begin now
+   * @param lookAtMs the time of the next step if no guest finishes before; empty for no timer
    */
   public record Step(BulkScheduler next, List<VmId> begin, OptionalLong lookAtMs) {
     public Step {
@@ -97,7 +97,7 @@ public record BulkScheduler(List<Turn> turns, int workers) {
     return turns.stream().allMatch(t -> t.state() == State.DONE || t.state() == State.FAILED);
   }
 
-  /** Takes what happened, and says who begins. */
+  /** Processes an event and returns the guests to begin. */
   public Step step(Input input, long nowMs) {
     List<Turn> now = new ArrayList<>(turns);
     if (input instanceof Input.Ended(VmId vmid, boolean well)) {
@@ -109,8 +109,9 @@ public record BulkScheduler(List<Turn> turns, int workers) {
     }
     List<VmId> begin = new ArrayList<>();
     long underWay = now.stream().filter(turn -> turn.state() == State.UNDER_WAY).count();
-    long passFromMs = Long.MIN_VALUE; // when the guests of other places, and all pauses, let pass
-    long placeFromMs = Long.MIN_VALUE; // the same for guests of the place that is looked at
+    long passFromMs =
+        Long.MIN_VALUE; // when the guests of other orders and all delays stop blocking
+    long placeFromMs = Long.MIN_VALUE; // the same for guests of the current order
     OptionalLong look = OptionalLong.empty();
     for (int i = 0; i < now.size() && underWay < workers; i++) {
       Turn turn = now.get(i);
@@ -134,7 +135,7 @@ public record BulkScheduler(List<Turn> turns, int workers) {
     return new Step(new BulkScheduler(now, workers), begin, look);
   }
 
-  /** When a guest lets those behind it pass. */
+  /** The time at which a guest stops blocking later ones. */
   private static long passes(Turn turn) {
     return switch (turn.state()) {
       case WAITING, UNDER_WAY -> Long.MAX_VALUE;

@@ -12,7 +12,7 @@ import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tidies up after guests that end, by themselves or by whomever. */
+/** Cleans up after guests that exit, for whatever reason. */
 public final class ExitWatcher {
   private static final Logger log = LoggerFactory.getLogger(ExitWatcher.class);
 
@@ -35,7 +35,7 @@ public final class ExitWatcher {
     this.migrationRecords = migrationRecords;
   }
 
-  /** Tidies up when the process has ended; returns at once. */
+  /** Schedules the cleanup for when the process exits; returns immediately. */
   public void expect(VmId vmid, QemuProcess process) {
     postStops.expect(vmid, process);
     var unused =
@@ -47,7 +47,7 @@ public final class ExitWatcher {
 
   private void tidyAfter(VmId vmid) {
     try (GuestLocks.Held held = locker.lock(vmid)) {
-      // What is on its way is tidied up by its migration, whose mark unlocks it.
+      // A migrating guest is cleaned up by its migration, which needs its marker to unlock it.
       if (processes.find(vmid).isEmpty() && !migrationRecords.has(vmid)) {
         cleanup.afterExit(vmid);
         log.info("VM {} ended", vmid);

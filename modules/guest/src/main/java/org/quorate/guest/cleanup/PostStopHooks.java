@@ -13,8 +13,8 @@ import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
 
 /**
- * The guests whose end their scripts have yet to hear of: once for each start, and before the next
- * one, whoever notices the end first.
+ * Tracks the guests whose post-stop hook is still due. It runs once per start and before the next
+ * start, whichever thread notices the exit first.
  */
 public final class PostStopHooks {
   private final ConfigStore store;
@@ -30,14 +30,14 @@ public final class PostStopHooks {
     running.put(vmid, process);
   }
 
-  /** Tells the script if the guest has ended since. Call with the guest's lock held. */
+  /** Runs the hook if the guest has exited since. Call with the guest's lock held. */
   public void tell(VmId vmid, Progress progress) throws IOException, InterruptedException {
     QemuProcess process = running.get(vmid);
     if (process == null || process.alive()) {
       return;
     }
     running.remove(vmid);
-    Optional<VmConfig> config = store.read(vmid); // none when it moved to another node
+    Optional<VmConfig> config = store.read(vmid); // absent if the guest migrated to another node
     if (config.isPresent()) {
       new HookScript(storages).tell(vmid, config.get(), HookScript.Phase.POST_STOP, progress);
     }

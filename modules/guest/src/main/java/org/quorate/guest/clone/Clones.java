@@ -47,7 +47,7 @@ import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
 import org.quorate.storage.node.VolumeChains.Operation;
 
-/** Guests made from others. */
+/** Creates clones and templates. */
 public final class Clones {
   /** The subject is the VM ID. The state is in the configuration: see {@link #isBegun}. */
   public static final OperationKind TEMPLATE_CONVERSION =
@@ -58,7 +58,7 @@ public final class Clones {
 
   private static final String TEMPLATE = "template";
 
-  /** What locks a template that is being made. */
+  /** The configuration lock during a template conversion. */
   private static final String CREATE = "create";
 
   private final GuestSettings guestSettings;
@@ -119,7 +119,7 @@ public final class Clones {
     this.copies = diskCopy.limitedTo(bytesPerSecond);
   }
 
-  /** The same, copying at most so many bytes a second; 0 for no limit. */
+  /** A copy with a bandwidth limit in bytes per second; 0 for no limit. */
   public Clones limited(long bytesPerSecond) {
     return new Clones(
         guestSettings,
@@ -135,16 +135,15 @@ public final class Clones {
   }
 
   /**
-   * What a clone shall be.
+   * The options of a clone.
    *
-   * @param name empty for one made from the original's
-   * @param description empty for the original's
-   * @param snapshot the state that is cloned; empty for the present one
-   * @param storage for all disks; empty for where the original's are
-   * @param format for all disks; empty for what the original's have
-   * @param full whether disks are copied also where they could begin as a template's and keep only
-   *     what differs
-   * @param target the node that gets the copy; empty for this one
+   * @param name empty to derive it from the source's
+   * @param description empty for the source's
+   * @param snapshot the snapshot to clone; empty for the current state
+   * @param storage for all disks; empty for the source's storages
+   * @param format for all disks; empty for the source's formats
+   * @param full whether to copy disks even where a linked clone is possible
+   * @param target the node of the clone; empty for this one
    */
   public record Request(
       VmId vmid,
@@ -155,7 +154,7 @@ public final class Clones {
       Optional<DiskFormat> format,
       boolean full,
       Optional<NodeName> target) {
-    /** One that stays on its original's node. */
+    /** A clone on the source's node. */
     public Request(
         VmId vmid,
         Optional<String> name,
@@ -167,7 +166,7 @@ public final class Clones {
       this(vmid, name, description, snapshot, storage, format, full, Optional.empty());
     }
 
-    /** Whether a disk is not copied: a linked clone is as and where its base is. */
+    /** Whether a disk is linked rather than copied; it then has its base's format and storage. */
     boolean links(Drive drive, VolumeId volume) {
       return !full
           && storage.isEmpty()
@@ -205,7 +204,10 @@ public final class Clones {
     }
   }
 
-  /** The copy is made here and given away whole: the other node must see its disks. */
+  /**
+   * The clone is created here and handed over complete, so the target must have access to its
+   * disks.
+   */
   private void requireReachable(SortedMap<String, String> values, Request request, NodeName target)
       throws IOException {
     for (Drive drive : Drive.in(values)) {
@@ -242,7 +244,7 @@ public final class Clones {
             : config.values());
   }
 
-  /** Copies a stopped guest with its disks; the copy has addresses and identities of its own. */
+  /** Clones a stopped guest with its disks; the clone gets new MAC addresses and identifiers. */
   public void clone(VmId vmid, Request request, Progress progress)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
@@ -289,7 +291,7 @@ public final class Clones {
       Drive drive, VolumeId volume, Request request, NewDisks allocated, Progress progress)
       throws IOException, InterruptedException {
     StorageId target = request.storage().orElse(volume.storage());
-    if (drive.isSeed()) { // written anew at each start
+    if (drive.isSeed()) { // regenerated at each start
       Volume seed = storages.seed(target, request.vmid(), DiskFormat.RAW, Drive.SEED_SIZE);
       allocated.add(seed.id());
       return seed;
@@ -341,7 +343,7 @@ public final class Clones {
     renew(guestSettings, values);
   }
 
-  /** Gives a guest addresses and identities of its own. */
+  /** Generates new MAC addresses and identifiers for a guest. */
   public static void renew(GuestSettings settings, SortedMap<String, String> values) {
     String uuid = UUID.randomUUID().toString();
     values.merge(
@@ -359,8 +361,8 @@ public final class Clones {
   }
 
   /**
-   * Makes a stopped guest a template, which is cloned and never started; of one that is a template,
-   * the disks that it got since.
+   * Converts a stopped guest to a template, which can be cloned but not started. For an existing
+   * template, converts the disks added since.
    */
   public void template(VmId vmid, Progress progress) throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
@@ -385,7 +387,7 @@ public final class Clones {
     }
   }
 
-  /** Who has the guest's lock makes it a template, also when that was begun before. */
+  /** Performs or resumes the conversion. Call with the guest's lock held. */
   public void makeTemplate(VmId vmid, VmConfig config, Progress progress)
       throws IOException, InterruptedException {
     List<VolumeId> bases = new ArrayList<>();
@@ -415,12 +417,12 @@ public final class Clones {
     progress.line("VM " + vmid + " is a template");
   }
 
-  /** Whether a daemon that died was making a template of the guest. */
+  /** Whether a previous daemon left a template conversion unfinished. */
   public static boolean isBegun(VmConfig config) {
     return config.isTemplate() && config.get("lock").filter(CREATE::equals).isPresent();
   }
 
-  /** Whether a volume is an ordinary disk of the guest; what firmware and TPM keep is copied. */
+  /** Whether a volume is an ordinary disk of the guest; EFI and TPM state are copied instead. */
   private static boolean isDisk(VmId vmid, Drive drive, VolumeId volume) {
     return drive.bus().isVisibleToGuest()
         && !drive.cdrom()

@@ -34,7 +34,7 @@ import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
-/** What guests read of their options at their first start, from a drive of its own. */
+/** Manages the cloud-init drive, from which a guest reads its settings at its first boot. */
 public final class CloudInit {
   private static final Pattern READ =
       Pattern.compile(
@@ -70,16 +70,16 @@ public final class CloudInit {
   }
 
   /**
-   * One option that the guest reads.
+   * One cloud-init option.
    *
-   * @param value as it stands on the guest's drive; empty when it does not
-   * @param pending the value now, where that is another one
-   * @param deleted whether it stands on the drive and not in the configuration any more
+   * @param value the value on the drive; empty if it has none
+   * @param pending the configured value, if it differs
+   * @param deleted whether it is on the drive but no longer in the configuration
    */
   public record Row(
       String key, Optional<String> value, Optional<String> pending, boolean deleted) {}
 
-  /** The options that the guest reads, as its drive has them and as they are now. */
+  /** The cloud-init options, with their values on the drive and in the configuration. */
   public List<Row> rows(VmId vmid) throws IOException {
     SortedMap<String, String> now = read(store.require(vmid));
     SortedMap<String, String> written = noted(vmid).orElse(now);
@@ -115,9 +115,9 @@ public final class CloudInit {
   }
 
   /**
-   * Writes the drive anew. A guest that runs sees its medium change.
+   * Regenerates the drive. A running guest sees a media change.
    *
-   * @throws Refused when it has no such drive
+   * @throws Refused if the guest has no cloud-init drive
    */
   public void update(VmId vmid) throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
@@ -164,7 +164,7 @@ public final class CloudInit {
     }
   }
 
-  /** What the guest reads is as the options are now. */
+  /** Writes the current options to the drive. */
   public void write(VmId vmid, VmConfig config) throws IOException, InterruptedException {
     for (Drive drive : Drive.seen(config.values())) {
       if (drive.isSeed()) {
@@ -178,12 +178,12 @@ public final class CloudInit {
     }
   }
 
-  /** Keeps what was written, as long as the guest runs. */
+  /** Records the written options for as long as the guest runs. */
   public void note(VmId vmid, VmConfig config) throws IOException {
     Path file = Path.of(runFiles.seed(vmid));
     Files.deleteIfExists(file);
     if (Drive.seen(config.values()).stream().anyMatch(Drive::isSeed)) {
-      // A password's hash is among it.
+      // The content includes a password hash.
       Files.createFile(
           file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
       List<String> lines = new ArrayList<>();
@@ -209,7 +209,7 @@ public final class CloudInit {
     return Seed.of(vmid, config.values(), custom(config));
   }
 
-  /** The texts that the administrator wrote: {@code user=local:snippets/user.yml,network=…}. */
+  /** The custom snippets: {@code user=local:snippets/user.yml,network=…}. */
   private Map<String, String> custom(VmConfig config) throws IOException {
     Map<String, String> texts = new HashMap<>();
     long bytes = 0;

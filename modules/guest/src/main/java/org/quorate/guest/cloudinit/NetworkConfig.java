@@ -8,14 +8,17 @@ import java.util.Map;
 import org.quorate.guest.config.IpConfig;
 import org.quorate.guest.config.MacAddress;
 
-/** The guest's network in cloud-init's own words, version 1, and in those of Debian's ifupdown. */
+/**
+ * The guest's network configuration, in cloud-init's version 1 format and in Debian's ifupdown
+ * format.
+ */
 final class NetworkConfig {
   private static final int V4_BITS = 32;
 
-  /** One card. */
+  /** One network interface. */
   record Nic(String name, MacAddress mac, IpConfig config) {}
 
-  /** Who answers names, and which domains are tried. */
+  /** The DNS servers and search domains. */
   record Resolver(List<String> servers, List<String> domains) {}
 
   private NetworkConfig() {}

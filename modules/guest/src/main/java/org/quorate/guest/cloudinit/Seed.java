@@ -17,18 +17,18 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 
 /**
- * The files of a cloud-init drive, as NoCloud or OpenStack's configuration drive has them. All but
- * the oldest of them are JSON, which every reader of YAML takes, so that users' text stays text.
+ * The files of a cloud-init drive in the NoCloud or OpenStack config drive layout. All but the
+ * oldest formats are JSON, which is valid YAML, so that user input is always read as a string.
  *
- * @param label the drive's name, by which the guest finds it
- * @param files texts by their path
+ * @param label the volume label, by which the guest finds the drive
+ * @param files contents by path
  */
 public record Seed(String label, SortedMap<String, String> files) {
 
   /**
-   * Made of a guest's options: the same options give the same files.
+   * Generates the files from a guest's options, deterministically.
    *
-   * @param custom texts that the administrator wrote, by their part
+   * @param custom the custom snippets, by part
    */
   public static Seed of(VmId vmid, SortedMap<String, String> values, Map<String, String> custom) {
     boolean windows = OsType.isWindows(values);
@@ -124,7 +124,7 @@ public record Seed(String label, SortedMap<String, String> files) {
     return text.isBlank() ? List.of() : List.of(text.strip().split("[ ,;]+"));
   }
 
-  /** The cards in their order; one without addresses asks for them by DHCP. */
+  /** The network interfaces in order; one without addresses uses DHCP. */
   private static List<NetworkConfig.Nic> cards(SortedMap<String, String> values) {
     SortedMap<Integer, IpConfig> addresses = IpConfig.in(values);
     List<NetworkConfig.Nic> cards = new ArrayList<>();

@@ -21,8 +21,8 @@ public final class SeedDrive {
   private SeedDrive() {}
 
   /**
-   * @param run where files may lie for a moment; the seed holds a password's hash, so nobody but
-   *     root may read them
+   * @param run a directory for temporary files; only root may read them, since the seed holds a
+   *     password hash
    * @param volume of 4 MiB
    */
   public static void write(Seed seed, Path run, Image volume)

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.quorate.model.VmId;
 
-/** What tells a guest that its settings changed, so that it applies them again. */
+/** A digest that signals changed settings to the guest, so that it applies them again. */
 final class SettingsDigest {
   private SettingsDigest() {}
 

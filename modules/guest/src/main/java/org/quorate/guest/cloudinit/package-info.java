@@ -1,3 +1,3 @@
-/** What a guest's first start reads of its host: names, users, keys and addresses. */
+/** Cloud-init: the host name, users, keys and addresses that a guest reads at its first boot. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.guest.cloudinit;

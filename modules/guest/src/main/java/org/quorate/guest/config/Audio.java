@@ -9,7 +9,7 @@ import org.quorate.model.config.PropertyString;
  * The option {@code audio0}.
  *
  * @param device the sound card
- * @param spice whether it is to be heard where the guest's screen is seen
+ * @param spice whether audio is sent to the SPICE client
  */
 public record Audio(String device, boolean spice) {
   private static final List<String> DEVICES = List.of("ich9-intel-hda", "intel-hda", "AC97");

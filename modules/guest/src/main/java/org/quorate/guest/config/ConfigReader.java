@@ -62,7 +62,7 @@ final class ConfigReader {
     problems.add(new LineNotice(number, reason));
   }
 
-  /** What follows an unreadable header is kept under a name nobody can ask for. */
+  /** The lines after an unreadable header are kept in a section whose name cannot be requested. */
   private void openSkipped(String raw) {
     open("\0" + sections.size(), raw);
   }

@@ -28,7 +28,7 @@ record ConfigSection(String name, @Nullable String header, List<Line> lines) {
       return new Line(key + ": " + value, key, value);
     }
 
-    /** Also a repetition of the option, which has no effect. */
+    /** Also matches a duplicate of the option, which has no effect. */
     boolean says(String wanted) {
       return wanted.equals(key)
           || key == null
@@ -54,7 +54,7 @@ record ConfigSection(String name, @Nullable String header, List<Line> lines) {
     return Collections.unmodifiableSortedMap(values);
   }
 
-  /** The key's line replaced, or put where the alphabet wants it. */
+  /** Replaces the key's line, or inserts it in alphabetical order. */
   ConfigSection with(String key, String value) {
     String text = value.strip();
     if (!KEY.matcher(key).matches()
@@ -80,7 +80,7 @@ record ConfigSection(String name, @Nullable String header, List<Line> lines) {
     return new ConfigSection(name, header, changed);
   }
 
-  /** Repetitions of the option go: another program may take the last for the one that counts. */
+  /** Duplicates of the option are removed: another program may use the last one. */
   private ConfigSection replaced(String key, String text) {
     return new ConfigSection(
         name,

@@ -10,15 +10,14 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
 /**
- * The {@code cpu} option: a model, flags to add or take away, and how the processor presents
- * itself.
+ * The {@code cpu} option: a model, flags to enable or disable, and further properties.
  *
- * @param model {@code custom-NAME} for one that the cluster defines, see {@link CpuModels}
+ * @param model {@code custom-NAME} for a custom model, see {@link CpuModels}
  * @param flags each with its sign, {@code +aes} or {@code -pcid}
- * @param traits the rest in QEMU's words, {@code kvm=off}
+ * @param traits the other properties in QEMU's syntax, {@code kvm=off}
  */
 public record Cpu(String model, List<String> flags, List<String> traits) {
-  /** Before the name of a type that the cluster defines. */
+  /** The name prefix of a custom CPU model. */
   static final String CUSTOM = "custom-";
 
   private static final String MODEL = "cputype";
@@ -105,18 +104,21 @@ public record Cpu(String model, List<String> flags, List<String> traits) {
     return part.getKey() + "=" + part.getValue();
   }
 
-  /** Whether the cluster has to say what this type is. */
+  /** Whether this is a custom model, defined in the cluster's configuration. */
   public boolean isCustom() {
     return model.startsWith(CUSTOM);
   }
 
-  /** The model and flags in QEMU's words. */
+  /** The model and flags in QEMU's syntax. */
   public Cpu forQemu() {
     List<String> built = BUILT.get(model);
     return built == null ? this : new Cpu("qemu64", merged(built, flags), traits);
   }
 
-  /** Both lists; the second has the last word on a flag, which QEMU itself never gives a plus. */
+  /**
+   * Merges both lists; the second overrides the first. QEMU itself never lets a plus override a
+   * minus.
+   */
   static List<String> merged(List<String> first, List<String> second) {
     Map<String, String> signs = new LinkedHashMap<>();
     for (String flag : joined(first, second)) {

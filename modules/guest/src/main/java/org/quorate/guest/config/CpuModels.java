@@ -18,12 +18,12 @@ import org.quorate.model.config.SectionConfig;
  *     reported-model kvm64
  * </pre>
  *
- * A guest names them {@code custom-avx}; what it says itself comes before what the type says.
+ * A guest refers to one as {@code custom-avx}; its own properties override the model's.
  */
 public record CpuModels(SectionConfig file) {
   private static final String FLAGS = "flags";
 
-  /** What a type may say besides its flags and the model that the guest sees. */
+  /** The properties that a custom model may set besides its flags and reported model. */
   private static final List<String> TRAITS =
       List.of("hidden", "hv-vendor-id", "phys-bits", "guest-phys-bits", "level");
 
@@ -32,9 +32,9 @@ public record CpuModels(SectionConfig file) {
   }
 
   /**
-   * The value of an option {@code cpu} with nothing in it that only the cluster knows.
+   * The value of a {@code cpu} option with its custom model expanded.
    *
-   * @throws InvalidInput when it names a type that is not defined, or is defined wrongly
+   * @throws InvalidInput if the model is undefined or its definition is invalid
    */
   public String resolved(String text) {
     Cpu given = Cpu.parse(text);

@@ -24,7 +24,7 @@ public record CreationVersion(int major, int minor, OptionalInt patch) {
    */
   private static final Map<String, Integer> FIRST_DEBIAN_PATCH = Map.of("7.2", 11, "10.0", 3);
 
-  /** Empty for a configuration that does not say. */
+  /** Empty if the configuration does not record it. */
   public static Optional<CreationVersion> of(Map<String, String> values) {
     Matcher version = VERSION.matcher(values.getOrDefault("meta", ""));
     if (!version.find()) {

@@ -7,9 +7,9 @@ import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 
 /**
- * Drives and cards as Proxmox VE writes them, whatever order and spelling they were given in. Other
- * people's programs read the file and the API's answers by it: the volume stands first and without
- * its key, the address behind the card's model, flags are numbers.
+ * Normalizes drives and network devices to Proxmox VE's notation, on which third-party programs
+ * rely in the file and in API responses: the volume comes first and without its key, the MAC
+ * address follows the model, and flags are numbers.
  */
 public final class DeviceFormat {
   private static final String FILE = "file";
@@ -28,7 +28,7 @@ public final class DeviceFormat {
 
   private DeviceFormat() {}
 
-  /** The text of an option that was checked; options that are no device stay as they are. */
+  /** Normalizes a validated option; options that are not devices are unchanged. */
   public static String of(String key, String checked) {
     if (Drive.of(key, checked).isPresent()) {
       return flags(volumeFirst(PropertyString.parse(checked, FILE))).toString();

@@ -8,9 +8,9 @@ import org.quorate.model.config.PropertyString;
 /**
  * The {@code vga} option: {@code virtio,memory=32,clipboard=vnc}.
  *
- * @param type the card; {@code serialN} for a guest that is looked at through that port
- * @param mebibytes its memory; empty for the card's usual
- * @param clipboard whether viewers and guest share theirs
+ * @param type the display adapter; {@code serialN} to use that serial port as the console
+ * @param mebibytes its video memory; empty for the adapter's default
+ * @param clipboard whether the clipboard is shared between client and guest
  */
 public record Display(String type, OptionalInt mebibytes, boolean clipboard) {
   private static final String TYPES =
@@ -47,17 +47,17 @@ public record Display(String type, OptionalInt mebibytes, boolean clipboard) {
         given.get("clipboard").isPresent());
   }
 
-  /** Whether there is a picture to look at. */
+  /** Whether the guest has a graphical display. */
   public boolean isGraphical() {
     return !type.equals("none") && !type.startsWith("serial");
   }
 
-  /** Whether the card is made for SPICE. */
+  /** Whether the adapter is designed for SPICE. */
   public boolean isSpice() {
     return type.startsWith("qxl");
   }
 
-  /** How many screens it drives. */
+  /** The number of monitors. */
   public int heads() {
     return type.matches("qxl[2-4]") ? type.charAt(type.length() - 1) - '0' : 1;
   }

@@ -25,15 +25,15 @@ import org.quorate.storage.VolumeId;
  * @throws InvalidInput when the text names no disk
  */
 public record Drive(Bus bus, int index, PropertyString properties) {
-  /** Where a drive is plugged in. */
+  /** The bus of a drive. */
   public enum Bus {
     IDE,
     SATA,
     SCSI,
     VIRTIO,
-    /** What UEFI firmware stores; no drive to the guest. */
+    /** The UEFI variable store; not visible to the guest as a drive. */
     EFIDISK,
-    /** What the guest's TPM stores; no drive to the guest. */
+    /** The TPM state; not visible to the guest as a drive. */
     TPMSTATE;
 
     /** Whether the guest sees a drive there. */
@@ -53,10 +53,10 @@ public record Drive(Bus bus, int index, PropertyString properties) {
    */
   public record NewDisk(StorageId storage, DiskSize size, DiskFormat format, boolean seed) {}
 
-  /** Of a drive for cloud-init. */
+  /** The size of a cloud-init drive. */
   public static final DiskSize SEED_SIZE = new DiskSize(4 << 20);
 
-  /** Of a TPM's state, whatever was asked for. */
+  /** The size of a TPM state, regardless of the requested size. */
   public static final DiskSize TPM_SIZE = new DiskSize(4 << 20);
 
   private static final Pattern KEY =
@@ -69,7 +69,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
   private static final String IMPORT_FROM = "import-from";
   private static final String CDROM = "cdrom";
 
-  /** What UEFI firmware of either size stores, whatever was asked for. */
+  /** The size of an EFI disk of either type, regardless of the requested size. */
   private static final DiskSize EFI_SIZE = new DiskSize(128 << 10);
 
   private static final DiskSize EFI_4M_SIZE = new DiskSize(528 << 10);
@@ -151,7 +151,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
         .toList();
   }
 
-  /** Those of them that the guest sees. */
+  /** The drives that are visible to the guest. */
   public static List<Drive> seen(SortedMap<String, String> values) {
     return in(values).stream().filter(drive -> drive.bus().isVisibleToGuest()).toList();
   }
@@ -165,7 +165,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
     return file(properties).equals("none");
   }
 
-  /** The device of the host that it is; empty for volumes and empty drives. */
+  /** The passed-through host device; empty for volumes and empty drives. */
   public Optional<String> device() {
     String file = file(properties);
     return file.equals(CDROM)
@@ -178,7 +178,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
         || properties.get("media").orElse("disk").equals("cdrom");
   }
 
-  /** Whether what the guest writes is gone when it ends. */
+  /** Whether the guest's writes are discarded when it stops. */
   public boolean discardsWrites() {
     return bus.isVisibleToGuest() && !cdrom() && properties.flag("snapshot", false);
   }
@@ -236,7 +236,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
         : Optional.of(VolumeId.parse(file));
   }
 
-  /** Whether cloud-init finds its settings there. */
+  /** Whether this is a cloud-init drive. */
   public boolean isSeed() {
     return volume().filter(Drive::isSeedVolume).isPresent();
   }

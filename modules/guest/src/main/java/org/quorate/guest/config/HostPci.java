@@ -11,8 +11,8 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
 /**
- * A PCI device of the host that the guest gets: {@code 0000:01:00.0,pcie=1}. Without a function,
- * {@code 01:00}, it is all functions of the device; with {@code mdev} a part of it.
+ * A passed-through PCI device: {@code 0000:01:00.0,pcie=1}. An address without a function, {@code
+ * 01:00}, selects all functions; {@code mdev} selects a mediated device.
  *
  * @param index the device's number
  * @param properties as given
@@ -69,17 +69,17 @@ public record HostPci(int index, PropertyString properties) {
         .toList();
   }
 
-  /** The cluster-wide name under which nodes list their devices. */
+  /** The name of the cluster-wide resource mapping. */
   public Optional<String> mapping() {
     return properties.get("mapping");
   }
 
-  /** Which part of the device the guest gets; empty for all of it. */
+  /** The mediated device type; empty for the whole device. */
   public Optional<String> part() {
     return properties.get("mdev");
   }
 
-  /** Whether it is the guest's screen. */
+  /** Whether it is the guest's primary GPU. */
   public boolean isScreen() {
     return properties.flag("x-vga", false) || properties.flag("legacy-igd", false);
   }

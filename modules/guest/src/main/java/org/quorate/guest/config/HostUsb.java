@@ -12,9 +12,8 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
 /**
- * A USB device of the host that the guest gets: by what it is ({@code host=046d:c542}) or where it
- * is plugged in ({@code host=1-10.2}). {@code spice} leaves the choice to whoever looks at the
- * guest's screen.
+ * A passed-through USB device, selected by ID ({@code host=046d:c542}) or by port ({@code
+ * host=1-10.2}). With {@code spice} the SPICE client chooses the device.
  *
  * @param index the device's number
  * @param properties as given
@@ -57,12 +56,12 @@ public record HostUsb(int index, PropertyString properties) {
     return properties.get(HOST).orElse("").toLowerCase(Locale.ROOT);
   }
 
-  /** Whether the viewer of the guest's screen lends the device. */
+  /** Whether the device is redirected from the SPICE client. */
   public boolean spice() {
     return host().equals("spice");
   }
 
-  /** The cluster-wide name under which nodes list their devices. */
+  /** The name of the cluster-wide resource mapping. */
   public Optional<String> mapping() {
     return properties.get("mapping");
   }

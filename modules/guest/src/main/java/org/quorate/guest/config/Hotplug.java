@@ -9,7 +9,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 
-/** What a guest may get and lose while it runs, by its option {@code hotplug}. */
+/** The device classes that the option {@code hotplug} allows to be hot-plugged. */
 public enum Hotplug {
   NETWORK,
   DISK,
@@ -20,7 +20,7 @@ public enum Hotplug {
 
   private static final Set<Hotplug> USUAL = EnumSet.of(NETWORK, DISK, USB);
 
-  /** Reads {@code disk,network,usb}; {@code 1} is the usual, {@code 0} nothing. */
+  /** Parses {@code disk,network,usb}; {@code 1} is the default set, {@code 0} is none. */
   public static Set<Hotplug> parse(String text) {
     if (Flag.isOn(text)) {
       return Set.copyOf(USUAL);
@@ -34,7 +34,7 @@ public enum Hotplug {
     return Set.copyOf(kinds);
   }
 
-  /** Of a guest that says nothing about it, too. */
+  /** The guest's hotplug classes, or the default if the option is not set. */
   public static Set<Hotplug> of(Optional<String> option) {
     return option.map(Hotplug::parse).orElse(Set.copyOf(USUAL));
   }

@@ -9,7 +9,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
 /**
- * The addresses that cloud-init gives a card: {@code ip=10.0.0.5/24,gw=10.0.0.1,ip6=auto}.
+ * The addresses that cloud-init assigns to a NIC: {@code ip=10.0.0.5/24,gw=10.0.0.1,ip6=auto}.
  *
  * @param ip4 {@code dhcp} or an address with its prefix
  * @param ip6 {@code dhcp}, {@code auto} or an address with its prefix
@@ -19,7 +19,7 @@ public record IpConfig(
     Optional<String> gateway4,
     Optional<String> ip6,
     Optional<String> gateway6) {
-  /** What a card gets of which nothing is said. */
+  /** The default for a NIC without an {@code ipconfigN} option. */
   public static final IpConfig DHCP =
       new IpConfig(Optional.of("dhcp"), Optional.empty(), Optional.empty(), Optional.empty());
 
@@ -50,7 +50,7 @@ public record IpConfig(
     return config;
   }
 
-  /** Those of a configuration by their card's number. */
+  /** The entries of a configuration, by NIC index. */
   public static SortedMap<Integer, IpConfig> in(SortedMap<String, String> values) {
     SortedMap<Integer, IpConfig> found = new TreeMap<>();
     values.forEach(

@@ -11,10 +11,10 @@ import org.quorate.model.Quoted;
  * after a clone, a restore or a rollback.
  */
 public enum Layout {
-  /** What guests know from Proxmox VE, with a fixed slot for every device. */
+  /** The layout that guests have on Proxmox VE, with a fixed slot for every device. */
   STANDARD,
 
-  /** What the first releases of Quorate gave their guests. */
+  /** The layout of the first releases of Quorate. */
   LEGACY;
 
   /** The option that overrides what {@code meta} implies. */

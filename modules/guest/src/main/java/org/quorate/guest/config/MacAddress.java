@@ -5,9 +5,9 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
 /**
- * An Ethernet address of one card, upper case with colons.
+ * The MAC address of a NIC, in upper case with colons.
  *
- * @throws InvalidInput when built from anything else, a multicast address included
+ * @throws InvalidInput for any other value, including a multicast address
  */
 public record MacAddress(String value) {
   /** Proxmox VE's registered prefix, used unless datacenter.cfg has another. */
@@ -30,8 +30,8 @@ public record MacAddress(String value) {
   }
 
   /**
-   * For the host's end of the cable: same tail, first byte FE, so that the bridge never takes it as
-   * its own address (a Linux bridge takes its lowest port's).
+   * The address of the host's tap interface: the first byte is FE, so that the bridge never adopts
+   * it (a Linux bridge uses the lowest address of its ports).
    */
   public MacAddress hostEnd() {
     return new MacAddress("FE" + value.substring(2));

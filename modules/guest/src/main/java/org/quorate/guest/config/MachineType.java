@@ -16,7 +16,7 @@ import org.quorate.model.config.PropertyString;
 public record MachineType(String type) {
   public static final MachineType DEFAULT = new MachineType("pc");
 
-  /** What may be said beside the type, and how. */
+  /** The properties allowed besides the type, with their formats. */
   private static final Map<String, String> PARTS =
       Map.of(
           "type", ".*",
@@ -39,10 +39,10 @@ public record MachineType(String type) {
   }
 
   /**
-   * All that the option says: {@code viommu}, {@code aw-bits}, {@code enable-s3}, {@code
+   * All properties of the option: {@code viommu}, {@code aw-bits}, {@code enable-s3}, {@code
    * enable-s4}.
    *
-   * @throws InvalidInput naming what is wrong
+   * @throws InvalidInput naming the invalid one
    */
   public static PropertyString parts(String text) {
     PropertyString parts = PropertyString.parse(text, "type");
@@ -64,7 +64,8 @@ public record MachineType(String type) {
   }
 
   /**
-   * The option with a version in its type; its other parts, and a version that it has, stay.
+   * The option with its type pinned to a version; other properties and an existing version are
+   * kept.
    *
    * @param series of QEMU, {@code 7.2}
    */
@@ -79,7 +80,7 @@ public record MachineType(String type) {
     return type.contains("q35");
   }
 
-  /** With the version that stays the same for a guest's whole run: {@code pc-i440fx-7.2}. */
+  /** The versioned type, which is fixed while the guest runs: {@code pc-i440fx-7.2}. */
   public String explicit(String qemuVersion) {
     return switch (type) {
       case "pc" -> "pc-i440fx-" + qemuVersion;
@@ -88,7 +89,7 @@ public record MachineType(String type) {
     };
   }
 
-  /** The QEMU that it came with, {@code 7.2} as two numbers; empty for whichever there is. */
+  /** The QEMU version of the type, {@code 7.2} as two numbers; empty if it is unversioned. */
   public List<Integer> version() {
     return type.indexOf('-') < 0
         ? List.of()

@@ -14,24 +14,24 @@ import org.quorate.model.config.MappingFile;
 import org.quorate.model.config.PropertyString;
 
 /**
- * What names that the cluster defines mean on one node: devices and directories of {@code
- * mapping/}, CPU types. A configuration that names them moves between nodes as it is.
+ * Resolves cluster-wide names for one node: the devices and directories in {@code mapping/}, and
+ * custom CPU models. A configuration that uses them migrates unchanged.
  */
 public record Mappings(
     NodeName node, MappingFile pci, MappingFile usb, MappingFile directories, CpuModels models) {
   private static final String MAPPING = "mapping";
 
-  /** What is known of this node's PCI devices. */
+  /** The state of this node's PCI devices. */
   public interface Devices {
     /** {@code VENDOR:DEVICE} in four hexadecimal digits each; empty when there is none there. */
     Optional<String> kind(String address);
 
-    /** Whether no guest that runs has it. */
+    /** Whether no running guest uses the device. */
     boolean isFree(String address);
 
     /**
-     * How many more guests can have such a part of it, the one that asks included; -1 where it is
-     * not divided that way.
+     * The number of available instances of that mediated device type, including the caller's own;
+     * -1 if the device does not offer the type.
      *
      * @param key the guest's option
      */
@@ -39,9 +39,9 @@ public record Mappings(
   }
 
   /**
-   * The options with nothing in them that only the cluster knows.
+   * The options with all cluster-wide names resolved.
    *
-   * @throws InvalidInput naming the option and what this node has not
+   * @throws InvalidInput naming the option and what this node lacks
    */
   public SortedMap<String, String> resolved(SortedMap<String, String> values, Devices devices) {
     return resolved(
@@ -53,9 +53,9 @@ public record Mappings(
   }
 
   /**
-   * As {@link #resolved(SortedMap, Devices)}, without the options that name what this node has not.
+   * As {@link #resolved(SortedMap, Devices)}, omitting the options that this node cannot resolve.
    *
-   * @param missing takes what was wrong with them
+   * @param missing receives their errors
    */
   public SortedMap<String, String> resolved(
       SortedMap<String, String> values, Devices devices, Consumer<InvalidInput> missing) {
@@ -82,7 +82,7 @@ public record Mappings(
     };
   }
 
-  /** The first device that is free: nodes may have several under one name. */
+  /** The first free device: a mapping may list several per node. */
   private String pci(String key, String value, Devices devices, List<String> taken) {
     PropertyString given = PropertyString.parse(value, "host");
     Optional<String> name = given.get(MAPPING);
@@ -157,7 +157,7 @@ public record Mappings(
     return found;
   }
 
-  /** The names under which an option asks for something, by their kind: {@code pci}, … */
+  /** The mapping that an option refers to, with its kind: {@code pci}, … */
   public static Optional<Map.Entry<String, String>> asked(String key, String value) {
     PropertyString given = PropertyString.parse(value, "host");
     return switch (key.replaceFirst("[0-9]+$", "")) {
@@ -168,7 +168,7 @@ public record Mappings(
     };
   }
 
-  /** The file of a kind. */
+  /** The mapping file of that kind. */
   public MappingFile file(String kind) {
     return switch (kind) {
       case "pci" -> pci;

@@ -32,8 +32,8 @@ public record Memory(int mebibytes) {
   }
 
   /**
-   * What a guest is left with of its memory, in bytes. {@code balloon} is that figure where {@code
-   * shares} is 0; otherwise it is the least that a host short of memory may leave (qm(1)).
+   * The guest's memory after ballooning, in bytes. With {@code shares} 0 this is {@code balloon};
+   * otherwise {@code balloon} is the minimum under host memory pressure (qm(1)).
    */
   public static long withBalloon(SortedMap<String, String> values) {
     long all = Optional.ofNullable(values.get("memory")).map(Memory::parse).orElse(DEFAULT).bytes();

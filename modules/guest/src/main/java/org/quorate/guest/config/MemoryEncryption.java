@@ -8,25 +8,25 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
 /**
- * A guest whose memory the processor keeps from its host: {@code amd-sev: snp}, {@code intel-tdx:
- * tdx}.
+ * Memory encryption, which hides a guest's memory from its host: {@code amd-sev: snp}, {@code
+ * intel-tdx: tdx}.
  *
  * @param key the option
- * @param properties as given, with flags that can be read
+ * @param properties as given, with validated flags
  */
 public record MemoryEncryption(String key, Kind kind, PropertyString properties) {
-  /** How much of the guest is hidden. */
+  /** The level of protection. */
   public enum Kind {
-    /** Its memory. */
+    /** AMD SEV: encrypts memory. */
     STD,
-    /** Its registers too. */
+    /** AMD SEV-ES: also encrypts registers. */
     ES,
-    /** And the host cannot exchange what it does not see. */
+    /** AMD SEV-SNP: also protects memory integrity. */
     SNP,
-    /** The same with Intel's processors. */
+    /** Intel TDX: the same on Intel processors. */
     TDX;
 
-    /** Whether the firmware must be one file that nobody writes. */
+    /** Whether the firmware must be a single read-only file. */
     public boolean wholeFirmware() {
       return this == SNP || this == TDX;
     }
@@ -78,7 +78,7 @@ public record MemoryEncryption(String key, Kind kind, PropertyString properties)
                 : "tdx, with attestation=0, vsock-cid=2, vsock-port=4050"));
   }
 
-  /** What a configuration asks for; a guest can have one of the two. */
+  /** The encryption that a configuration requests; the two options are mutually exclusive. */
   public static Optional<MemoryEncryption> in(SortedMap<String, String> values) {
     if (values.containsKey(SEV) && values.containsKey(INTEL)) {
       throw new InvalidInput(SEV + " and " + INTEL + " exclude each other: delete one");

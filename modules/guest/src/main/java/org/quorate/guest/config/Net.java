@@ -14,15 +14,15 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
 /**
- * A network card: {@code virtio=BC:24:11:12:34:56,bridge=vmbr0}. Before it has an address it is
- * written {@code virtio,bridge=vmbr0}.
+ * A network device: {@code virtio=BC:24:11:12:34:56,bridge=vmbr0}, or {@code virtio,bridge=vmbr0}
+ * before it has a MAC address.
  *
- * @param index the card's number
- * @param model QEMU's name of the card, except {@code virtio}
- * @throws InvalidInput when the text is no card
+ * @param index the device's number
+ * @param model QEMU's name of the model, except {@code virtio}
+ * @throws InvalidInput if the text is not a network device
  */
 public record Net(int index, String model, PropertyString properties) {
-  /** The cards that there are. */
+  /** The supported NIC models. */
   public static final List<String> MODELS =
       List.of(
           "virtio",
@@ -66,7 +66,7 @@ public record Net(int index, String model, PropertyString properties) {
     return net;
   }
 
-  /** The cards of a configuration, ordered by their number. */
+  /** The network devices of a configuration, ordered by number. */
   public static List<Net> in(SortedMap<String, String> values) {
     return values.entrySet().stream()
         .filter(entry -> entry.getKey().matches("net[0-9]{1,2}"))
@@ -75,12 +75,12 @@ public record Net(int index, String model, PropertyString properties) {
         .toList();
   }
 
-  /** The card's address; empty before one was made for it. */
+  /** The MAC address; empty until one is generated. */
   public Optional<MacAddress> mac() {
     return properties.get("macaddr").or(() -> properties.get(model)).map(MacAddress::new);
   }
 
-  /** The bridge it is plugged into; empty for a card without a cable to the host's network. */
+  /** The bridge; empty for a device that is not attached to the host's network. */
   public Optional<String> bridge() {
     Optional<String> bridge = properties.get("bridge");
     bridge.ifPresent(
@@ -96,7 +96,7 @@ public record Net(int index, String model, PropertyString properties) {
     return number("tag", 1, MAX_TAG);
   }
 
-  /** The virtual networks that the guest may tag itself, {@code 2;10-20}; empty for all. */
+  /** The VLANs that the guest may tag itself, {@code 2;10-20}; empty for all. */
   public String trunks() {
     String text = properties.get("trunks").orElse("");
     if (!text.matches("|[0-9]{1,4}(-[0-9]{1,4})?(;[0-9]{1,4}(-[0-9]{1,4})?)*")) {
@@ -119,7 +119,7 @@ public record Net(int index, String model, PropertyString properties) {
     return vlans;
   }
 
-  /** The size of packets that was asked for; 1 means what its bridge carries. */
+  /** The requested MTU; 1 means the bridge's MTU. */
   public OptionalInt mtu() {
     return number("mtu", 1, 65_520);
   }
@@ -142,7 +142,7 @@ public record Net(int index, String model, PropertyString properties) {
     return properties.flag("link_down", false);
   }
 
-  /** This card with its address, in the form Proxmox VE writes: {@code virtio=MAC,…}. */
+  /** This device with a MAC address, in Proxmox VE's notation: {@code virtio=MAC,…}. */
   public Net with(MacAddress mac) {
     Map<String, String> rest = new LinkedHashMap<>(properties.asMap());
     List.of("model", "macaddr", model).forEach(rest::remove);

@@ -6,7 +6,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.PropertyString;
 
-/** Chooses the number of a new guest. */
+/** Chooses the ID of a new guest. */
 public final class NextId {
   private static final int DEFAULT_UPPER = 1_000_000;
   private static final String KEY = "next-id";

@@ -10,11 +10,11 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
 /**
- * A NUMA node that the guest sees: {@code cpus=0-3,hostnodes=0,memory=2048,policy=bind}.
+ * A guest NUMA node: {@code cpus=0-3,hostnodes=0,memory=2048,policy=bind}.
  *
- * @param processors of the guest, ranges {@code 0-3}
- * @param mebibytes its part of the memory; empty for an equal one
- * @param hostNodes the nodes of the host whose memory it gets, ranges; empty for any
+ * @param processors its vCPUs, as ranges {@code 0-3}
+ * @param mebibytes its memory; empty for an equal share
+ * @param hostNodes the host nodes that provide its memory, as ranges; empty for any
  * @param policy {@code preferred}, {@code bind} or {@code interleave}
  */
 public record NumaNode(

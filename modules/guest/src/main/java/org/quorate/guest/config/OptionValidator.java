@@ -8,7 +8,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 
-/** Refuses values that an option cannot have, before anything is done with them. */
+/** Validates option values before they are used. */
 public final class OptionValidator {
   /** Longer values are refused: no real option comes near, and the file has a limit of its own. */
   private static final int MAX_LENGTH = 1 << 16;
@@ -16,9 +16,9 @@ public final class OptionValidator {
   private OptionValidator() {}
 
   /**
-   * The value in the form the file keeps.
+   * The value in its stored form.
    *
-   * @throws InvalidInput naming the option, when the key is unknown or the value is wrong
+   * @throws InvalidInput naming the option, if the key is unknown or the value is invalid
    */
   public static String normal(String key, String value) {
     VmOption option =
@@ -59,14 +59,14 @@ public final class OptionValidator {
     };
   }
 
-  /** A password is kept as crypt(3) has it, which cloud-init takes as well. */
+  /** A password is stored as a crypt(3) hash, which cloud-init accepts. */
   private static String hashed(String password) {
     return password.matches("\\$[0-9a-zA-Z]+\\$.+")
         ? password
         : Sha2Crypt.sha256Crypt(password.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Options whose text has an inner form. */
+  /** Validates the options whose text is structured. */
   private static void content(String key, String value) {
     switch (key) {
       case "amd-sev", "intel-tdx" -> MemoryEncryption.parse(key, value);
@@ -98,7 +98,7 @@ public final class OptionValidator {
       case "virtiofs" -> VirtiofsShare.parse(key, value);
       case "usb" -> HostUsb.parse(key, value);
       default -> {
-        // Kept as it is: what it means is checked where it is used.
+        // Stored unchanged: it is validated where it is used.
       }
     }
   }

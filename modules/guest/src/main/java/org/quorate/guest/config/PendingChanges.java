@@ -7,11 +7,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Changes that wait for the guest's next start.
+ * The pending changes, which apply at the guest's next start.
  *
  * @param values new values
- * @param deletes options to be taken away
- * @param forced those of them whose disk is to be freed instead of kept as unused; the file marks
+ * @param deletes options to remove
+ * @param forced the removed options whose disk is freed instead of kept as unused; the file marks
  *     them with '!'
  */
 public record PendingChanges(
@@ -24,7 +24,7 @@ public record PendingChanges(
     return values.isEmpty() && deletes.isEmpty();
   }
 
-  /** Whether something waits for this option. */
+  /** Whether this option has a pending change. */
   public boolean concerns(String key) {
     return values.containsKey(key) || deletes.contains(key);
   }
@@ -37,7 +37,7 @@ public record PendingChanges(
     return then;
   }
 
-  /** With this value to come. */
+  /** A copy with this value pending. */
   public PendingChanges with(String key, String value) {
     PendingChanges changed = without(key);
     changed.values.put(key, value);
@@ -45,9 +45,9 @@ public record PendingChanges(
   }
 
   /**
-   * With this option to go.
+   * A copy with this option's removal pending.
    *
-   * @param force whether its disk is to be freed
+   * @param force whether to free its disk
    */
   public PendingChanges deleting(String key, boolean force) {
     PendingChanges changed = without(key);
@@ -58,7 +58,7 @@ public record PendingChanges(
     return changed;
   }
 
-  /** With nothing waiting for this option. */
+  /** A copy without a pending change of this option. */
   public PendingChanges without(String key) {
     PendingChanges changed =
         new PendingChanges(new TreeMap<>(values), new TreeSet<>(deletes), new TreeSet<>(forced));

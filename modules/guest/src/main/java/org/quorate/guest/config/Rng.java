@@ -5,12 +5,12 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
 /**
- * The option {@code rng0}: random numbers of the host for the guest.
+ * The option {@code rng0}: a random number generator fed by the host.
  *
- * @param maxBytes at most so many in each period; 0 for any number
+ * @param maxBytes the limit per period; 0 for none
  */
 public record Rng(String source, int maxBytes, int periodMs) {
-  /** Proxmox VE's defaults: a guest cannot use up what the host has. */
+  /** Proxmox VE's defaults, so that a guest cannot exhaust the host's entropy. */
   private static final String BYTES = "1024";
 
   private static final String PERIOD_MS = "1000";

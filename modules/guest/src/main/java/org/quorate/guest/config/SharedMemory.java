@@ -12,12 +12,12 @@ import org.quorate.model.config.PropertyString;
  * @param name of the file in {@code /dev/shm}, after {@code pve-shm-}
  */
 public record SharedMemory(int mebibytes, String name) {
-  /** Reads the option's value; without a name it is the guest's own. */
+  /** Parses the option's value; without a name, the region is specific to the guest. */
   public static SharedMemory parse(VmId vmid, String text) {
     PropertyString given = PropertyString.parse(text, "size");
     String size = given.get("size").orElse("");
     String name = given.get("name").orElse(vmid.toString());
-    // The size is that of a PCI window.
+    // The size is that of a PCI BAR.
     boolean power =
         size.matches("[1-9][0-9]{0,5}") && Integer.bitCount(Integer.parseInt(size)) == 1;
     if (!power || !name.matches("[A-Za-z0-9-]{1,60}")) {

@@ -6,8 +6,8 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
 /**
- * Splits text into words as a POSIX shell quotes them: blanks separate, '…' is literal, "…" and
- * outside text take a backslash. Nothing is expanded and nothing is run.
+ * Splits text into words with POSIX shell quoting: blanks separate words, '…' is literal, and a
+ * backslash escapes inside "…" and in unquoted text. Nothing is expanded or executed.
  */
 public final class ShellWords {
   /** Linux refuses programs with far longer arguments anyway. */
@@ -22,7 +22,7 @@ public final class ShellWords {
   /**
    * The words of {@code text}.
    *
-   * @throws InvalidInput when a quote or a backslash has no end
+   * @throws InvalidInput for an unterminated quote or a trailing backslash
    */
   public static List<String> split(String text) {
     return new ShellWords().read(text);

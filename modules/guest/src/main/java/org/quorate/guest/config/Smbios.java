@@ -10,7 +10,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
-/** The {@code smbios1} option: what the guest's firmware says of the machine it runs on. */
+/** The {@code smbios1} option: the system information that the firmware reports to the guest. */
 public record Smbios(PropertyString properties) {
   private static final List<String> TEXTS =
       List.of("manufacturer", "product", "version", "serial", "sku", "family");
@@ -25,9 +25,9 @@ public record Smbios(PropertyString properties) {
   }
 
   /**
-   * The texts by their field, decoded where {@code base64=1} says that they are encoded.
+   * The values by field, decoded if {@code base64=1} is set.
    *
-   * @throws InvalidInput when one is not what it says
+   * @throws InvalidInput if one is malformed
    */
   public Map<String, String> texts() {
     Map<String, String> texts = new LinkedHashMap<>();
@@ -48,12 +48,12 @@ public record Smbios(PropertyString properties) {
         return plain;
       }
     } catch (IllegalArgumentException notEncoded) {
-      // Said below.
+      // Reported below.
     }
     throw new InvalidInput("smbios1: " + field + " '" + Quoted.of(text) + "' is not base64 text");
   }
 
-  /** What a new guest gets. */
+  /** The default for a new guest. */
   public static Smbios of(UUID uuid) {
     return new Smbios(PropertyString.parse("uuid=" + uuid, "uuid"));
   }

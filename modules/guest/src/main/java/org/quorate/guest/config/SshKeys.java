@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 
 /**
- * The public keys that cloud-init gives a guest's user: OpenSSH's lines, kept percent-encoded on
- * the one line of an option.
+ * The public keys that cloud-init installs for the guest's user: OpenSSH lines, stored
+ * percent-encoded in a single-line option.
  */
 public final class SshKeys {
   private static final String UNRESERVED = "-._~";
@@ -19,11 +19,11 @@ public final class SshKeys {
   private SshKeys() {}
 
   /**
-   * The form that the file keeps.
+   * Converts keys to their stored form.
    *
-   * @param value the keys, encoded or as they are; a key always has a blank in it, so one is not
-   *     taken for the other
-   * @throws InvalidInput when it holds no key, or a private one; the text is not repeated
+   * @param value the keys, encoded or plain; a plain key always contains a space, so the forms are
+   *     distinct
+   * @throws InvalidInput if it contains no key, or a private key; the message omits the text
    */
   static String normal(String value) {
     boolean plain = value.chars().anyMatch(Character::isWhitespace);
@@ -40,7 +40,7 @@ public final class SshKeys {
     return encoded(text);
   }
 
-  /** The keys of a value that the file keeps, one each. */
+  /** The individual keys of a stored value. */
   public static List<String> lines(String value) {
     return decoded(value).lines().map(String::strip).filter(line -> !line.matches("#.*|")).toList();
   }

@@ -7,12 +7,12 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
 /**
- * The option {@code startup}: when a guest's turn comes as all guests of a node are started, and in
- * reverse as they are shut down.
+ * The option {@code startup}: a guest's position in a node's start order, which is reversed for
+ * shutdown.
  *
- * @param order the lower, the earlier; a guest without one starts after all that have one
- * @param upSeconds to wait after its start before the next guest's; 0 without a word
- * @param downSeconds it has to shut down; empty without a word
+ * @param order lower starts earlier; a guest without one starts after all that have one
+ * @param upSeconds the delay between its start and the next guest's; 0 if not set
+ * @param downSeconds its shutdown timeout; empty if not set
  */
 public record Startup(OptionalInt order, int upSeconds, OptionalInt downSeconds) {
   public static final Startup UNSAID = new Startup(OptionalInt.empty(), 0, OptionalInt.empty());

@@ -10,15 +10,15 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
 /**
- * The limits of a drive's speed as QEMU's command {@code block_set_io_throttle} takes them. In the
- * configuration {@code mbps}, {@code mbps_rd} and {@code mbps_wr} are MiB/s and may have a
- * fraction, {@code bps…} bytes and {@code iops…} operations a second; with {@code _max} they hold
- * for a burst, whose length in seconds is {@code bps_max_length} and its like.
+ * The I/O limits of a drive, as arguments of QEMU's {@code block_set_io_throttle}. In the
+ * configuration {@code mbps}, {@code mbps_rd} and {@code mbps_wr} are MiB/s and may be fractional,
+ * {@code bps…} is bytes and {@code iops…} operations per second. With {@code _max} they are burst
+ * limits, whose length in seconds is {@code bps_max_length} and so on.
  *
- * @param values arguments of the command; 0 is without limit
+ * @param values arguments of the command; 0 is unlimited
  */
 public record Throttle(SortedMap<String, Long> values) {
-  /** Arguments that the command always wants. */
+  /** The command's mandatory arguments. */
   private static final List<String> REQUIRED =
       List.of("bps", "bps_rd", "bps_wr", "iops", "iops_rd", "iops_wr");
 

@@ -9,10 +9,10 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
 /**
- * A directory of the host that the guest mounts: {@code data,cache=always}.
+ * A virtiofs share of a host directory: {@code data,cache=always}.
  *
- * @param name under which nodes list their directories, and the guest mounts it
- * @param path of the directory on this node; empty before {@link Mappings} has told it
+ * @param name the directory mapping's name, which is also the guest's mount tag
+ * @param path the directory on this node; empty until {@link Mappings} has resolved it
  */
 public record VirtiofsShare(
     int index,
@@ -22,7 +22,7 @@ public record VirtiofsShare(
     boolean directIo,
     boolean attributes,
     boolean acls) {
-  /** What {@link Mappings} puts in. */
+  /** The property that {@link Mappings} adds. */
   static final String PATH = "path";
 
   private static final String KEYS = "dirid|path|cache|direct-io|expose-xattr|expose-acl";

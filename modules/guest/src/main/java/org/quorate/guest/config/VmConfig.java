@@ -80,7 +80,7 @@ public final class VmConfig {
     return problems;
   }
 
-  /** Whether it is cloned and never started. */
+  /** Whether the guest is a template. */
   public boolean isTemplate() {
     return Flag.guards(get("template"));
   }
@@ -114,7 +114,7 @@ public final class VmConfig {
     return main().get(key);
   }
 
-  /** The options now in force. */
+  /** The current options, without pending changes. */
   public SortedMap<String, String> values() {
     return main().values();
   }
@@ -150,7 +150,7 @@ public final class VmConfig {
     return snapshots().contains(name) ? section(name).map(ConfigSection::values) : Optional.empty();
   }
 
-  /** What was said about a snapshot when it was made; empty or ending with a newline. */
+  /** A snapshot's description; empty or ending with a newline. */
   public String snapshotDescription(String name) {
     return section(name).map(ConfigSection::description).orElse("");
   }
@@ -175,7 +175,7 @@ public final class VmConfig {
         origin);
   }
 
-  /** This configuration with exactly these options in force; its notes stay. */
+  /** This configuration with exactly these current options; its notes are kept. */
   public VmConfig withValues(SortedMap<String, String> values) {
     VmConfig changed = this;
     for (String key : values().keySet()) {
@@ -235,7 +235,7 @@ public final class VmConfig {
     return new VmConfig(all, problems, origin);
   }
 
-  /** A section followed by exactly one blank line, so that the next header stands apart. */
+  /** A section followed by exactly one blank line, which separates it from the next header. */
   private static ConfigSection setOff(ConfigSection section) {
     List<ConfigSection.Line> lines = new ArrayList<>(section.lines());
     while (!lines.isEmpty() && lines.getLast().raw().isBlank()) {

@@ -13,21 +13,21 @@ import java.util.Optional;
  * @param family how many numbered keys there are; 0 for a single key
  */
 public record VmOption(String name, int family, Kind kind) {
-  /** What a value must be. */
+  /** The type of a value. */
   public sealed interface Kind {
     /** 1 or 0. */
     record Bool() implements Kind {}
 
-    /** A whole number. */
+    /** An integer. */
     record Whole(long min, long max) implements Kind {}
 
-    /** A decimal number from 0. */
+    /** A non-negative decimal number. */
     record Real() implements Kind {}
 
-    /** One of a few words. */
+    /** One of an enumerated set of values. */
     record Choice(List<String> words) implements Kind {}
 
-    /** One line that matches an expression. */
+    /** One line that matches a regular expression. */
     record Text(String regex) implements Kind {}
 
     /** A {@link Drive}. */
@@ -49,7 +49,7 @@ public record VmOption(String name, int family, Kind kind) {
 
   private static final List<VmOption> ALL = table();
 
-  /** Every option, in the order of the alphabet. */
+  /** All options, in alphabetical order. */
   public static List<VmOption> all() {
     return ALL;
   }
@@ -59,7 +59,7 @@ public record VmOption(String name, int family, Kind kind) {
     return ALL.stream().filter(option -> option.covers(key)).findFirst();
   }
 
-  /** An expression for the keys of this option. */
+  /** A regular expression for the keys of this option. */
   public String keys() {
     return family == 0 ? name : name + "(?:0|[1-9][0-9]{0,2})";
   }

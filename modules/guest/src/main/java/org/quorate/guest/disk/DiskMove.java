@@ -33,9 +33,9 @@ import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
 
 /**
- * A disk that moves to another volume while its guest runs: carries out {@link Switchover}. QEMU
- * 7.2 dies when a mirror that passes writes on begins or is broken off while one is under way, so
- * the guest stands still for these moments.
+ * Moves a disk of a running guest to another volume by executing {@link Switchover}. QEMU 7.2
+ * crashes if a write-blocking mirror starts or is cancelled during a write, so the guest is paused
+ * for these steps.
  */
 public final class DiskMove {
   private static final String JOB = "move-";
@@ -51,11 +51,11 @@ public final class DiskMove {
   private final String job;
   private final String fresh;
 
-  /** The first reason why the disk does not move; empty while there is none. */
+  /** The first reason for failure; empty while there is none. */
   private String reason = "";
 
   private DiskMove(Factory factory, VmId vmid, Drive drive, Progress progress) {
-    // A name of its own each time: the old node is there until the new one is in use.
+    // A unique name each time: the old node exists until the new one is in use.
     this(
         factory,
         vmid,
@@ -79,9 +79,9 @@ public final class DiskMove {
   }
 
   /**
-   * Makes the new volume and copies to it; it stays equal then.
+   * Allocates the new volume, copies to it and keeps it in sync.
    *
-   * @param bytesPerSecond at most; 0 for no limit
+   * @param bytesPerSecond the bandwidth limit; 0 for none
    */
   Volume copy(
       Volume old,
@@ -128,7 +128,7 @@ public final class DiskMove {
     }
   }
 
-  /** Starts a mirror that passes the guest's writes on. Call while the guest is paused. */
+  /** Starts a mirror that forwards the guest's writes. Call while the guest is paused. */
   private void mirror(String source, String target, String sync, long bytesPerSecond)
       throws IOException, InterruptedException {
     Map<String, Object> mirror = new HashMap<>();
@@ -137,12 +137,12 @@ public final class DiskMove {
     mirror.put("sync", sync);
     mirror.put("speed", bytesPerSecond);
     mirror.put("copy-mode", "write-blocking");
-    mirror.put("on-source-error", "stop"); // it ends by giveUp alone
+    mirror.put("on-source-error", "stop"); // only giveUp ends it
     mirror.put("on-target-error", "stop");
     blocks.start(job, "blockdev-mirror", mirror);
   }
 
-  /** Refuses a disk whose content is another one for the guest than on its volume. */
+  /** Refuses a disk whose content as the guest sees it differs from that of its volume. */
   public static void requireKept(Drive drive, String what) {
     if (drive.discardsWrites()) {
       throw new Refused(drive.key() + " has snapshot=1, and the VM runs: shut it down to " + what);
@@ -155,10 +155,10 @@ public final class DiskMove {
   }
 
   /**
-   * Goes on until it is over, also when the task is stopped.
+   * Runs to completion, even in a cancelled task.
    *
    * @param moved the configuration with the copy
-   * @param stayed the one with the old volume
+   * @param stayed the configuration with the old volume
    */
   Switchover run(Switchover from, VmConfig moved, Uninterruptible.Work<VmConfig> stayed) {
     Switchover stage = from;
@@ -192,7 +192,7 @@ public final class DiskMove {
     return Outcome.DONE;
   }
 
-  /** Has the guest use the new volume alone. */
+  /** Switches the guest to the new volume. */
   private Outcome use(VolumeId copy) throws IOException, InterruptedException {
     if (processes.find(vmid).isEmpty()) {
       failed("the VM ended during the move");
@@ -246,7 +246,7 @@ public final class DiskMove {
     }
   }
 
-  /** Ends the copy. */
+  /** Cancels the mirror. */
   private void giveUp() throws IOException {
     if (processes.find(vmid).isPresent()) {
       Uninterruptible.run(
@@ -263,7 +263,7 @@ public final class DiskMove {
     VolumeId named = drive.volume().orElseThrow();
     String file = blocks.file(fresh);
     boolean namesCopy = Image.isShownAs(storages.address(named), file);
-    store.write(vmid, config); // without quorum this fails at once, and holds nobody up
+    store.write(vmid, config); // without quorum this fails immediately and blocks nothing
     Switchover end =
         run(Switchover.takenOver(namesCopy), config, () -> namesCopy ? with(config, used) : config);
     if (end == Switchover.LATER) {
@@ -311,18 +311,18 @@ public final class DiskMove {
     }
 
     /**
-     * Ends the moves that a daemon left: the guest uses the volume that its configuration names,
-     * and a copy that it does not name is freed. Call with the guest's lock held.
+     * Resolves the moves that a previous daemon left: the guest uses the volume in its
+     * configuration, and an unreferenced copy is freed. Call with the guest's lock held.
      *
-     * @param told hears what became of each disk
-     * @throws IOException when one has to wait
+     * @param told receives the outcome for each disk
+     * @throws IOException if a move cannot be resolved yet
      */
     public void resolveInterrupted(VmId vmid, Consumer<String> told)
         throws IOException, InterruptedException {
       BlockLayer blocks = processes.blocks(vmid);
       Set<String> jobs = blocks.jobs();
       for (Drive drive : Drive.seen(store.require(vmid).values())) {
-        // A move with a filter has no job for a moment, between its two mirrors.
+        // A move with a filter briefly has no job between its two mirrors.
         boolean begun =
             jobs.contains(JOB + drive.key()) || new ZeroFilter(blocks, JOB + drive.key()).isLeft();
         if (drive.volume().isPresent() && begun) {

@@ -39,7 +39,7 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
-/** What is done with a guest's disks as they are: they grow and move. */
+/** Resizes and moves a guest's existing disks. */
 public final class Disks {
   private final ConfigStore store;
   private final Storages storages;
@@ -106,7 +106,7 @@ public final class Disks {
     this.copies = diskCopy.limitedTo(bytesPerSecond);
   }
 
-  /** The same, copying at most so many bytes a second; 0 for no limit. */
+  /** A copy with a bandwidth limit in bytes per second; 0 for no limit. */
   public Disks limited(long atMost) {
     return new Disks(
         store,
@@ -123,12 +123,12 @@ public final class Disks {
   }
 
   /**
-   * Moves a disk to another storage, or gives it another format, also while its guest runs.
+   * Moves a disk to another storage or converts its format, also while its guest runs.
    *
    * @param key its option, {@code scsi0}
-   * @param format empty for the one it has, or the only one that the storage has
-   * @param delete whether the old volume is freed; else it is kept as unused
-   * @param digest what the configuration's digest must be; empty when any will do
+   * @param format empty for its current format, or the only one that the storage supports
+   * @param delete whether to free the old volume; otherwise it is kept as unused
+   * @param digest the expected digest of the configuration; empty to skip the check
    */
   public void move(
       VmId vmid,
@@ -207,10 +207,10 @@ public final class Disks {
     reassignment.give(from, to, progress);
   }
 
-  /** Where a disk goes, as what, and whether the old volume is freed. */
+  /** The target storage and format of a move, and whether to free the old volume. */
   private record MoveRequest(StorageId target, Optional<DiskFormat> format, boolean delete) {}
 
-  /** The configuration is written while both volumes are alike: whichever is used then is right. */
+  /** The configuration is written while both volumes are in sync, so either one is valid. */
   private void moveNow(
       VmId vmid,
       VmConfig config,
@@ -245,7 +245,7 @@ public final class Disks {
   private static void requireMovable(
       Drive drive, Volume old, StorageId target, Optional<DiskFormat> format, boolean template) {
     format.ifPresent(drive::requireFormat);
-    // A linked clone becomes whole by it, and what was a template's disk an ordinary one.
+    // The move turns a linked clone into a full disk, and a base volume into an ordinary one.
     boolean whole = old.id().origin().isEmpty() && (template || !old.id().isBase());
     if (whole && target.equals(old.id().storage()) && format.orElse(old.format()) == old.format()) {
       throw new InvalidInput(
@@ -262,11 +262,11 @@ public final class Disks {
   }
 
   /**
-   * Makes a disk larger, of a running guest too.
+   * Grows a disk, also while its guest runs.
    *
    * @param key its option, {@code scsi0}
-   * @param size the new size, {@code 40G}, or what is to be added, {@code +10G}
-   * @param digest what the configuration's digest must be; empty when any will do
+   * @param size the new size, {@code 40G}, or the increment, {@code +10G}
+   * @param digest the expected digest of the configuration; empty to skip the check
    */
   public void resize(
       VmId vmid,
@@ -294,7 +294,7 @@ public final class Disks {
         Drive.of(key, config.get(key).orElse(""))
             .ifPresent(drive -> DiskMove.requireKept(drive, "make it larger"));
       }
-      // Without quorum its new size could not be noted: better known before it has one.
+      // Without quorum the new size could not be recorded, so fail before resizing.
       store.write(vmid, config);
       Volume grown = grown(vmid, key, now, wanted);
       store.write(vmid, renamed(config, id, grown));
@@ -314,7 +314,7 @@ public final class Disks {
     return grown;
   }
 
-  /** The configuration with a volume as it is now, wherever it is in use or will be. */
+  /** The configuration with a volume updated in all current and pending options. */
   public static VmConfig renamed(VmConfig config, VolumeId old, Volume now) {
     VmConfig changed = config;
     for (Map.Entry<String, String> option : config.values().entrySet()) {
@@ -368,11 +368,11 @@ public final class Disks {
   }
 
   /**
-   * Makes a template's disks ordinary ones, which its guest may write to.
+   * Converts a template's base volumes to ordinary, writable disks.
    *
-   * @param renamed takes them
-   * @return the configuration with them
-   * @throws Refused when linked clones need one; nothing was done
+   * @param renamed receives them
+   * @return the updated configuration
+   * @throws Refused if linked clones depend on one; nothing was changed
    */
   public VmConfig fromTemplate(VmId vmid, VmConfig config, List<VolumeId> renamed)
       throws IOException {
@@ -389,11 +389,11 @@ public final class Disks {
   }
 
   /**
-   * How fast disks may be copied from and to storages, by their settings and the cluster's.
+   * The bandwidth limit for copies between storages, from their settings and the cluster's.
    *
    * @param work {@code clone}, {@code move} or {@code restore}
    * @param datacenter the text of datacenter.cfg
-   * @return bytes a second; 0 for no limit
+   * @return bytes per second; 0 for no limit
    */
   public long copyLimit(String work, Collection<StorageId> involved, String datacenter)
       throws IOException {

@@ -31,8 +31,9 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /**
- * A disk that one guest of this node gives to another. At every moment at most one configuration
- * names it; if a daemon dies in between, the next one gives it to the guest whose name it bears.
+ * Reassigns a disk to another guest of this node. At most one configuration references it at any
+ * time; if the daemon dies in between, the next one assigns it to the guest whose ID is in the
+ * volume name.
  */
 public final class Reassignment {
   private static final String UNUSED = "unused[0-9]{1,3}";
@@ -64,14 +65,14 @@ public final class Reassignment {
   }
 
   /**
-   * A disk as an option of a guest.
+   * A disk option of a guest.
    *
-   * @param digest what the configuration's digest must be; empty when any will do
+   * @param digest the expected digest of the configuration; empty to skip the check
    */
   public record DriveSlot(VmId vmid, String key, Optional<String> digest) {}
 
   /**
-   * @param to whose option is free
+   * @param to the target option, which must be free
    */
   public void give(DriveSlot from, DriveSlot to, Progress progress)
       throws IOException, InterruptedException {
@@ -150,7 +151,8 @@ public final class Reassignment {
         return Outcome.RETRY; // it was finished or replaced meanwhile
       }
       end(note, progress::line);
-      journal.remove(operation.kind(), operation.subject()); // before the taker gets other volumes
+      journal.remove(
+          operation.kind(), operation.subject()); // before the target guest gets other volumes
       return Outcome.DONE;
     }
   }
@@ -173,7 +175,7 @@ public final class Reassignment {
   }
 
   /**
-   * As an unused disk where its option was taken meanwhile, or the guest was started without it.
+   * Adds it as an unused disk if its option is taken by now, or the guest was started without it.
    */
   private void name(VmId vmid, String key, String before, Volume disk, Consumer<String> told)
       throws IOException {
@@ -232,7 +234,7 @@ public final class Reassignment {
     }
   }
 
-  /** What was said of the disk stays, unless it is unused. */
+  /** The disk keeps its properties, unless it is unused. */
   private static String value(String key, String before, Volume given) {
     if (key.matches(UNUSED)) {
       return given.id().toString();

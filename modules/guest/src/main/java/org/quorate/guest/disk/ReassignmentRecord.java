@@ -8,12 +8,12 @@ import org.quorate.operations.journal.OperationKind;
 import org.quorate.storage.VolumeId;
 
 /**
- * The journal record of a {@link Reassignment}, during which no configuration names the disk.
+ * The journal record of a {@link Reassignment}, during which no configuration references the disk.
  *
- * @param from the giver's option
- * @param to the taker's option
- * @param value of the giver's option
- * @param others the volumes that the taker had on the storage before; any other one is the disk
+ * @param from the source guest's option
+ * @param to the target guest's option
+ * @param value of the source option
+ * @param others the target guest's earlier volumes on the storage; any other one is the disk
  */
 public record ReassignmentRecord(
     VmId giver, String from, VmId taker, String to, String value, List<VolumeId> others) {

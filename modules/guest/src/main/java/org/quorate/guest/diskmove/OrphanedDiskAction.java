@@ -1,8 +1,8 @@
 package org.quorate.guest.diskmove;
 
 /**
- * What becomes of a disk whose move between nodes nobody ends any more, because a daemon or a node
- * was lost on the way. Decided only with quorum.
+ * Decides what happens to a disk whose migration was abandoned because a daemon or a node failed.
+ * The decision requires quorum.
  *
  * <pre>
  * | disk     | the guest is   | decision | why
@@ -19,9 +19,9 @@ package org.quorate.guest.diskmove;
  * </pre>
  */
 public enum OrphanedDiskAction {
-  /** It is the guest's disk, and gets its name. */
+  /** It is the guest's disk and gets its final name. */
   NAME,
-  /** It stays as it is, and is not looked at again. */
+  /** It is left unchanged and no longer tracked. */
   FORGET,
   WAIT,
   FREE;
@@ -33,11 +33,11 @@ public enum OrphanedDiskAction {
     AWAY_MOVING,
     /** On another node, or on none. */
     AWAY,
-    /** On another node, which says that it has all of its disks. */
+    /** On another node, which reports that it has all of the guest's disks. */
     AWAY_WITH_COPY
   }
 
-  /** For the copy on the move's target. */
+  /** Decides for the copy on the migration target. */
   public static OrphanedDiskAction arriving(GuestLocation guest) {
     return switch (guest) {
       case HERE_MOVING -> NAME;
@@ -47,7 +47,7 @@ public enum OrphanedDiskAction {
     };
   }
 
-  /** For the volume on the move's source, once that has begun to give the guest away. */
+  /** Decides for the volume on the source, once the handover has begun. */
   public static OrphanedDiskAction left(GuestLocation guest) {
     return switch (guest) {
       case HERE_MOVING, HERE -> FORGET;

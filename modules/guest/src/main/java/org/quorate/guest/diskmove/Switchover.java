@@ -1,7 +1,7 @@
 package org.quorate.guest.diskmove;
 
 /**
- * How a running guest goes over to the copy of a disk. QEMU's mirror keeps both volumes alike, so
+ * Switches a running guest to the copy of a disk. QEMU's mirror keeps both volumes in sync, so
  * either name in the configuration is right; it is ended only when the cluster has acknowledged the
  * name of the volume that stays. A write that failed may have been done.
  *
@@ -24,20 +24,20 @@ package org.quorate.guest.diskmove;
 public enum Switchover {
   /** Writes the configuration with the copy, and the old volume as unused. */
   NAME,
-  /** Has QEMU use the copy alone. */
+  /** Switches QEMU to the copy. */
   SWITCH,
   /** Writes the configuration with the old volume. */
   RESTORE,
   /** Ends the mirror. */
   GIVE_UP,
-  /** Over: the old volume may be freed. */
+  /** Finished: the old volume may be freed. */
   MOVED,
-  /** Over: the copy may be freed. */
+  /** Finished: the copy may be freed. */
   STAYED,
-  /** Over for now: nothing may be freed, and it goes on with {@link #takenOver}. */
+  /** Deferred: nothing may be freed, and {@link #takenOver} continues later. */
   LATER;
 
-  /** What came of a stage's work. */
+  /** The outcome of a stage. */
   public enum Outcome {
     DONE,
     FAILED,
@@ -45,9 +45,10 @@ public enum Switchover {
   }
 
   /**
-   * Where a move goes on that was left.
+   * The stage at which an interrupted move continues.
    *
-   * @param namesCopy what this node sees of the configuration; it is written again either way
+   * @param namesCopy whether this node's view of the configuration references the copy; it is
+   *     rewritten either way
    */
   public static Switchover takenOver(boolean namesCopy) {
     return namesCopy ? NAME : RESTORE;

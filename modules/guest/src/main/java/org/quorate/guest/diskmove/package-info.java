@@ -1,4 +1,6 @@
-/** Decides which of a moving disk's two volumes is its guest's, and when the other may go. */
+/**
+ * Decides which of the two volumes of a disk move the guest uses, and when the other may be freed.
+ */
 @NullMarked
 package org.quorate.guest.diskmove;
 

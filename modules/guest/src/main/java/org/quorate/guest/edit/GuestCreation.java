@@ -26,7 +26,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 
-/** Makes guests: takes the id, allocates the disks, then writes the configuration. */
+/** Creates guests: reserves the ID, allocates the disks, then writes the configuration. */
 public final class GuestCreation {
   private final ConfigStore store;
   private final HostProbe probe;
@@ -92,7 +92,7 @@ public final class GuestCreation {
     }
   }
 
-  /** What a new guest gets when the administrator said nothing about it. */
+  /** Adds the defaults for the options of a new guest that were not specified. */
   private void defaults(SortedMap<String, String> values) throws IOException, InterruptedException {
     values.putIfAbsent("smbios1", Smbios.of(UUID.randomUUID()).toString());
     if (Flag.isOn(values.getOrDefault("vmgenid", "1"))) {
@@ -101,7 +101,7 @@ public final class GuestCreation {
     String series = probe.host().version().machine();
     values.put("meta", CreationVersion.meta(series, Instant.now()));
     if (OsType.isWindows(values)) {
-      // Windows takes the devices of another machine version for new ones.
+      // Windows treats the devices of another machine version as new hardware.
       values.put("machine", MachineType.pinned(values.getOrDefault("machine", ""), series));
     }
     List<String> order = new ArrayList<>();

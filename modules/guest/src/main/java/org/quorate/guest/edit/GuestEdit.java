@@ -35,8 +35,8 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /**
- * What administrators write becomes what the file keeps: values checked, disks allocated, card
- * addresses made, replaced disks kept as {@code unusedN}.
+ * Converts user input to stored options: validates values, allocates disks, generates MAC addresses
+ * and keeps replaced disks as {@code unusedN}.
  */
 public final class GuestEdit {
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -67,9 +67,9 @@ public final class GuestEdit {
   }
 
   /**
-   * The values in the form the file keeps, disks still to be allocated.
+   * The values in their stored form, with disks not yet allocated.
    *
-   * @throws InvalidInput when one is wrong; nothing was done
+   * @throws InvalidInput if one is invalid; nothing was changed
    */
   public SortedMap<String, String> checked(VmId vmid, Map<String, String> given)
       throws IOException {
@@ -148,9 +148,9 @@ public final class GuestEdit {
   }
 
   /**
-   * Allocates the new disks among the values and makes the missing card addresses.
+   * Allocates the new disks among the values and generates missing MAC addresses.
    *
-   * @param allocated collects the volumes made, also when this fails half-way
+   * @param allocated collects the new volumes, also after a partial failure
    */
   public SortedMap<String, String> withAllocations(
       VmId vmid, SortedMap<String, String> values, NewDisks.Taker allocated, Progress progress)
@@ -163,7 +163,7 @@ public final class GuestEdit {
         furnished.put(drive.key(), drive.allocated(volume.id(), volume.size()).toString());
       } else if (fresh.isPresent()) {
         Drive.NewDisk disk = fresh.get();
-        // One that was there is not to be undone.
+        // A volume that already existed must not be rolled back.
         Optional<VmConfig> before = disk.seed() ? store.read(vmid) : Optional.empty();
         Volume volume =
             disk.seed()
@@ -195,7 +195,7 @@ public final class GuestEdit {
     return before.stream().anyMatch(config -> GuestDisks.references(config).contains(volume));
   }
 
-  /** Variables that the firmware can begin with; it refuses an empty chip. */
+  /** Initializes the EFI variables; the firmware rejects an empty flash. */
   private void furnishFirmware(Drive drive, Volume volume)
       throws IOException, InterruptedException {
     UefiFirmware firmware = UefiFirmware.of(drive);
@@ -252,9 +252,9 @@ public final class GuestEdit {
   }
 
   /**
-   * The configuration as the next start has it.
+   * The configuration with its pending changes applied.
    *
-   * @param freed collects the disks that are to be freed once it is written
+   * @param freed collects the disks to free once it is written
    */
   public VmConfig pendingApplied(VmId vmid, VmConfig config, Collection<VolumeId> freed) {
     VmConfig applied = config;
@@ -284,7 +284,7 @@ public final class GuestEdit {
         .contains(GuestDisks.volumeOf(value).orElse(null));
   }
 
-  /** Refuses keys that neither are options nor stand in the file. */
+  /** Refuses keys that are neither known options nor present in the file. */
   public static void requireKnown(VmConfig config, List<String> keys) {
     for (String key : keys) {
       boolean known =

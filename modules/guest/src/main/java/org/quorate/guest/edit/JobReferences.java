@@ -19,7 +19,7 @@ public final class JobReferences {
     return config.text();
   }
 
-  /** {@code jobs.cfg} without the guest; a backup job that was for nothing else goes. */
+  /** {@code jobs.cfg} without the guest; a backup job that covered only this guest is removed. */
   public static String withoutBackupJobs(String text, VmId vmid) {
     SectionConfig config = SectionConfig.parse(text);
     for (Section job : config.sections()) {

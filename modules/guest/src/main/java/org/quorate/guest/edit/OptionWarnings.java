@@ -7,14 +7,14 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 
 /**
- * What the next start will say of options, told when they are set: those without effect, and those
- * with which the guest cannot start.
+ * Reports, when options are set, what the next start would report: options without effect, and
+ * options that prevent the start.
  */
 public final class OptionWarnings {
   private OptionWarnings() {}
 
   /**
-   * Tells it of the options that were just set, on one line each.
+   * Reports on the options that were just set, one line each.
    *
    * @param values all options of the guest
    */
@@ -22,7 +22,7 @@ public final class OptionWarnings {
       SortedMap<String, String> values, Collection<String> set, Progress progress) {
     for (String key : set) {
       try {
-        // A warning would make the task one that clients take for failed.
+        // Clients treat a task with a warning as failed.
         UnsupportedOptions.refusal(key, values).ifPresent(progress::line);
         UnsupportedOptions.warnings(key, values).forEach(progress::line);
       } catch (InvalidInput unreadable) {

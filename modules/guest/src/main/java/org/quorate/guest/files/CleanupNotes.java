@@ -97,7 +97,7 @@ public final class CleanupNotes {
     }
   }
 
-  /** Tells all nodes but the guest's own that it no longer names these volumes. */
+  /** Notifies all nodes but the guest's own that it no longer references these volumes. */
   public void markStranded(NodeName owner, VmId vmid, List<String> volumes) throws IOException {
     for (NodeName node : allNodes()) {
       if (!node.equals(owner)) {

@@ -204,7 +204,7 @@ public final class ReplicaCatalogs {
     }
   }
 
-  /** Replaces a file in /etc/pve in one step. */
+  /** Replaces a file in /etc/pve atomically. */
   static void replace(Path file, String text) throws IOException {
     Path fresh = file.resolveSibling("." + file.getFileName() + "." + random());
     Files.createDirectories(file.resolveSibling(""));

@@ -7,30 +7,30 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The parts in which two command lines of QEMU differ: what a running guest has to get and to lose
- * so that it is as if it had been started with the other one.
+ * The difference between two QEMU command lines: what to unplug from and plug into a running guest
+ * so that it matches the second one.
  *
- * @param gone in the order in which they were made
- * @param fresh in the order in which they are to be made
+ * @param gone the parts to remove, in their order of creation
+ * @param fresh the parts to add, in order
  */
 public record DeviceDiff(List<Part> gone, List<Part> fresh) {
   private static final Pattern ID = Pattern.compile("(?:^|.*,)(?:id|node-name)=([^,]+)(?:,.*)?");
   private static final Pattern JSON_ID = Pattern.compile(".*?\"node-name\":\"([^\"]+)\".*");
 
   /**
-   * One option that makes something which can come and go.
+   * One command-line option that creates a hot-pluggable object.
    *
    * @param kind {@code device}, {@code blockdev}, {@code netdev}, {@code chardev} or {@code object}
    * @param text the option's value
    */
   public record Part(String kind, String text) {
-    /** By what the part is known; empty when nobody can name it. */
+    /** The part's ID; empty if it has none. */
     public String id() {
       Matcher id = (text.startsWith("{") ? JSON_ID : ID).matcher(text);
       return id.matches() ? id.group(1) : "";
     }
 
-    /** The same without a fixed place on its bus. */
+    /** This part without a fixed bus address. */
     Part anywhere(String bus) {
       return new Part(kind, text.replaceFirst(",bus=[^,]+(,addr=[^,]+)?", ",bus=" + bus));
     }
@@ -57,7 +57,7 @@ public record DeviceDiff(List<Part> gone, List<Part> fresh) {
     return pluggable ? Optional.of(new DeviceDiff(gone, fresh)) : Optional.empty();
   }
 
-  /** Options with their values; what the firmware tries first is told otherwise. */
+  /** The options with their values; the boot order is applied separately. */
   private static List<Part> parts(List<String> argv) {
     List<Part> parts = new ArrayList<>();
     for (String word : argv.subList(1, argv.size())) {
@@ -68,7 +68,7 @@ public record DeviceDiff(List<Part> gone, List<Part> fresh) {
         parts.add(new Part(option.kind, word.replaceFirst(",bootindex=[0-9]+", "")));
       }
     }
-    // A card with link_down makes QEMU start paused, which does not matter to one that runs.
+    // A NIC with link_down makes QEMU start paused, which is irrelevant for a running one.
     parts.removeIf(part -> part.kind.equals("S"));
     return parts;
   }
@@ -77,11 +77,9 @@ public record DeviceDiff(List<Part> gone, List<Part> fresh) {
     return part.kind.matches("device|blockdev|netdev|chardev|object") && !part.id().isEmpty();
   }
 
-  /**
-   * The other places that a device may take when its own is not free, or no device can come there.
-   */
+  /** The alternative address for a device whose own is taken or does not support hotplug. */
   public static Part elsewhere(Part device) {
-    // Nothing comes to the root bus of a q35 machine while it runs; its bridge takes devices.
+    // The root bus of a q35 machine does not support hotplug; its bridge does.
     return device.anywhere(device.text.contains(",bus=pcie.0") ? "pci.1" : "pci.0");
   }
 }

@@ -21,7 +21,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.config.PropertyString;
 
 /**
- * Decides what a running guest takes at once.
+ * Decides which changes apply to a running guest immediately.
  *
  * <pre>
  * option                       QEMU is told             waits for the next start
@@ -40,10 +40,10 @@ import org.quorate.model.config.PropertyString;
  * everything else                                       always
  * </pre>
  *
- * What is plugged and unplugged waits, too, when the option {@code hotplug} does not have its kind.
+ * A hotplug change also stays pending if the option {@code hotplug} does not list its class.
  */
 public final class HotplugPlanner {
-  /** Options that no running QEMU has to know. */
+  /** Options that do not affect a running QEMU. */
   private static final Pattern TEXT =
       Pattern.compile(
           "name|description|onboot|tags|startup|protection|lock|hotplug|migrate_.*|autostart"
@@ -62,11 +62,12 @@ public final class HotplugPlanner {
   private HotplugPlanner() {}
 
   /**
-   * What has to be told for one changed option.
+   * The steps that apply one changed option.
    *
-   * @param now the options in force
-   * @param value the option's new value; empty when it is taken away
-   * @return empty when the change must wait for the next start; no step when it is only text
+   * @param now the current options
+   * @param value the option's new value; empty if it is removed
+   * @return empty if the change must wait for the next start; an empty list if only the file
+   *     changes
    */
   public static Optional<List<HotplugStep>> of(
       SortedMap<String, String> now, String key, Optional<String> value) {
@@ -86,7 +87,7 @@ public final class HotplugPlanner {
         default -> device(now, key, value);
       };
     } catch (InvalidInput unreadable) {
-      return WAITS; // a broken line, old or new: the next start names it
+      return WAITS; // an invalid line, old or new: the next start reports it
     }
   }
 
@@ -111,7 +112,7 @@ public final class HotplugPlanner {
     return key.matches("(scsi|virtio)[0-9]+") ? plugged(now, Hotplug.DISK, exchange) : WAITS;
   }
 
-  /** A change that takes a guest which may get and lose such things. */
+  /** A change that requires hotplug to be enabled for its device class. */
   private static Optional<List<HotplugStep>> plugged(
       SortedMap<String, String> now, Hotplug kind, HotplugStep change) {
     return Hotplug.of(Optional.ofNullable(now.get("hotplug"))).contains(kind)
@@ -126,7 +127,7 @@ public final class HotplugPlanner {
   private static Optional<List<HotplugStep>> memory(
       SortedMap<String, String> now, SortedMap<String, String> then) {
     long more = mebibytes(then) - mebibytes(now);
-    // Linux takes memory in blocks of this size.
+    // Linux adds memory in blocks of this size.
     return more > 0 && more % BLOCK_MEBIBYTES == 0
         ? plugged(now, Hotplug.MEMORY, new HotplugStep.Memory(more))
         : WAITS;
@@ -166,7 +167,7 @@ public final class HotplugPlanner {
     List<HotplugStep> steps = new ArrayList<>();
     boolean cable = changed.removeAll(List.of("bridge", "tag", "trunks"));
     if (cable && (before.bridge().isEmpty() || after.bridge().isEmpty())) {
-      return WAITS; // a card without a bridge has another kind of cable
+      return WAITS; // a NIC without a bridge uses another network backend
     }
     if (cable) {
       steps.add(new HotplugStep.Plug(after));

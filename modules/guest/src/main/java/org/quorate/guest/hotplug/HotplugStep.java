@@ -6,49 +6,49 @@ import org.quorate.guest.config.Net;
 import org.quorate.guest.config.Throttle;
 import org.quorate.storage.VolumeId;
 
-/** One thing that a running guest's QEMU, or its host's network, is told. */
+/** One change that is applied to a running guest's QEMU or to the host's network. */
 public sealed interface HotplugStep {
   /**
-   * Another medium in a CD drive.
+   * A media change in a CD drive.
    *
    * @param drive the drive's key
    * @param volume empty to eject only
    */
   record Medium(String drive, Optional<VolumeId> volume) implements HotplugStep {}
 
-  /** How fast a drive may be; see {@link Throttle}. */
+  /** The I/O limits of a drive; see {@link Throttle}. */
   record Speed(String drive, Throttle limits) implements HotplugStep {}
 
-  /** A network cable pulled out of the card, or plugged in. */
+  /** The link state of a network device. */
   record Link(int card, boolean up) implements HotplugStep {}
 
-  /** The other end of a card's cable moved to the bridge and the networks that the card names. */
+  /** Reattaches a network device to its configured bridge and VLANs. */
   record Plug(Net card) implements HotplugStep {}
 
-  /** How fast a card may be. */
+  /** The rate limit of a network device. */
   record Rate(Net card) implements HotplugStep {}
 
   /**
-   * A device that the guest gets, loses or has exchanged.
+   * A device that is added, removed or replaced.
    *
    * @param key the device's option
-   * @param value what it is to be; empty when it goes
+   * @param value its new value; empty to remove it
    */
   record Device(String key, Optional<String> value) implements HotplugStep {}
 
-  /** How many of its processors the guest works with. */
+  /** The number of plugged vCPUs. */
   record Processors(int count) implements HotplugStep {}
 
-  /** Memory that the guest gets beside what it has. */
+  /** Additional memory to hot-plug. */
   record Memory(long mebibytes) implements HotplugStep {}
 
-  /** How much memory the guest is left with. */
+  /** The balloon target. */
   record Balloon(long bytes) implements HotplugStep {}
 
   /**
-   * What the firmware tries, from the next reset on.
+   * The boot order, effective from the next reset.
    *
-   * @param places every bootable device's key and its place from 0; -1 for one that is not tried
+   * @param places the position of each bootable device by key, from 0; -1 to skip the device
    */
   record Boot(Map<String, Integer> places) implements HotplugStep {
     public Boot {

@@ -1,3 +1,3 @@
-/** Which changes of its configuration a running guest takes at once; decisions only. */
+/** Which configuration changes apply to a running guest immediately; decisions only. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.guest.hotplug;

@@ -31,7 +31,7 @@ import org.quorate.storage.image.ForeignImage;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.usage.VolumeUsage;
 
-/** Disks that come to a guest from elsewhere, or that it has without knowing. */
+/** Imports disk images into a guest, and finds its unreferenced disks. */
 public final class DiskImport {
   /** These may hold the data of an earlier guest with the same id. */
   private static final Pattern OF_REPLICATION =
@@ -63,10 +63,10 @@ public final class DiskImport {
   }
 
   /**
-   * Copies an image into a new disk of the guest, which is unused until it is plugged in.
+   * Copies an image into a new disk, which is added to the guest as unused.
    *
-   * @param format empty for the one of the target that is nearest
-   * @return the option under which the guest has it
+   * @param format empty for the closest format that the target supports
+   * @return the disk's option
    */
   public String take(
       VmId vmid, Path file, StorageId target, Optional<DiskFormat> format, Progress progress)
@@ -116,9 +116,9 @@ public final class DiskImport {
   }
 
   /**
-   * Copies a disk that nobody writes to.
+   * Copies a disk that has no writer.
    *
-   * @param to what the copy is called; its name says whose it is
+   * @param to the name of the copy, which determines its owner
    */
   public Volume copy(VolumeId from, VolumeId to, Progress progress)
       throws IOException, InterruptedException {
@@ -170,10 +170,10 @@ public final class DiskImport {
   }
 
   /**
-   * Compares the guest's configuration with what is on the storages: its disks that it does not
-   * name become unused ones, and sizes are noted as they are.
+   * Reconciles the guest's configuration with the storages: unreferenced disks are added as unused,
+   * and sizes are updated.
    *
-   * @param tells whether to tell of it only, and write nothing
+   * @param tells dry run: only report, and write nothing
    */
   public void rescan(VmId vmid, boolean tells, Progress progress)
       throws IOException, InterruptedException {

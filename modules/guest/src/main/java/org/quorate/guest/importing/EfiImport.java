@@ -24,7 +24,7 @@ public final class EfiImport {
   /** Storages round an EFI disk up, to 4 MiB on LVM; anything above this is no EFI disk. */
   private static final int MAX_MEBIBYTES = 32;
 
-  /** Reading so much on a busy host. */
+  /** The read timeout for that size on a busy host. */
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private final GuestSettings settings;
@@ -38,7 +38,7 @@ public final class EfiImport {
   /**
    * The converted variables; empty if the import needs no conversion.
    *
-   * @param source in qemu-img's words
+   * @param source in qemu-img's syntax
    */
   Optional<byte[]> converted(Drive drive, List<String> source, DiskSize size)
       throws IOException, InterruptedException {

@@ -86,7 +86,7 @@ public final class ImportSources {
   /**
    * Allocates the drive's disk and copies the source into it. Call with the guest's lock held.
    *
-   * @param allocated takes the new volume, also when the copy fails
+   * @param allocated receives the new volume, also when the copy fails
    */
   public Volume copy(VmId vmid, Drive drive, NewDisks.Taker allocated, Progress progress)
       throws IOException, InterruptedException {
@@ -138,8 +138,8 @@ public final class ImportSources {
           diskCopy.fill(drive.key(), source.arguments(), made, progress);
         }
       }
-      // No lock of this node holds a template on another one. If its disk was freed, the copy may
-      // have read blocks that belong to another volume by now.
+      // This node's locks do not protect a template on another node. If its disk was freed, the
+      // copy may have read blocks that now belong to another volume.
       if (template.isPresent()
           && (storages.find(id).isEmpty() || !remoteTemplate(id).equals(template))) {
         throw new Refused(failed(drive) + "its template changed during the copy. Import it again");

@@ -16,7 +16,7 @@ import org.quorate.storage.transfer.FileTransfers;
 
 /** Copies a disk or a stored file to another volume, on an administrator's request. */
 public final class VolumeCopy {
-  /** Tells whether a guest is known not to write to its disks. */
+  /** Reports whether a guest is known not to write to its disks. */
   @FunctionalInterface
   public interface GuestStates {
     /** Whether the guest is on this node and does not run. */
@@ -63,7 +63,9 @@ public final class VolumeCopy {
     }
   }
 
-  /** Nobody may write while it is copied; what happens on other nodes is not seen from here. */
+  /**
+   * The source must have no writer during the copy; activity on other nodes is not visible here.
+   */
   private void requireIdle(VolumeId disk) throws IOException {
     SortedSet<VmId> users = new TreeSet<>();
     uses.user(disk).ifPresent(users::add);

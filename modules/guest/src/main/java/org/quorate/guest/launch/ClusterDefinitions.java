@@ -19,7 +19,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.MappingFile;
 import org.quorate.model.io.ReadLimit;
 
-/** What the names that guests' options may use mean on a node. */
+/** Resolves the cluster-wide names in guests' options for a node. */
 public final class ClusterDefinitions {
   private final GuestSettings settings;
   private final QemuProcesses processes;
@@ -32,7 +32,7 @@ public final class ClusterDefinitions {
     this.pci = pci;
   }
 
-  /** The names as they are defined now, for one node. */
+  /** The current definitions, for one node. */
   Mappings of(NodeName node) throws IOException {
     return new Mappings(
         node,
@@ -50,7 +50,7 @@ public final class ClusterDefinitions {
     }
   }
 
-  /** A guest's options as this node carries them out. */
+  /** A guest's options, resolved for this node. */
   public SortedMap<String, String> resolved(VmId vmid, SortedMap<String, String> values)
       throws IOException {
     return resolved(
@@ -62,9 +62,9 @@ public final class ClusterDefinitions {
   }
 
   /**
-   * As {@link #resolved(VmId, SortedMap)}, without the options that name what this node has not.
+   * As {@link #resolved(VmId, SortedMap)}, omitting the options that this node cannot resolve.
    *
-   * @param missing takes what was wrong with them
+   * @param missing receives their errors
    */
   public SortedMap<String, String> resolved(
       VmId vmid, SortedMap<String, String> values, Consumer<InvalidInput> missing)
@@ -76,7 +76,7 @@ public final class ClusterDefinitions {
     }
   }
 
-  /** Whether no other guest that runs has this PCI device. */
+  /** Whether no other running guest uses this PCI device. */
   public boolean isFree(VmId vmid, String address) throws IOException {
     try {
       return new Devices(vmid).isFree(address);
@@ -85,7 +85,7 @@ public final class ClusterDefinitions {
     }
   }
 
-  /** This node's PCI devices, as one guest finds them. */
+  /** This node's PCI devices, as available to one guest. */
   private final class Devices implements Mappings.Devices {
     private final VmId vmid;
 

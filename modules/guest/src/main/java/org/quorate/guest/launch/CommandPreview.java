@@ -3,10 +3,10 @@ package org.quorate.guest.launch;
 import java.util.List;
 
 /**
- * How a guest would be started.
+ * A preview of a guest's start.
  *
  * @param words the command line
- * @param missing what this node lacks to carry it out, a sentence each
+ * @param missing what this node lacks to run it, one sentence each
  */
 public record CommandPreview(List<String> words, List<String> missing) {
   public CommandPreview {

@@ -43,7 +43,7 @@ public final class ConfigCheck {
   private static final String CONTAINER = "containers are not supported: keep it on Proxmox VE";
 
   /**
-   * What was found of one guest.
+   * The result for one guest.
    *
    * @param layout the hardware that it would get; empty for a container or a broken configuration
    * @param obstacles one sentence each, with the remedy

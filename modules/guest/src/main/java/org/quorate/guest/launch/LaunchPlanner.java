@@ -37,7 +37,7 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
 
-/** How guests are started on this node: their options, disks and devices as they are here. */
+/** Plans guest starts on this node, with options, disks and devices resolved locally. */
 public final class LaunchPlanner {
   private static final Pattern FREE = Pattern.compile("(?m)^MemAvailable:\\s*([0-9]{1,15}) kB");
 
@@ -78,10 +78,10 @@ public final class LaunchPlanner {
   }
 
   /**
-   * What a start with these options takes.
+   * The launch plan for these options.
    *
-   * @param arriving what a QEMU must be like that takes a running guest over
-   * @param locked whether QEMU keeps others from the guest's disks
+   * @param arriving the hardware that the target of a live migration must match
+   * @param locked whether QEMU takes image locks on the guest's disks
    */
   public LaunchSpec of(
       VmId vmid,
@@ -100,7 +100,7 @@ public final class LaunchPlanner {
     return QemuCommand.build(vmid, values, images, host(), runFiles, arriving);
   }
 
-  /** What a start with these resolved options takes of the host; no storage is touched. */
+  /** The host requirements of a start with these resolved options; no storage is accessed. */
   public LaunchSpec withoutDisks(VmId vmid, SortedMap<String, String> values)
       throws IOException, InterruptedException {
     Map<String, Image> images = new HashMap<>();
@@ -132,7 +132,8 @@ public final class LaunchPlanner {
   }
 
   /**
-   * Builds a usual guest's command line, and drops it: a node's first start is often a recovery.
+   * Warms up by building and discarding a typical command line: a node's first start is often a
+   * recovery.
    */
   public void warmUp() throws IOException, InterruptedException {
     SortedMap<String, String> values = VmConfig.parse(USUAL.getBytes(UTF_8)).values();
@@ -141,10 +142,10 @@ public final class LaunchPlanner {
   }
 
   /**
-   * How the guest would be started now, its pending changes applied. Nothing is done for it, and
-   * what this node lacks does not matter.
+   * Previews the guest's start with its pending changes applied. It has no side effects, and does
+   * not fail for what this node lacks.
    *
-   * @throws InvalidInput when an option keeps it from starting
+   * @throws InvalidInput if an option prevents the start
    */
   public CommandPreview preview(VmId vmid) throws IOException, InterruptedException {
     return preview(vmid, store.require(vmid));
@@ -208,7 +209,7 @@ public final class LaunchPlanner {
     return free.find() ? Long.parseLong(free.group(1)) / 1024 : Long.MAX_VALUE;
   }
 
-  /** How QEMU would be called, without doing anything. */
+  /** Previews QEMU's command line, without side effects. */
   public CommandPreview preview(VmId vmid, VmConfig config)
       throws IOException, InterruptedException {
     List<String> missing = new ArrayList<>();

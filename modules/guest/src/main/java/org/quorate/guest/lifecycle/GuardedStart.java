@@ -15,7 +15,7 @@ import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts guests of which this node knows that it is the one to run them. */
+/** Starts guests only after verifying that this node owns them. */
 public final class GuardedStart {
   private static final Logger log = LoggerFactory.getLogger(GuardedStart.class);
 
@@ -81,7 +81,7 @@ public final class GuardedStart {
     bootQueue.settle(vmid);
   }
 
-  /** QEMU may take long to come up; the others may have taken the guest over meanwhile. */
+  /** QEMU may take long to start; another node may have taken over the guest meanwhile. */
   private void requireStillOurs(VmId vmid) throws IOException, InterruptedException {
     boolean lost = ownership.isLost();
     if (lost || misplaced.isElsewhere(vmid)) {

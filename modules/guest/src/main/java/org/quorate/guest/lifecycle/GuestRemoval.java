@@ -59,11 +59,11 @@ public final class GuestRemoval {
   }
 
   /**
-   * Removes a stopped guest with all of its disks; those that are gone already are fine.
+   * Removes a stopped guest with all of its disks; missing disks are no error.
    *
-   * @param unreferenced also those disks of the guest that its configuration does not name
-   * @param first done when nothing stands in the way any more and the guest cannot be started; when
-   *     it fails, the guest stays as it is
+   * @param unreferenced also remove the guest's disks that its configuration does not reference
+   * @param first runs after all checks have passed, while the guest cannot be started; if it fails,
+   *     the guest is unchanged
    */
   public void destroy(
       VmId vmid, boolean unreferenced, boolean ignoreLock, BeforeRemoval first, Progress progress)
@@ -85,7 +85,7 @@ public final class GuestRemoval {
       }
       guestDisks.requireNoDependents(volumes);
       first.run();
-      // Without quorum the file could not be removed: better known before the disks are gone.
+      // Without quorum the file could not be removed, so fail before the disks are freed.
       store.write(vmid, config);
       strandedDisks.release(vmid, volumes);
       for (VolumeId volume : volumes) {

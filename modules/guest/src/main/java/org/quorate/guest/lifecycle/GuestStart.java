@@ -56,9 +56,9 @@ import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
-/** Starts one guest. Everything that can be wrong is looked for before anything is changed. */
+/** Starts one guest. All checks run before anything is changed. */
 public final class GuestStart {
-  /** QEMU's words for an image that somebody else has locked. */
+  /** QEMU's error message for an image that another process has locked. */
   private static final Pattern LOCKED = Pattern.compile("Failed to get (shared )?\"[^\"]+\" lock");
 
   private final GuestSettings settings;
@@ -82,7 +82,7 @@ public final class GuestStart {
   private final VfioDevices pci;
 
   /**
-   * @param locks what processes of this node have locked
+   * @param locks the file locks of this node's processes
    */
   public GuestStart(
       GuestSettings settings,
@@ -126,7 +126,7 @@ public final class GuestStart {
     this.locks = locks;
   }
 
-  /** An image of the guest is locked: surely not started. */
+  /** An image of the guest is locked; the guest was certainly not started. */
   private static final class ImageLocked extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -140,8 +140,8 @@ public final class GuestStart {
    *
    * @param recovered whether the guest's former instance, on another node, is proven gone; see
    *     {@link org.quorate.guest.StartOptions}
-   * @param once what this start takes instead of the guest's options
-   * @param permitted asked right before QEMU is started
+   * @param once overrides of the guest's options for this start
+   * @param permitted checked right before QEMU is started
    */
   QemuProcess start(
       VmId vmid,
@@ -254,7 +254,7 @@ public final class GuestStart {
     Optional<RunningHardware> hardware = state.map(SavedState::hardware);
     VmConfig run = current.withValues(cdImages.forRun(current.values(), progress));
     LaunchSpec launch = launches.of(vmid, once.over(run.values()), hardware, true);
-    // Told, not counted: clients take a task that ends with warnings for one that failed.
+    // Logged as plain lines: clients treat a task that ends with warnings as failed.
     launch.warnings().forEach(warning -> progress.line("WARN: " + warning));
     sharedDiskCheck.of(vmid, current).forEach(shared -> progress.line("WARN: " + shared));
     taps.requireBridges(launch.taps());
@@ -291,7 +291,7 @@ public final class GuestStart {
     return Optional.of(state);
   }
 
-  /** The guest goes on where it was; its memory on the volume is worth nothing from then on. */
+  /** The guest resumes from its saved state, which is invalid from then on. */
   private VmConfig woken(VmId vmid, VolumeId volume, SavedState state, Progress progress)
       throws IOException, InterruptedException {
     boolean awake = false;
@@ -347,7 +347,7 @@ public final class GuestStart {
     }
   }
 
-  /** A lock that a process of this node holds was not left by another node: it is alive. */
+  /** A lock held by a process of this node is live, not a stale lock of another node. */
   private boolean lockedHere(VmConfig config) throws IOException {
     for (Drive drive : Drive.in(config.values())) {
       Optional<VolumeId> volume = drive.volume();
@@ -360,11 +360,10 @@ public final class GuestStart {
   }
 
   /**
-   * Starts a QEMU that waits for a guest which still runs on another node. Call with the guest's
-   * lock held.
+   * Starts a QEMU that waits for an incoming migration. Call with the guest's lock held.
    *
-   * @param config as it is there
-   * @param mark makes the QEMU to come known as one that waits
+   * @param config the configuration on the source
+   * @param mark records the new QEMU as a migration target
    */
   public QemuProcess await(VmId vmid, VmConfig config, RunningHardware hardware, Check mark)
       throws IOException, InterruptedException {
@@ -386,8 +385,8 @@ public final class GuestStart {
   }
 
   /**
-   * A QEMU that waits for a migration is in the way of a guest that is this node's now and shall
-   * start: it never ran, unless it was just let run.
+   * Stops a QEMU that still waits for a migration and blocks the start of a guest that this node
+   * now owns. That QEMU never ran, unless it was just resumed.
    */
   private void endWaiting(VmId vmid) throws IOException, InterruptedException {
     if (migrationRecords.incoming(vmid).isEmpty() || processes.find(vmid).isEmpty()) {
@@ -401,7 +400,7 @@ public final class GuestStart {
     undo(vmid);
   }
 
-  /** What is done right before QEMU is started, after what an earlier one left was removed. */
+  /** Runs right before QEMU is started, after the remains of an earlier one were removed. */
   public interface Check {
     void run() throws IOException;
   }

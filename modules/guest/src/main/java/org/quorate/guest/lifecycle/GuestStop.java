@@ -25,7 +25,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.node.Storages;
 
-/** Ends one guest: hard, or by asking it to shut down. */
+/** Stops one guest, either immediately or by a graceful shutdown. */
 public final class GuestStop {
   private final GuestSettings settings;
   private final ConfigStore store;
@@ -62,8 +62,8 @@ public final class GuestStop {
   }
 
   /**
-   * Refuses for a locked configuration. Who may ignore the lock may also end a guest whose
-   * configuration has moved away or cannot be read: HA must be able to clear a node of it.
+   * Refuses a locked configuration. A caller that may ignore the lock may also stop a guest whose
+   * configuration has moved or is unreadable: HA must be able to remove it from a node.
    */
   public void requireAllowed(VmId vmid, boolean ignoreLock) throws IOException {
     if (!ignoreLock || processes.find(vmid).isEmpty()) {
@@ -72,10 +72,10 @@ public final class GuestStop {
   }
 
   /**
-   * Ends QEMU: QMP {@code quit}, then SIGTERM, then SIGKILL, each with its limit. Call with the
-   * lock held. A guest that is stopped already is fine.
+   * Stops QEMU with QMP {@code quit}, then SIGTERM, then SIGKILL, each with a timeout. Call with
+   * the lock held. A stopped guest is no error.
    *
-   * @throws IOException when the process is still there after all that: its disks may be in use
+   * @throws IOException if the process still exists afterwards: its disks may be in use
    */
   public void stop(VmId vmid, Progress progress) throws IOException, InterruptedException {
     stop(vmid, Optional.empty(), progress);
@@ -84,8 +84,8 @@ public final class GuestStop {
   /**
    * As {@link #stop(VmId, Progress)}.
    *
-   * @param patience how long it may take until SIGKILL; empty for {@link
-   *     GuestSettings#quitLimit()}, and once more for SIGTERM
+   * @param patience the time until SIGKILL; empty for {@link GuestSettings#quitLimit()}, and the
+   *     same again after SIGTERM
    */
   public void stop(VmId vmid, Optional<Duration> patience, Progress progress)
       throws IOException, InterruptedException {
@@ -124,7 +124,7 @@ public final class GuestStop {
     postStops.tell(vmid, progress);
   }
 
-  /** The administrator's script hears of it; a guest whose configuration moved away has none. */
+  /** Runs the pre-stop hook; a guest whose configuration has moved to another node has none. */
   private void sayBefore(VmId vmid, Progress progress) throws IOException, InterruptedException {
     Optional<VmConfig> config = store.read(vmid);
     if (config.isPresent()) {
@@ -143,12 +143,12 @@ public final class GuestStop {
   }
 
   /**
-   * Asks the guest to shut down and waits for it to end. The lock is held only while asking, so
-   * that a stop can overtake.
+   * Requests a shutdown and waits for the guest to exit. The lock is held only for the request, so
+   * that a stop can preempt it.
    *
-   * @param force end it hard when the time is up
+   * @param force stop the guest when the timeout expires
    * @return false if it was stopped by force
-   * @throws IOException when it has not ended in time and {@code force} is not set, or was killed
+   * @throws IOException if it timed out and {@code force} is not set, or was killed
    */
   public boolean shutdown(
       VmId vmid, Duration limit, boolean force, boolean ignoreLock, Progress progress)
@@ -189,7 +189,7 @@ public final class GuestStop {
               + vmid
               + " did not shut down: its QEMU process was killed or crashed; see 'journalctl'");
     }
-    if (!ended) { // no warning of the task: clients that ask for force take that for a failure
+    if (!ended) { // not a task warning: clients that request force would treat that as a failure
       progress.line("WARN: " + failure + ": stopped by force");
     }
     return ended;

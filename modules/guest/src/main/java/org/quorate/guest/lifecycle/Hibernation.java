@@ -51,8 +51,8 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /**
- * Guests whose memory lies on a volume while they do not run. QEMU's stream goes through a socket:
- * that works with every release and storage.
+ * Hibernates guests: their memory is stored on a volume while they are stopped. QEMU's stream goes
+ * through a socket, which works with every release and storage.
  */
 public final class Hibernation {
   private static final String ASLEEP = "suspended";
@@ -60,10 +60,10 @@ public final class Hibernation {
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(50);
 
-  /** How often it is asked whether a stream that is cancelled has ended. */
+  /** The number of polls for a cancelled stream to end. */
   private static final int LOOKS = 100;
 
-  /** For the state of devices, of which graphics cards have most, and the volume's head. */
+  /** Space for the device state, mostly video memory, and the volume's header. */
   private static final long BESIDE_MEMORY = 320L << 20;
 
   private final GuestSettings settings;
@@ -101,23 +101,22 @@ public final class Hibernation {
     this.stop = stop;
   }
 
-  /** Where a guest's memory lies; empty for one that does not sleep. */
+  /** The volume with a guest's saved memory; empty if it is not hibernated. */
   public static Optional<VolumeId> of(VmConfig config) {
     return config.get("lock").filter(ASLEEP::equals).isPresent()
         ? config.get(STATE).map(VolumeId::parse)
         : Optional.empty();
   }
 
-  /** The configuration of a guest that is awake. */
+  /** The configuration without its hibernation state. */
   static VmConfig awake(VmConfig config) {
     return config.without("lock").without(STATE);
   }
 
   /**
-   * The configuration of a guest that starts anew although its memory was saved: somebody unlocked
-   * it.
+   * The configuration of a hibernated guest that boots afresh because it was unlocked.
    *
-   * @param freed takes the volume
+   * @param freed receives the state volume
    */
   static VmConfig forgotten(VmConfig config, Collection<VolumeId> freed) {
     config.get(STATE).map(VolumeId::parse).ifPresent(freed::add);
@@ -125,9 +124,10 @@ public final class Hibernation {
   }
 
   /**
-   * Writes the guest's memory to a volume and ends its QEMU. Whatever fails, the guest goes on.
+   * Writes the guest's memory to a volume and stops its QEMU. After any failure the guest keeps
+   * running.
    *
-   * @param wanted the storage for it; normally the guest's {@code vmstatestorage}, else that of its
+   * @param wanted the storage; by default the guest's {@code vmstatestorage}, else that of its
    *     first disk
    */
   public void suspend(VmId vmid, Optional<StorageId> wanted, Progress progress)
@@ -156,14 +156,14 @@ public final class Hibernation {
           }
         }
       }
-      // The memory is saved: who stops the task now comes too late, and no QEMU may stay behind.
+      // The memory is saved: it is too late to cancel, and no QEMU may remain.
       Uninterruptible.run(() -> stop.stop(vmid, progress));
     }
   }
 
   /**
-   * The memory goes also when the configuration may still name it: a start from it would meet disks
-   * that the guest has written to since.
+   * Frees the state even if the configuration may still reference it: resuming from it would be
+   * inconsistent with disks that the guest has written to since.
    */
   private void forget(VmId vmid, VmConfig awake, NewDisks memory) throws IOException {
     try {
@@ -173,10 +173,10 @@ public final class Hibernation {
     }
   }
 
-  /** A volume for a guest's memory, and what belongs to it. */
+  /** A state volume for a guest's memory, with its related data. */
   public record StateVolume(VolumeId volume, RunningHardware hardware, Set<String> cpuFlags) {}
 
-  /** Makes a volume for the memory of a running guest, where its configuration says. */
+  /** Allocates a state volume for a running guest, on the configured storage. */
   public StateVolume room(VmId vmid, String name, VmConfig config)
       throws IOException, InterruptedException {
     return room(vmid, name, storage(config));
@@ -212,12 +212,12 @@ public final class Hibernation {
     }
   }
 
-  /** What is done with a guest's disks while it stands still. */
+  /** An action on a guest's disks while it is paused. */
   public interface Disks {
     void run() throws IOException, InterruptedException;
   }
 
-  /** Writes a guest's memory beside what its disks hold at the same moment; then it goes on. */
+  /** Saves a guest's memory consistently with its disks, then resumes the guest. */
   public void keep(VmId vmid, StateVolume room, Disks disks, Progress progress)
       throws IOException, InterruptedException {
     guestFreeze.thawBeforeMemoryIsCopied(vmid, progress);
@@ -235,9 +235,9 @@ public final class Hibernation {
   }
 
   /**
-   * The configuration of a guest whose next start goes on from a memory that is kept.
+   * The configuration of a guest whose next start resumes from a retained memory state.
    *
-   * @param allocated takes the copy that the start uses up
+   * @param allocated receives the copy that the start consumes
    */
   public VmConfig asleep(
       VmId vmid, VmConfig config, VolumeId memory, NewDisks.Taker allocated, Progress progress)
@@ -256,13 +256,13 @@ public final class Hibernation {
     return config.with("lock", ASLEEP).with(STATE, copy.id().toString());
   }
 
-  /** Lets a guest run whose memory was being written. */
+  /** Resumes a guest whose memory was being saved. */
   private void goOn(VmId vmid) throws IOException {
     Uninterruptible.run(
         () -> {
           try (QmpClient qmp = processes.qmp(vmid)) {
             SendingQemu qemu = new SendingQemu(qmp);
-            qemu.cancel(); // a stream that comes to its end would stop the guest again
+            qemu.cancel(); // a stream that completes would pause the guest again
             for (int look = 0;
                 look < LOOKS && qemu.transfer().sending() == StreamState.ACTIVE;
                 look++) {
@@ -322,7 +322,7 @@ public final class Hibernation {
     }
   }
 
-  /** Gives a QEMU that waits what was saved, and lets the guest go on. */
+  /** Loads the saved state into a waiting QEMU and resumes the guest. */
   void wake(VmId vmid, SavedState state, Path volume) throws IOException, InterruptedException {
     Path socket = Path.of(runFiles.state(vmid));
     Files.deleteIfExists(socket);

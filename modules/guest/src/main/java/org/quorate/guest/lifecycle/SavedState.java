@@ -20,11 +20,11 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.config.Flag;
 
 /**
- * A guest's memory on a volume: a head of lines that says what machine it belongs to, then QEMU's
+ * A guest's memory state on a volume: a text header that identifies the machine, then QEMU's
  * migration stream.
  *
- * @param cpuFlags that the machine's processors have beyond what their type says
- * @param bytes of the stream
+ * @param cpuFlags the CPU flags in addition to those of the CPU type
+ * @param bytes the length of the stream
  */
 record SavedState(RunningHardware hardware, Set<String> cpuFlags, long bytes) {
   private static final String MARK = "quorate-state 1";
@@ -32,9 +32,9 @@ record SavedState(RunningHardware hardware, Set<String> cpuFlags, long bytes) {
   private static final int PIECE_BYTES = 1 << 20;
 
   /**
-   * Writes a stream, and the head when all of it is on the disk.
+   * Writes the stream, and then the header once the stream is durable.
    *
-   * @return how long the stream was
+   * @return the length of the stream
    */
   static long write(
       Path volume, RunningHardware hardware, Set<String> cpuFlags, SocketChannel stream)
@@ -62,15 +62,15 @@ record SavedState(RunningHardware hardware, Set<String> cpuFlags, long bytes) {
   }
 
   /**
-   * Reads the head.
+   * Reads the header.
    *
-   * @throws InvalidInput when the volume has no complete state
+   * @throws InvalidInput if the volume has no complete state
    */
   static SavedState read(Path volume) throws IOException {
     ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
     try (FileChannel file = FileChannel.open(volume, StandardOpenOption.READ)) {
       while (head.hasRemaining() && file.read(head) >= 0) {
-        // A volume may be read in pieces.
+        // A read may return only part of the data.
       }
     }
     return parse(new String(head.array(), StandardCharsets.UTF_8).replace("\0", ""));

@@ -20,8 +20,8 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
 /**
- * Asks a guest's operating system to shut down: through its agent where one answers, since desktops
- * and Windows often ignore the power button, and else by the button.
+ * Asks a guest's operating system to shut down: through the guest agent if it responds, since
+ * desktops and Windows often ignore the ACPI power button, and otherwise through that button.
  */
 record ShutdownRequest(
     ConfigStore store,
@@ -30,7 +30,7 @@ record ShutdownRequest(
     MigrationRecords migrationRecords,
     VmId vmid,
     Progress progress) {
-  /** For the agent to answer, and to refuse; success has no answer. */
+  /** The timeout for the agent to respond or refuse; success has no response. */
   private static final Duration AGENT_LIMIT = Duration.ofSeconds(3);
 
   /**

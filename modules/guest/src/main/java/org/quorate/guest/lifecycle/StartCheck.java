@@ -45,8 +45,8 @@ import org.quorate.storage.node.VolumeProbe;
 import org.quorate.storage.process.BoundedQueries;
 
 /**
- * Lists what keeps a guest of any node from starting on this node now. It starts and changes
- * nothing, and answers within {@link #LIMIT} even if a storage hangs. A mistake in the guest's own
+ * Lists what prevents a guest of any node from starting on this node now. It has no side effects,
+ * and returns within {@link #LIMIT} even if a storage hangs. An error in the guest's own
  * configuration is no obstacle: waiting would not help, and the start reports it.
  */
 public final class StartCheck {
@@ -221,9 +221,9 @@ public final class StartCheck {
   }
 
   /**
-   * What the command line asks of the host.
+   * Checks the host requirements of the command line.
    *
-   * @param needs takes the files that have to exist
+   * @param needs receives the files that must exist
    */
   private List<StartObstacle> host(
       VmId vmid, SortedMap<String, String> values, List<HostRequirement> needs)

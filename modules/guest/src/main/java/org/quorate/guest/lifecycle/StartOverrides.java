@@ -7,10 +7,10 @@ import org.quorate.guest.config.MachineType;
 import org.quorate.guest.qemu.ForcedCpu;
 
 /**
- * What one start takes instead of the guest's own options, which stay as they are.
+ * Overrides of a guest's options for one start; the configuration is unchanged.
  *
  * @param machine as the option {@code machine}
- * @param cpu what QEMU's {@code -cpu} says
+ * @param cpu the value of QEMU's {@code -cpu}
  */
 public record StartOverrides(Optional<String> machine, Optional<String> cpu) {
   /** An ordinary start. */
@@ -22,7 +22,7 @@ public record StartOverrides(Optional<String> machine, Optional<String> cpu) {
     cpu.ifPresent(ForcedCpu::require);
   }
 
-  /** A guest's options with it. */
+  /** Applies the overrides to a guest's options. */
   SortedMap<String, String> over(SortedMap<String, String> values) {
     SortedMap<String, String> now = new TreeMap<>(values);
     machine.ifPresent(type -> now.put("machine", type));

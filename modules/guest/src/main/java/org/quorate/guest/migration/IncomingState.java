@@ -3,10 +3,10 @@ package org.quorate.guest.migration;
 import java.time.Duration;
 
 /**
- * What the target of a live migration does with a guest that is on its way here, decided from what
- * is seen. Its QEMU is paused until the source says that it gave the configuration file away;
- * should the source fall silent, the target must not keep the guest's disks locked for ever, and
- * must not let a guest lie that was given to it.
+ * Decides from the observed state what the target of a live migration does with an incoming guest.
+ * Its QEMU is paused until the source reports the handover of the configuration file; if the source
+ * stops responding, the target must not keep the guest's disks locked forever, and must not leave a
+ * guest paused that was handed over to it.
  *
  * <pre>
  * | QEMU     | file      | source            | decision
@@ -23,36 +23,37 @@ import java.time.Duration;
  * | COMPLETE | here      | silent when given | KILL, the guest may have run on there meanwhile
  * </pre>
  *
- * <p>A file that its source gave has the migration's lock. Whoever recovers the guest of a lost
- * node removes that lock and brings the file: a source that cancelled in the last moment may have
- * run the guest on although everything is loaded here.
+ * <p>A file that the source handed over has the migration's lock. Recovery from a failed node
+ * removes that lock and moves the file: a source that cancelled at the last moment may have resumed
+ * the guest although its whole state is loaded here.
  *
  * <p>KILL ends the QEMU; that the guest never ran here stays known until FORGET, so that a source
  * which is back in time takes the guest over again with its memory. What is forgotten and was given
  * starts from its disks.
  */
 public final class IncomingState {
-  /** The source tells every 3 s that it goes on. */
+  /** The source sends a heartbeat every 3 s. */
   public static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
   /**
-   * So long the file must have been here, with quorum, before the target acts on it without the
-   * source's word: longer than Corosync takes to notice that this node was alone when it saw it.
+   * How long the file must have been here, with quorum, before the target acts without the source's
+   * request: longer than Corosync takes to detect that this node was partitioned when it saw the
+   * file.
    */
   public static final Duration SETTLED = Duration.ofSeconds(10);
 
-  /** The QEMU that waits here. */
+  /** The state of the waiting QEMU. */
   public enum Qemu {
     LOADING,
-    /** It has everything and is paused. */
+    /** It has loaded the whole state and is paused. */
     COMPLETE,
     RUNNING,
     GONE,
-    /** It does not answer. */
+    /** It does not respond. */
     SILENT
   }
 
-  /** What to do. */
+  /** The action to take. */
   public enum Decision {
     WAIT,
     RESUME,
@@ -61,14 +62,14 @@ public final class IncomingState {
   }
 
   /**
-   * What is seen.
+   * The observed state.
    *
-   * @param heardMs when the source was last heard
+   * @param heardMs the time of the source's last heartbeat
    * @param givenMs since when the configuration file is here; negative while it is not
    * @param brought whether it is here without the migration's lock
    * @param quorate whether this node has quorum
-   * @param remembers whether this daemon was there from the beginning: one that was started
-   *     meanwhile cannot know for how long the source has been silent
+   * @param remembers whether this daemon has run since the migration began: a restarted one cannot
+   *     know how long the source has been silent
    */
   public record Observation(
       Qemu qemu, long heardMs, long givenMs, boolean brought, boolean quorate, boolean remembers) {}
@@ -76,7 +77,7 @@ public final class IncomingState {
   /** Where the guest's configuration file is, as the target sees it. */
   public enum File {
     ELSEWHERE,
-    /** On another node, without the migration's lock: its source has given the migration up. */
+    /** On another node, without the migration's lock: the source has aborted the migration. */
     RELEASED,
     /** Here, with the migration's lock. */
     GIVEN,
@@ -90,7 +91,7 @@ public final class IncomingState {
 
   private IncomingState() {}
 
-  /** What to do at this moment of the monotonic clock. */
+  /** Decides the next action at this monotonic time. */
   public static Decision decide(Observation seen, long nowMs) {
     boolean silent = nowMs - seen.heardMs() > SILENCE_MAX.toMillis();
     return switch (seen.qemu()) {
@@ -101,7 +102,9 @@ public final class IncomingState {
     };
   }
 
-  /** With quorum, and the file {@link File#RELEASED}: there is no source to wait for any more. */
+  /**
+   * Decides for a quorate node whose file is {@link File#RELEASED}: there is no source to wait for.
+   */
   static Decision released(Qemu qemu) {
     return switch (qemu) {
       case GONE, RUNNING -> Decision.FORGET;
@@ -128,25 +131,25 @@ public final class IncomingState {
     return settled && seen.quorate() ? Decision.RESUME : Decision.WAIT;
   }
 
-  /** What the source is answered that says: the guest is yours, let it run. */
+  /** The response to the source's request to resume the guest. */
   public enum Asked {
     RUN,
     RUNS,
-    /** It cannot run and never did: its QEMU is ended, then the file is given back. */
+    /** The guest cannot run and never did: its QEMU is stopped, then the file is returned. */
     GIVE_BACK,
     GIVEN_BACK,
-    /** It cannot run here, and it may have run: the source's memory is worth nothing any more. */
+    /** The guest cannot run here, but may have run: the source's memory is no longer valid. */
     NOTHING,
-    /** Nothing can be said yet. */
+    /** The result is not known yet. */
     LATER
   }
 
   /**
-   * The answer to the source's word.
+   * Decides the response to the source's request.
    *
-   * @param marked whether the migration is known and not over
+   * @param marked whether the migration is known and unfinished
    * @param tried whether the guest may have run here
-   * @param returned whether giving back the file was begun
+   * @param returned whether the return of the file has begun
    */
   public static Asked asked(Observation seen, boolean marked, boolean tried, boolean returned) {
     boolean here = seen.givenMs() >= 0;

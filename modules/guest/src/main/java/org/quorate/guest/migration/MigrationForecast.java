@@ -3,16 +3,16 @@ package org.quorate.guest.migration;
 import java.util.OptionalLong;
 
 /**
- * What is known of a migration before it begins.
+ * The estimate for a migration before it begins.
  *
- * @param memoryBytes what has to be sent at least once, if none of it is empty
- * @param dirtiedBytes how much of it the guest changes in a second
+ * @param memoryBytes the memory to send at least once, if no page is empty
+ * @param dirtiedBytes the dirty rate in bytes per second
  */
 public record MigrationForecast(long memoryBytes, long dirtiedBytes) {
   /**
-   * How many seconds it takes at most with so many bytes a second.
+   * The maximum duration in seconds at a bandwidth in bytes per second.
    *
-   * @return empty when the guest changes its memory faster than that: it has to be slowed down
+   * @return empty if the dirty rate exceeds the bandwidth, so the guest has to be throttled
    */
   public OptionalLong seconds(long bytesPerSecond) {
     long nearer = bytesPerSecond - dirtiedBytes;

@@ -4,7 +4,10 @@ import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
-/** One migration: its calls between nodes carry it, so that a late one never meets the next. */
+/**
+ * Identifies a migration in calls between nodes, so that a late call never affects the next
+ * migration.
+ */
 public record MigrationId(String value) {
   private static final Pattern FORM = Pattern.compile("[0-9a-f]{16}");
 

@@ -7,18 +7,17 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
 /**
- * How a migration is carried out.
+ * The options of a migration.
  *
- * @param bytesPerSecond the most to send; 0 = without limit
- * @param downtimeMs how long the guest may stand still at the end
+ * @param bytesPerSecond the bandwidth limit; 0 for none
+ * @param downtimeMs the maximum downtime
  * @param network the CIDR of the network to use; empty for the cluster's
- * @param localDisks whether disks that only the source has are copied
- * @param storages where those disks go
- * @param compressed whether the memory is compressed on its way
- * @param encrypted whether the memory is encrypted on its way, and both nodes prove who they are
- * @param converges whether QEMU slows a guest down that changes its memory faster than it is sent
- * @param postCopy whether the guest goes over after one pass through its memory, and the rest
- *     follows
+ * @param localDisks whether local disks are copied
+ * @param storages the target storages of those disks
+ * @param compressed whether the memory stream is compressed
+ * @param encrypted whether the memory stream is encrypted and both nodes authenticate
+ * @param converges whether QEMU throttles a guest that dirties memory faster than it is sent
+ * @param postCopy whether the guest switches over after one memory pass, and the rest follows
  */
 public record MigrationOptions(
     long bytesPerSecond,
@@ -33,10 +32,10 @@ public record MigrationOptions(
   /** Proxmox VE's default of {@code migrate_downtime}. */
   public static final int DOWNTIME_MS = 100;
 
-  /** A guest that dirties its memory faster than it is sent gets more, up to this. */
+  /** The downtime of a guest that dirties memory faster than it is sent is raised up to this. */
   public static final int DOWNTIME_MAX_MS = 2_000;
 
-  /** After each so many rounds the permitted downtime is doubled. */
+  /** The number of rounds after which the permitted downtime is doubled. */
   private static final int ROUNDS = 5;
 
   private static final int FIRST_PART = 5;
@@ -45,9 +44,9 @@ public record MigrationOptions(
   private static final long MIB = 1024 * 1024;
 
   /**
-   * From what the administrator said, the guest's {@code migrate_speed} (MB/s) and {@code
-   * migrate_downtime} (s), and datacenter.cfg's {@code migration} and {@code bwlimit} (KiB/s), in
-   * this order.
+   * Combines, in this order of precedence, the request, the guest's {@code migrate_speed} (MB/s)
+   * and {@code migrate_downtime} (s), and datacenter.cfg's {@code migration} and {@code bwlimit}
+   * (KiB/s).
    *
    * @param kibibytesPerSecond negative when not given
    * @param network empty when not given
@@ -66,23 +65,23 @@ public record MigrationOptions(
         .encrypted(!isInsecure(datacenter));
   }
 
-  /** Terms for a guest whose disks both nodes have. */
+  /** The options for a guest on shared storage. */
   public MigrationOptions(long bytesPerSecond, int downtimeMs, Optional<String> network) {
     this(bytesPerSecond, downtimeMs, network, false, TargetStorages.SAME, false, true, true, false);
   }
 
-  /** The same, with disks that only the source has. */
+  /** A copy that also migrates local disks. */
   public MigrationOptions withLocalDisks() {
     return withLocalDisks(TargetStorages.SAME);
   }
 
-  /** The same, with disks that are copied to those storages. */
+  /** A copy that migrates local disks to those storages. */
   public MigrationOptions withLocalDisks(TargetStorages to) {
     return new MigrationOptions(
         bytesPerSecond, downtimeMs, network, true, to, compressed, converges, encrypted, postCopy);
   }
 
-  /** The same, as an administrator wants the memory to be sent. */
+  /** A copy with the requested settings for the memory transfer. */
   public MigrationOptions sending(boolean compressing, boolean converging) {
     return new MigrationOptions(
         bytesPerSecond,
@@ -96,7 +95,7 @@ public record MigrationOptions(
         postCopy);
   }
 
-  /** The same, encrypted or not. */
+  /** A copy with or without encryption. */
   public MigrationOptions encrypted(boolean encrypting) {
     return new MigrationOptions(
         bytesPerSecond,
@@ -110,7 +109,7 @@ public record MigrationOptions(
         postCopy);
   }
 
-  /** The same, with the rest of the memory following the guest. */
+  /** A copy with post-copy enabled. */
   public MigrationOptions withPostCopy() {
     if (localDisks || compressed) {
       throw new InvalidInput(
@@ -120,14 +119,14 @@ public record MigrationOptions(
         bytesPerSecond, downtimeMs, network, false, storages, false, false, encrypted, true);
   }
 
-  /** What the target must know of it. */
+  /** The options that the target needs. */
   public StreamOptions stream() {
     return new StreamOptions(network, compressed, encrypted, postCopy);
   }
 
   /**
-   * The downtime to permit at first, in milliseconds: a guest that changes little of its memory has
-   * sent all but that soon, and stands still for no longer than it must.
+   * The initial downtime limit in milliseconds. A guest with a low dirty rate soon converges to it,
+   * which keeps its downtime minimal.
    */
   public int firstDowntimeMs() {
     return Math.max(1, downtimeMs / FIRST_PART);
@@ -145,7 +144,7 @@ public record MigrationOptions(
         .flatMap(value -> PropertyString.parse(value, "type").get("network"));
   }
 
-  /** Whether datacenter.cfg has the memory of guests sent as it is. */
+  /** Whether datacenter.cfg disables the encryption of the memory stream. */
   public static boolean isInsecure(String datacenter) {
     return option(datacenter, "migration")
         .flatMap(value -> PropertyString.parse(value, "type").get("type"))

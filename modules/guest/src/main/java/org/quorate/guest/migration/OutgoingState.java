@@ -31,9 +31,9 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * The source of a live migration: decides what is done next from what came of the last. At every
- * stage one side at most may run the guest: here until {@link Stage#COMMIT}, then whoever has the
- * configuration file. Only the file's owner gives it away.
+ * The source of a live migration: derives the next stage from the last one's outcome. At every
+ * stage at most one side may run the guest: the source until {@link Stage#COMMIT}, then the owner
+ * of the configuration file. Only the file's owner hands it over.
  *
  * <pre>
  * | from     | answer    | to       | why
@@ -99,22 +99,22 @@ import java.util.Map;
  */
 public record OutgoingState(Stage stage, String reason, long sinceMs) {
   /**
-   * After so long without a word of the source the target has ended its QEMU ({@link
-   * IncomingState#SILENCE_MAX}) with time to spare for its clock and a slow end.
+   * After this time without a heartbeat the target has stopped its QEMU: {@link
+   * IncomingState#SILENCE_MAX} plus a margin for clock drift and a slow exit.
    */
   public static final Duration SILENCE = IncomingState.SILENCE_MAX.plusSeconds(15);
 
-  /** A quorate-api that restarts answers sooner. */
+  /** Longer than a restart of quorate-api takes. */
   public static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /**
-   * So long after the last word a target still knows that a guest never ran there: this source may
-   * be asking it to give the guest back until then, with time to spare for a slow call.
+   * How long after the last heartbeat a target remembers that a guest never ran there. It covers
+   * the time in which the source may ask for the guest back, plus a margin for a slow call.
    */
   public static final Duration REMEMBERED =
       IncomingState.SILENCE_MAX.plus(PATIENCE).plusSeconds(15);
 
-  /** A target that was told longer ago may have ended its QEMU before it sees the file. */
+  /** If the last heartbeat is older, the target may stop its QEMU before it sees the file. */
   public static final Duration TOLD_WITHIN = IncomingState.SILENCE_MAX.dividedBy(3);
 
   public static final String CANCELLED = "cancelled";
@@ -201,9 +201,9 @@ public record OutgoingState(Stage stage, String reason, long sinceMs) {
   }
 
   /**
-   * Where a daemon goes on whose predecessor died.
+   * The state in which a restarted daemon continues.
    *
-   * @param transfer what QEMU says of its stream
+   * @param transfer the state of the stream, as QEMU reports it
    */
   public static OutgoingState takenOver(StreamState transfer, long nowMs) {
     Stage stage =
@@ -211,28 +211,29 @@ public record OutgoingState(Stage stage, String reason, long sinceMs) {
           case ACTIVE -> CANCEL;
           case COMPLETED -> SETTLE;
           case NONE, FAILED -> CHECK;
-          // Without a QEMU nothing here can become a second instance; the file says whose it is.
+          // Without a QEMU no second instance can arise here; the file's location determines the
+          // owner.
           case ENDED -> SETTLE;
         };
     return new OutgoingState(stage, "quorate-api was restarted during the migration", nowMs);
   }
 
   /**
-   * Whether the target surely still waits when it is given the file.
+   * Whether the target is certainly still waiting when it receives the file.
    *
-   * @param toldMs when the last word began that it acknowledged
+   * @param toldMs when the last acknowledged heartbeat was sent
    */
   public static boolean mayCommit(long toldMs, long nowMs) {
     return nowMs - toldMs <= TOLD_WITHIN.toMillis();
   }
 
   /**
-   * Whether the stream is to be given up because its target is silent. QEMU itself waits without a
-   * limit for the target's word that everything is loaded, and the guest stands still meanwhile.
+   * Whether to abort the stream because the target is unresponsive. QEMU itself waits without a
+   * timeout for the target's final acknowledgement, with the guest paused.
    *
    * @param toldMs as {@link #mayCommit}
-   * @param standsStill whether the guest does; one that runs has time for a quorate-api that
-   *     restarts
+   * @param standsStill whether the guest is paused; a running one can wait for quorate-api to
+   *     restart
    */
   public static boolean silent(long toldMs, long nowMs, boolean standsStill) {
     return standsStill ? !mayCommit(toldMs, nowMs) : nowMs - toldMs > PATIENCE.toMillis();
@@ -242,10 +243,10 @@ public record OutgoingState(Stage stage, String reason, long sinceMs) {
     return stage == MOVED || stage == STAYED || stage == LEFT;
   }
 
-  /** Somebody wants it to end; that counts until the stream is complete. */
+  /** Requests cancellation, which is effective until the stream is complete. */
   public OutgoingState cancelled(long nowMs) {
     return switch (stage) {
-      // It may have begun to send: a second order would be refused, and the first go on.
+      // It may have begun to send: a second command would be refused while the first continues.
       case SEND, WATCH -> new OutgoingState(CANCEL, CANCELLED, nowMs);
       case ASK -> new OutgoingState(stage, CANCELLED, sinceMs);
       case CANCEL, CHECK, COMMIT, SETTLE, RECLAIM, CONTINUE, RESUME, QUIT, ABANDON, RELEASE -> this;
@@ -256,8 +257,8 @@ public record OutgoingState(Stage stage, String reason, long sinceMs) {
   /**
    * The next stage.
    *
-   * @param why the reason of an answer that is not good
-   * @throws IllegalStateException for an answer that the stage's work cannot have
+   * @param why the reason for an unsuccessful answer
+   * @throws IllegalStateException for an answer that is impossible in this stage
    */
   public OutgoingState answered(StageOutcome answer, String why, long nowMs) {
     Stage next = next(answer, nowMs);
@@ -267,7 +268,7 @@ public record OutgoingState(Stage stage, String reason, long sinceMs) {
           case ASK, SEND, WATCH, COMMIT, RESUME, QUIT, MOVED, STAYED, LEFT -> false;
         };
     String kept = reason.isEmpty() && failing ? why : reason;
-    // While memory follows, the target is still told: its silence has not begun.
+    // Heartbeats continue during post-copy, so the target's timeout has not started.
     boolean begins = next != stage || (stage == RECLAIM && answer == GOING_ON);
     return new OutgoingState(next, kept, begins ? nowMs : sinceMs);
   }

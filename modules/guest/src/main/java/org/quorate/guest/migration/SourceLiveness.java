@@ -1,9 +1,9 @@
 package org.quorate.guest.migration;
 
 /**
- * What the target's daemon knows of the source of one migration. A source whose word was accepted
- * may give its guest away on the strength of it; so none is accepted any more once its silence has
- * been acted on, in whatever order threads come.
+ * Tracks, on the target, the heartbeats of one migration's source. An acknowledged heartbeat allows
+ * the source to hand over its guest, so none is accepted after a timeout has been acted on, in
+ * whatever order the threads run.
  */
 public final class SourceLiveness {
   private final boolean remembers;
@@ -12,8 +12,8 @@ public final class SourceLiveness {
   private boolean over;
 
   /**
-   * @param remembers whether this daemon was there from the beginning
-   * @param nowMs of the monotonic clock, here and below; it counts as heard at this moment
+   * @param remembers whether this daemon has run since the migration began
+   * @param nowMs monotonic time, here and below; it counts as the first heartbeat
    */
   public SourceLiveness(boolean remembers, long nowMs) {
     this.remembers = remembers;
@@ -21,9 +21,9 @@ public final class SourceLiveness {
   }
 
   /**
-   * The source speaks.
+   * Records a heartbeat of the source.
    *
-   * @return false when it was silent for too long: its QEMU here is being ended
+   * @return false if it has timed out: the waiting QEMU is being stopped
    */
   public synchronized boolean hears(long nowMs) {
     if (!over) {
@@ -33,7 +33,7 @@ public final class SourceLiveness {
   }
 
   /**
-   * What to do at this moment.
+   * Decides the next action.
    *
    * @param file where the guest's configuration is
    */

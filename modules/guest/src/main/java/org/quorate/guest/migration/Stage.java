@@ -2,40 +2,44 @@ package org.quorate.guest.migration;
 
 /** What the source of a migration does next. */
 public enum Stage {
-  /** Has the target start a QEMU that waits for the stream. */
+  /** Asks the target to start a QEMU that waits for the stream. */
   ASK,
-  /** Tells its QEMU to send. */
+  /** Starts the stream. */
   SEND,
-  /** Looks how far the stream is; the guest runs here meanwhile. */
+  /** Polls the stream's progress while the guest runs here. */
   WATCH,
-  /** Tells its QEMU to stop sending, until it does. */
+  /** Cancels the stream, repeating until QEMU stops sending. */
   CANCEL,
-  /** The stream ended without success: looks whether the guest runs. */
+  /** The stream failed: checks whether the guest is running. */
   CHECK,
-  /** The target has everything and both are paused: gives it the configuration file. */
+  /**
+   * The target has the whole state and both sides are paused: hands over the configuration file.
+   */
   COMMIT,
-  /** It is not known whether the file was given: finds out where it is. */
+  /** The outcome of the handover is unknown: determines where the file is. */
   SETTLE,
-  /** The file is here and the guest is paused: has the target prove that its QEMU is gone. */
+  /**
+   * The file is here and the guest is paused: asks the target to prove that its QEMU has exited.
+   */
   RECLAIM,
-  /** Lets the guest run here again. */
+  /** Resumes the guest on this node. */
   CONTINUE,
-  /** The file is the target's: has it let the guest run. */
+  /** The target owns the file: asks it to resume the guest. */
   RESUME,
-  /** The guest runs there: ends the QEMU here. */
+  /** The guest runs on the target: stops the local QEMU. */
   QUIT,
-  /** The guest is another node's and nothing is known of how it is: ends the QEMU here. */
+  /** Another node owns the guest, whose state is unknown: stops the local QEMU. */
   ABANDON,
-  /** The guest runs here: tells the target, gives back the configuration's lock. */
+  /** The guest runs here: notifies the target and unlocks the configuration. */
   RELEASE,
-  /** Over: the guest runs on the target. */
+  /** Finished: the guest runs on the target. */
   MOVED,
-  /** Over: the guest is here. */
+  /** Finished: the guest stays on this node. */
   STAYED,
-  /** Over: the guest is not this node's any more, and it was not seen to run. */
+  /** Finished: this node no longer owns the guest, which was not observed running. */
   LEFT;
 
-  /** Whether it ends one of the two QEMUs, which waits while memory follows the guest. */
+  /** Whether the stage stops one of the two QEMUs, which has to wait until post-copy completes. */
   public boolean endsQemu() {
     return this == RECLAIM || this == QUIT || this == ABANDON;
   }

@@ -1,25 +1,25 @@
 package org.quorate.guest.migration;
 
-/** What came of a stage's work. */
+/** The outcome of a stage. */
 public enum StageOutcome {
-  /** It is done. */
+  /** The stage succeeded. */
   DONE,
-  /** It goes on: look again. */
+  /** Still in progress: poll again. */
   GOING_ON,
-  /** Refused or failed: it surely is not done. */
+  /** Refused or failed: it certainly had no effect. */
   NOT_DONE,
-  /** It may be done. */
+  /** It may have taken effect. */
   UNKNOWN,
-  /** The target was not heard for too long to go on sending. */
+  /** The target has been unresponsive for too long to continue sending. */
   SILENT,
   /** The guest's QEMU on this node has ended. */
   ENDED,
-  /** The configuration file is this node's, and nothing that was begun can still move it. */
+  /** This node owns the configuration file, and no pending request can still move it. */
   HERE,
   /** The configuration file is the target's. */
   THERE,
-  /** The guest is neither this node's nor the target's, or the target has nothing of it. */
+  /** Neither this node nor the target owns the guest, or the target has no state for it. */
   ELSEWHERE,
-  /** The target could not run it, ended its QEMU and gave the file back. */
+  /** The target could not run the guest, stopped its QEMU and returned the configuration file. */
   RETURNED
 }

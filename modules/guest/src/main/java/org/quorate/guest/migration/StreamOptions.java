@@ -3,13 +3,13 @@ package org.quorate.guest.migration;
 import java.util.Optional;
 
 /**
- * What both ends of a stream must agree on.
+ * The settings that both ends of a stream must share.
  *
  * @param network the CIDR of the network to use; empty for the cluster's
- * @param compressed whether the memory is compressed on its way
- * @param encrypted whether it is, and both ends show who they are
- * @param postCopy whether the guest may run before all of it has come
- * @param multifd whether the source offers several connections; the target answers whether they are
+ * @param compressed whether the stream is compressed
+ * @param encrypted whether it is encrypted and both ends authenticate
+ * @param postCopy whether the guest may run before all memory has arrived
+ * @param multifd whether the source offers several connections; the target replies whether they are
  *     used
  */
 public record StreamOptions(
@@ -18,18 +18,18 @@ public record StreamOptions(
     boolean encrypted,
     boolean postCopy,
     boolean multifd) {
-  /** Through the cluster's network, as it is. */
+  /** The default: uncompressed, over the cluster network. */
   public static final StreamOptions USUAL = new StreamOptions(Optional.empty(), false, true, false);
 
-  /** Without an offer of several connections. */
+  /** Options without a multifd offer. */
   public StreamOptions(
       Optional<String> network, boolean compressed, boolean encrypted, boolean postCopy) {
     this(network, compressed, encrypted, postCopy, false);
   }
 
   /**
-   * The same with or without that offer. Post-copy cannot use several connections, and compression
-   * has its own.
+   * A copy with or without the multifd offer. Post-copy cannot use several connections, and
+   * compression has its own.
    */
   public StreamOptions offeringMultifd(boolean offer) {
     return new StreamOptions(

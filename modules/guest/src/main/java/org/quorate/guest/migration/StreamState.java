@@ -1,6 +1,6 @@
 package org.quorate.guest.migration;
 
-/** What the source's QEMU says of its stream. */
+/** The state of the stream, as the source's QEMU reports it. */
 public enum StreamState {
   /** It never sent. */
   NONE,
@@ -10,7 +10,7 @@ public enum StreamState {
    * here.
    */
   COMPLETED,
-  /** It broke or was cancelled. */
+  /** It failed or was cancelled. */
   FAILED,
   /** There is no QEMU of the guest. */
   ENDED

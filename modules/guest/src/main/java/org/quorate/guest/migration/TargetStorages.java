@@ -8,13 +8,13 @@ import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
 
 /**
- * Where the disks of a guest go that are copied to another node.
+ * The target storages of disks that are copied to another node.
  *
- * @param pairs from a storage to another one
- * @param others for disks on all other storages; empty for the storage of the same name
+ * @param pairs maps source storages to target storages
+ * @param others the target for all other storages; empty for the storage of the same name
  */
 public record TargetStorages(Map<StorageId, StorageId> pairs, Optional<StorageId> others) {
-  /** Each disk goes to the storage that has the name of its own. */
+  /** Maps each storage to the one of the same name. */
   public static final TargetStorages SAME = new TargetStorages(Map.of(), Optional.empty());
 
   private static final String SAME_WORD = "1";
@@ -24,9 +24,9 @@ public record TargetStorages(Map<StorageId, StorageId> pairs, Optional<StorageId
   }
 
   /**
-   * Reads {@code 1}, {@code fast} or {@code local:fast,slow:ceph}.
+   * Parses {@code 1}, {@code fast} or {@code local:fast,slow:ceph}.
    *
-   * @throws InvalidInput when it says two things of one storage, or nothing
+   * @throws InvalidInput if it maps a storage twice, or is empty
    */
   public static TargetStorages parse(String text) {
     Map<StorageId, StorageId> pairs = new TreeMap<>();
@@ -53,10 +53,10 @@ public record TargetStorages(Map<StorageId, StorageId> pairs, Optional<StorageId
   }
 
   /**
-   * The storage for a disk.
+   * The target storage of a disk.
    *
-   * @param shared whether every node sees the disk where it is: then only a pair moves it
-   * @return empty when the disk stays where it is
+   * @param shared whether the disk is on shared storage; only an explicit pair moves it then
+   * @return empty if the disk stays where it is
    */
   public Optional<StorageId> of(StorageId storage, boolean shared) {
     Optional<StorageId> named = Optional.ofNullable(pairs.get(storage));

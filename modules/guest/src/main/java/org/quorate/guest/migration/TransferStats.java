@@ -3,14 +3,14 @@ package org.quorate.guest.migration;
 import java.util.Locale;
 
 /**
- * How far a stream is, as the source's QEMU counts.
+ * The progress of a stream, as the source's QEMU reports it.
  *
- * @param status QEMU's own word: {@code active}, {@code completed}, {@code failed}, …
- * @param error QEMU's reason of a failure; may be empty
- * @param mbps megabits a second
- * @param dirtiedBytes how much of its memory the guest changes in a second
- * @param rounds how often the guest's memory was looked over
- * @param downtimeMs how long the guest stood still, by QEMU's count; known at the end
+ * @param status QEMU's status: {@code active}, {@code completed}, {@code failed}, …
+ * @param error QEMU's error message; may be empty
+ * @param mbps megabits per second
+ * @param dirtiedBytes the dirty rate in bytes per second
+ * @param rounds the number of passes over the guest's memory
+ * @param downtimeMs the downtime that QEMU measured; known at the end
  */
 public record TransferStats(
     String status,
@@ -23,10 +23,10 @@ public record TransferStats(
     long rounds,
     long downtimeMs,
     long totalMs) {
-  /** The status on both sides while, with post-copy, the rest of the memory follows the guest. */
+  /** The status on both sides during the post-copy phase. */
   public static final String FOLLOWING = "postcopy-active";
 
-  /** The status after the connection ended meanwhile: neither side has the whole guest. */
+  /** The status after the connection failed in that phase: neither side has the whole guest. */
   public static final String TORN = "postcopy-paused";
 
   private static final double KIB = 1024;
@@ -37,12 +37,12 @@ public record TransferStats(
     return status.equals("pre-switchover");
   }
 
-  /** Whether the guest has gone over before all of its memory. */
+  /** Whether the guest has switched over before all of its memory was sent. */
   public boolean isPostCopy() {
     return status.equals(FOLLOWING) || status.equals(TORN);
   }
 
-  /** What it means for the guest. */
+  /** The state of the stream that this status implies. */
   public StreamState sending() {
     return switch (status) {
       case "completed", FOLLOWING, TORN -> StreamState.COMPLETED;
@@ -72,7 +72,7 @@ public record TransferStats(
     return mbps * 1e6 / 8;
   }
 
-  /** How long it will take, while QEMU knows both speeds and the end comes nearer. */
+  /** The estimated remaining time, if QEMU knows both rates and the migration converges. */
   private String left() {
     double nearer = bytesPerSecond() - dirtiedBytes;
     if (bytesPerSecond() < MIB || remainingBytes == 0) {

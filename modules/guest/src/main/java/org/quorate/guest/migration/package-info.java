@@ -1,7 +1,7 @@
 /**
- * Live migration, decided: what the source does next ({@link org.quorate.guest.migration.Outgoing})
- * and what the target does with a guest that is on its way ({@link
- * org.quorate.guest.migration.Incoming}). What touches QEMU and files is in the sub-packages.
+ * The decisions of a live migration: what the source does next ({@link
+ * org.quorate.guest.migration.Outgoing}) and what the target does with an incoming guest ({@link
+ * org.quorate.guest.migration.Incoming}). QEMU and file access is in the sub-packages.
  */
 @org.jspecify.annotations.NullMarked
 package org.quorate.guest.migration;

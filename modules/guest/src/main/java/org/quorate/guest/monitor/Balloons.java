@@ -25,7 +25,7 @@ import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Memory that guests lend to a host that is short of it. */
+/** Reclaims guest memory by ballooning when the host is under memory pressure. */
 public final class Balloons {
   private static final Logger LOG = LoggerFactory.getLogger(Balloons.class);
   private static final Pattern TOTAL = Pattern.compile("(?m)^MemTotal:\\s*([0-9]{1,15}) kB");
@@ -36,7 +36,7 @@ public final class Balloons {
   private final QemuProcesses processes;
   private final MigrationRecords migrationRecords;
 
-  /** Guests that have all of theirs as far as is known: asked again when the host is short. */
+  /** Guests known to have all their memory; they are queried again only under memory pressure. */
   private final Set<VmId> whole = new HashSet<>();
 
   public Balloons(ConfigStore store, QemuProcesses processes, MigrationRecords migrationRecords) {
@@ -45,7 +45,7 @@ public final class Balloons {
     this.migrationRecords = migrationRecords;
   }
 
-  /** One look at the host and at the guests that lend. */
+  /** Runs one round over the host and its ballooning guests. */
   synchronized void look(int target) throws IOException, InterruptedException {
     String meminfo = ReadLimit.DEFAULT.readString(Path.of("/proc/meminfo"));
     Matcher total = TOTAL.matcher(meminfo);
@@ -80,7 +80,7 @@ public final class Balloons {
     }
   }
 
-  /** A guest that can do with less than all of its memory. */
+  /** The guest's balloon parameters, if it can run with less than its full memory. */
   private Optional<BalloonPolicy.Guest> lender(VmId vmid) throws InterruptedException {
     try {
       Optional<VmConfig> config = store.read(vmid);

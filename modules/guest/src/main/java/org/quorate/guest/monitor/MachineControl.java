@@ -14,7 +14,7 @@ import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.VmId;
 import tools.jackson.databind.JsonNode;
 
-/** A running guest's machine: its buttons, its keyboard, and QEMU's monitor. */
+/** Controls a running guest's machine: reset, pause, keyboard and QEMU's monitor. */
 public final class MachineControl {
   private final ConfigStore store;
   private final GuestLocker locker;
@@ -40,7 +40,7 @@ public final class MachineControl {
     var unused = command(vmid, ignoreLock, "system_reset", Map.of());
   }
 
-  /** Stops the guest's processors, or lets them go on; its memory stays. */
+  /** Pauses or resumes the guest's vCPUs; its memory stays allocated. */
   public void pause(VmId vmid, boolean paused, boolean ignoreLock)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
@@ -58,7 +58,7 @@ public final class MachineControl {
     }
   }
 
-  /** So that lists show a change at once. */
+  /** Refreshes the cached state, so that lists show a change immediately. */
   private void refreshState(VmId vmid) throws IOException, InterruptedException {
     Optional<QemuProcess> process = processes.find(vmid);
     try {
@@ -78,16 +78,16 @@ public final class MachineControl {
     var unused = command(vmid, ignoreLock, "send-key", Map.of("keys", codes));
   }
 
-  /** Has QEMU's monitor carry out a line, and gives its answer. */
+  /** Executes a human monitor command and returns its output. */
   public String monitor(VmId vmid, String line) throws IOException, InterruptedException {
     return command(vmid, true, "human-monitor-command", Map.of("command-line", line)).asString();
   }
 
   /**
-   * Has guests with a {@code balloon} give memory up when their host is short of it, and gives it
-   * back when there is room.
+   * Reclaims memory from guests with a {@code balloon} under host memory pressure, and returns it
+   * when memory is available.
    *
-   * @param target how many percent of the host's memory are to be in use
+   * @param target the target usage of the host's memory, in percent
    */
   public void rebalanceMemory(int target) throws IOException, InterruptedException {
     balloons.look(target);

@@ -4,7 +4,7 @@ import java.util.Set;
 import org.quorate.model.VmId;
 
 /**
- * A guest whose QEMU lives and does not execute it.
+ * A guest whose QEMU is alive but not executing it.
  *
  * @param state QEMU's run state: {@code paused}, {@code io-error}, … (QMP reference, RunState)
  * @param reason a clause for the administrator, with the remedy
@@ -15,7 +15,7 @@ public record PauseState(String state, String reason) {
   /** States that only a reset or a stop ends. */
   public static final Set<String> DEAD = Set.of("guest-panicked", "internal-error", "shutdown");
 
-  /** Whether nobody asked for it. */
+  /** Whether the pause was not requested. */
   public boolean isFault() {
     return state.equals(IO_ERROR) || state.equals("watchdog") || DEAD.contains(state);
   }

@@ -35,33 +35,33 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Knows which of this node's guests are paused or halted and why, and resumes those that an I/O
- * error has paused once their storage works again. QEMU then repeats the failed request, and pauses
- * the guest again if it still fails: a resume that comes too early loses nothing.
+ * Tracks which of this node's guests are paused or halted and why, and resumes those paused by an
+ * I/O error once their storage works again. QEMU then retries the failed request and pauses the
+ * guest again if it still fails, so an early resume loses nothing.
  */
 public final class PauseTracker {
   private static final Logger log = LoggerFactory.getLogger(PauseTracker.class);
 
-  /** QEMU and a storage answer at once, or hang. */
+  /** QEMU and storages either respond immediately or hang. */
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
   /** Between two attempts where no probe shows the cause, as for a quota or a thin LUN. */
   private static final Duration RETRY = Duration.ofSeconds(10);
 
-  /** Takes what {@link #poll} finds. */
+  /** Receives the findings of {@link #poll}. */
   public interface Listener {
-    /** The guest stands still by a fault; told once for each. */
+    /** A fault has paused the guest; called once per fault. */
     void failed(VmId vmid, PauseState standstill);
 
     /** The guest runs again after such a fault. */
     void recovered(VmId vmid);
   }
 
-  /** What was seen of one QEMU. */
+  /** The last observed state of one QEMU. */
   private record Observation(long pid, PauseState standstill) {}
 
   /**
-   * @param usable whether nothing is known against the storages of the failed drives
+   * @param usable whether the storages of the failed drives have no known problem
    */
   private record Diagnosis(PauseState standstill, boolean usable) {}
 
@@ -76,7 +76,7 @@ public final class PauseTracker {
   /** Replaced by every answer of a QEMU; a guest that executes has no entry. */
   private final Map<VmId, Observation> seen = new ConcurrentHashMap<>();
 
-  /** The faults that the listener has heard of, until the guest runs or ends. */
+  /** The faults reported to the listener, until the guest runs or exits. */
   private final Map<VmId, Observation> reported = new ConcurrentHashMap<>();
 
   /** When each guest was last resumed, until it is seen running or has ended. */
@@ -103,20 +103,20 @@ public final class PauseTracker {
     this.ownership = ownership;
   }
 
-  /** The last that was seen of this QEMU, without asking it. */
+  /** The last observed state of this QEMU, without querying it. */
   Optional<PauseState> known(VmId vmid, QemuProcess process) {
     return Optional.ofNullable(seen.get(vmid))
         .filter(last -> last.pid() == process.pid())
         .map(Observation::standstill);
   }
 
-  /** Asks QEMU, and remembers the answer. */
+  /** Queries QEMU and caches the result. */
   Optional<PauseState> ask(VmId vmid, QemuProcess process)
       throws IOException, InterruptedException {
     return diagnose(vmid, process).map(Diagnosis::standstill);
   }
 
-  /** Records whether somebody wants the guest paused; QEMU cannot tell after an I/O error. */
+  /** Records whether a pause was requested; QEMU cannot distinguish that after an I/O error. */
   void request(VmId vmid, boolean paused) throws IOException {
     Path mark = processes.pauseMark(vmid);
     if (paused) {
@@ -127,10 +127,10 @@ public final class PauseTracker {
   }
 
   /**
-   * Asks all running guests, and resumes those that can go on. Call every few seconds, from one
-   * thread.
+   * Queries all running guests, and resumes those that can continue. Call every few seconds, from
+   * one thread.
    *
-   * @return whether anything differs from the call before
+   * @return whether anything has changed since the previous call
    */
   public boolean poll(Listener listener) throws IOException, InterruptedException {
     Map<VmId, Observation> before = Map.copyOf(seen);

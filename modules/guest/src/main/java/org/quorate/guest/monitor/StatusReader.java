@@ -29,22 +29,22 @@ import org.quorate.model.config.PropertyString;
 import org.quorate.storage.DiskSize;
 import tools.jackson.databind.JsonNode;
 
-/** Reads how guests are doing. */
+/** Reads the status of guests. */
 public final class StatusReader {
-  /** A shorter time between two looks gives no useful CPU figure. */
+  /** A shorter sampling interval gives no useful CPU usage. */
   private static final long MIN_SAMPLE_NANOS = 500_000_000L;
 
-  /** Who asks how a guest is doing waits no longer for a QEMU that hangs. */
+  /** The timeout of a status query to a hung QEMU. */
   private static final Duration ASK_LIMIT = Duration.ofSeconds(2);
 
-  /** A configuration that is replaced all the time is found sooner. */
+  /** Enough attempts even for a configuration that is replaced constantly. */
   private static final int LOOKS = 5;
 
   /** CPU time of a process at a moment, and the fraction last computed. */
   private record Sample(long pid, long nanos, double cpuSeconds, double fraction) {}
 
   /**
-   * What a configuration says of a guest that does not run.
+   * The status of a stopped guest, derived from its configuration.
    *
    * @param version of the configuration
    */
@@ -64,7 +64,7 @@ public final class StatusReader {
   private final PauseTracker standstills;
   private final Map<VmId, Sample> samples = new ConcurrentHashMap<>();
 
-  /** Replaced by each {@link #all}; nothing where nobody counts the changes. */
+  /** Replaced by each {@link #all}; empty if the file system provides no versions. */
   private volatile Known known = Known.NOTHING;
 
   public StatusReader(
@@ -85,7 +85,7 @@ public final class StatusReader {
   }
 
   /**
-   * @param ask whether to ask QEMU itself for its state and disk figures
+   * @param ask whether to query QEMU for its state and disk statistics
    */
   public GuestStatus status(VmId vmid, VmConfig config, boolean ask)
       throws IOException, InterruptedException {
@@ -110,7 +110,7 @@ public final class StatusReader {
     return all;
   }
 
-  /** What the configurations say; only those that changed are read again. */
+  /** The status from the configurations; only changed ones are reread. */
   private Map<VmId, Stopped> read() throws IOException {
     Optional<ConfigVersions> versions = ConfigVersions.read(settings.nodes(), settings.node());
     String start = versions.map(ConfigVersions::start).orElse("");

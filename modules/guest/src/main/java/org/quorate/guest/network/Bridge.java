@@ -12,9 +12,9 @@ import java.util.TreeSet;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * A bridge of the host, as far as virtual networks are concerned.
+ * A host bridge and its VLAN-related state.
  *
- * @param aware whether it keeps virtual networks apart itself (VLAN aware)
+ * @param aware whether it is VLAN-aware
  * @param uplinks its ports that lead out of the host
  * @param interfaces all interfaces of the host
  * @param masters the bridge or bond of each VLAN interface ({@code eno1.5}) that is a port of one
@@ -61,7 +61,10 @@ record Bridge(
         vlans.isEmpty() ? Set.of() : HostIsolation.addressed());
   }
 
-  /** A network card, a bond of them, or a VLAN on one: not a guest's or container's cable. */
+  /**
+   * Whether it is a physical NIC, a bond or a VLAN on one, rather than a guest's or container's
+   * interface.
+   */
   private static boolean leadsOut(Path port) {
     return Files.exists(port.resolve("device"))
         || Files.exists(port.resolve("bonding"))

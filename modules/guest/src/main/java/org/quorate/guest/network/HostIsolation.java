@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the host out of its guests' VLANs. Linux gives every interface that comes up a link-local
- * IPv6 address, takes router advertisements on it, and answers there for all of its IPv4 addresses
- * (the kernel's "IP Sysctl").
+ * IPv6 address, accepts router advertisements on it, and answers there for all of its IPv4
+ * addresses (the kernel's "IP Sysctl").
  */
 final class HostIsolation {
   private static final Logger log = LoggerFactory.getLogger(HostIsolation.class);

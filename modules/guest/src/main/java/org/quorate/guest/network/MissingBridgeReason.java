@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * Says why a guest cannot use a bridge that its configuration names.
+ * Explains why a guest cannot use a configured bridge.
  *
  * @param root the host's {@code /}
  * @param etcPve normally {@code /etc/pve}

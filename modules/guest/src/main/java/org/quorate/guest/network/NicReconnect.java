@@ -34,7 +34,7 @@ public final class NicReconnect {
   /** As it was after the last {@link #repair}; guarded by this object. */
   private Topology last = new Topology(Map.of());
 
-  /** Set when the last {@link #repair} had to leave a card for later; guarded by this object. */
+  /** Set when the last {@link #repair} had to defer a NIC; guarded by this object. */
   private boolean unfinished;
 
   public NicReconnect(
@@ -63,10 +63,10 @@ public final class NicReconnect {
   }
 
   /**
-   * Plugs in again what was unplugged. It only reads sysfs while nothing changes, so it can be
+   * Reattaches disconnected interfaces. It only reads sysfs while nothing changes, so it can be
    * called every few seconds.
    *
-   * @param progress takes a line for each card that is reconnected, and a warning if that fails
+   * @param progress receives a line for each reconnected NIC, and a warning if that fails
    */
   public synchronized void repair(Progress progress) throws IOException, InterruptedException {
     Topology now = taps.topology();
@@ -88,7 +88,7 @@ public final class NicReconnect {
     unfinished = !complete;
   }
 
-  /** False if a card was left out because it is being changed. */
+  /** False if a NIC was skipped because it is being changed. */
   private boolean repair(VmId vmid, Progress progress) throws IOException, InterruptedException {
     VmConfig config = store.requireOnAnyNode(vmid);
     boolean complete = true;

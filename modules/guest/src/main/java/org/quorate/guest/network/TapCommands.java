@@ -7,9 +7,9 @@ import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
 
 /**
- * How a guest's card is plugged in. A bridge that keeps virtual networks apart is told the card's;
- * beside one that does not, each virtual network gets a bridge of its own, {@code vmbr0v5}, over
- * its share of the uplink, {@code eno1.5}. The host's own bridge is not changed.
+ * The commands that attach a guest's NIC to a bridge. On a VLAN-aware bridge the port gets the
+ * NIC's VLANs. Otherwise each VLAN gets its own bridge, {@code vmbr0v5}, on a VLAN interface of the
+ * uplink, {@code eno1.5}; the host's own bridge is not changed.
  *
  * @param links commands for {@code ip}
  * @param vlans commands for {@code bridge}
@@ -19,7 +19,7 @@ record TapCommands(List<String> links, List<String> vlans, List<String> limits) 
   /** Linux's limit. */
   private static final int MAX_NAME = 15;
 
-  /** Several of the largest packets that a card can be given at once. */
+  /** Several of the largest packets that a NIC can be handed at once. */
   private static final long BURST_MIN = 1 << 18;
 
   private static final int LATENCY_MS = 50;
@@ -48,31 +48,34 @@ record TapCommands(List<String> links, List<String> vlans, List<String> limits) 
     return bridge + "v" + tag;
   }
 
-  /** The commands for {@code ip} that give the card's VLAN bridge its uplinks. */
+  /** The {@code ip} commands that add the uplinks to the NIC's VLAN bridge. */
   static List<String> uplinks(Tap tap, Bridge bridge) {
     List<String> links = new ArrayList<>();
     var unused = ownBridge(tap, tap.tag().orElseThrow(), bridge, links);
     return links;
   }
 
-  /** Those commands for {@code ip} that lay the cable of a card which is there. */
+  /** The {@code ip} commands that attach an existing tap interface. */
   List<String> moving(String tap) {
     return links.stream()
         .filter(command -> !command.startsWith("tuntap ") && !command.contains(back(tap)))
         .toList();
   }
 
-  /** What the guest sends goes round by an interface of its own, since only queues can be slow. */
+  /**
+   * The interface to which the guest's outgoing traffic is redirected, since only queues can be
+   * shaped.
+   */
   static String back(String tap) {
     return tap.replaceFirst("^tap", "ifb");
   }
 
-  /** Makes that interface. */
+  /** Creates that interface. */
   static List<String> limiter(String tap) {
     return List.of("link add dev " + back(tap) + " type ifb", "link set dev " + back(tap) + " up");
   }
 
-  /** Limits a card in both directions. */
+  /** Rate-limits a NIC in both directions. */
   static List<String> limits(String tap, long bytesPerSecond) {
     long burst = Math.max(BURST_MIN, bytesPerSecond / 100);
     String queue =

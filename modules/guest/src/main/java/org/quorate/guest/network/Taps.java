@@ -25,7 +25,10 @@ import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
 
-/** Makes and removes tap interfaces. One {@code ip -batch} per guest, its commands on stdin. */
+/**
+ * Creates and removes tap interfaces, with one {@code ip -batch} per guest and its commands on
+ * stdin.
+ */
 public final class Taps {
   private static final Path INTERFACES = Path.of("/sys/class/net");
   private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -33,7 +36,7 @@ public final class Taps {
 
   private static final Pattern CREATION = Pattern.compile("link add (?:link \\S+ )?name (\\S+) .*");
 
-  /** Makes a look at the host's interfaces and the change that follows from it one step. */
+  /** Makes reading the host's interfaces and changing them atomic. */
   private static final ReentrantLock LOCK = new ReentrantLock();
 
   private final MissingBridgeReason absence;
@@ -60,7 +63,7 @@ public final class Taps {
     return Topology.of(INTERFACES);
   }
 
-  /** Bytes through a guest's cards, as the guest counts them. */
+  /** The bytes through a guest's NICs, from the guest's point of view. */
   public record Traffic(long in, long out) {}
 
   /** Whether the host has this bridge. */
@@ -73,7 +76,7 @@ public final class Taps {
     return absence.of(bridge);
   }
 
-  /** Why the card cannot be plugged in on this host now; empty if it can. */
+  /** Why the NIC cannot be attached on this host now; empty if it can. */
   public Optional<String> refusal(Tap tap) throws IOException {
     if (!bridgeExists(tap.bridge())) {
       return Optional.of(absence(tap.bridge()));
@@ -86,7 +89,7 @@ public final class Taps {
     }
   }
 
-  /** The host's bridges and the size of the packets that they carry. */
+  /** The host's bridges and their MTUs. */
   public Map<String, Integer> bridges() throws IOException {
     Map<String, Integer> bridges = new HashMap<>();
     if (Files.isDirectory(INTERFACES)) {
@@ -102,7 +105,7 @@ public final class Taps {
     return bridges;
   }
 
-  /** Makes the interfaces anew and plugs them into their bridges. */
+  /** Recreates the interfaces and attaches them to their bridges. */
   public void attachAll(VmId vmid, List<Tap> taps) throws IOException, InterruptedException {
     detachAll(vmid);
     for (Tap tap : taps) {
@@ -110,7 +113,7 @@ public final class Taps {
     }
   }
 
-  /** Makes one more and plugs it into its bridge. */
+  /** Creates one more interface and attaches it to its bridge. */
   public void attach(Tap tap) throws IOException, InterruptedException {
     TapCommands cabling =
         exclusively(
@@ -125,9 +128,9 @@ public final class Taps {
   }
 
   /**
-   * Moves the cable of a running guest to another bridge, or to other virtual networks of it.
+   * Moves a running guest's tap to another bridge or to other VLANs.
    *
-   * @return false when it must stay: the guest was told an MTU that the other bridge does not have
+   * @return false if it cannot move: the guest was given an MTU that the other bridge does not have
    */
   private boolean plug(Tap tap) throws IOException, InterruptedException {
     if (!mtu(tap.name()).equals(mtu(tap.bridge()))) {
@@ -208,12 +211,12 @@ public final class Taps {
   }
 
   /**
-   * Restores the connection of a running guest's card. One that somebody has plugged into another
-   * bridge stays there. Call {@link #exclusively}.
+   * Restores the connection of a running guest's NIC. One that was attached to another bridge by
+   * hand stays there. Call {@link #exclusively}.
    *
-   * @param before the host's interfaces at the call before
+   * @param before the host's interfaces at the previous call
    * @return whether anything had to be reconnected
-   * @throws IOException if the card stays disconnected
+   * @throws IOException if the NIC stays disconnected
    */
   boolean repair(VmId vmid, Net card, Topology before) throws IOException, InterruptedException {
     String name = Tap.name(vmid, card.index());
@@ -253,7 +256,7 @@ public final class Taps {
     boolean switched = before.link(bridge).isPresent() && before.isAware(bridge) != now.aware();
     boolean untagged = tap.tag().isPresent() && !now.aware();
     if (master.isEmpty() || (master.equals(bridge) && (switched || untagged))) {
-      // First, because in the wrong VLAN is worse than in none if the rest is refused.
+      // Done first: if the rest fails, the wrong VLAN would be worse than none.
       run(List.of("link set dev " + name + " nomaster"));
       replug(tap);
       return true;
@@ -284,7 +287,9 @@ public final class Taps {
             });
   }
 
-  /** A VLAN bridge follows the uplinks of its bridge, and goes when that becomes VLAN-aware. */
+  /**
+   * A VLAN bridge follows the uplinks of its bridge, and is removed when that becomes VLAN-aware.
+   */
   private boolean repairVlanBridge(Tap tap, String own, Bridge bridge)
       throws IOException, InterruptedException {
     Topology now = topology();
@@ -309,7 +314,7 @@ public final class Taps {
     return true;
   }
 
-  /** Switches the host's end of a card on or off, where it has one. */
+  /** Sets a NIC's tap interface up or down, if it has one. */
   public void link(String tap, boolean up) throws IOException, InterruptedException {
     if (Files.exists(INTERFACES.resolve(tap))) {
       run(List.of("link set dev " + tap + (up ? " up" : " down")));
@@ -320,7 +325,7 @@ public final class Taps {
     return ReadLimit.DEFAULT.readString(INTERFACES.resolve(name).resolve("mtu")).strip();
   }
 
-  /** Removes one card's; one that is gone is fine. */
+  /** Removes one NIC's tap; a missing one is no error. */
   public void detach(String tap) throws IOException, InterruptedException {
     List<String> commands = new ArrayList<>();
     for (String name : List.of(tap, TapCommands.back(tap))) {
@@ -341,9 +346,9 @@ public final class Taps {
   }
 
   /**
-   * Limits a running guest's card anew.
+   * Changes the rate limit of a running guest's NIC.
    *
-   * @param bytesPerSecond 0 takes the limit away
+   * @param bytesPerSecond 0 removes the limit
    */
   public void limit(String tap, long bytesPerSecond) throws IOException, InterruptedException {
     String back = TapCommands.back(tap);
@@ -357,7 +362,7 @@ public final class Taps {
     }
   }
 
-  /** What went through the guest's taps since they were made. */
+  /** The traffic through the guest's taps since they were created. */
   public Traffic traffic(VmId vmid) throws IOException {
     long in = 0;
     long out = 0;
@@ -404,7 +409,7 @@ public final class Taps {
     }
   }
 
-  /** Refuses cards whose bridge this node has not. */
+  /** Refuses NICs whose bridge does not exist on this node. */
   public void requireBridges(List<Tap> cards) {
     for (Tap card : cards) {
       if (!bridgeExists(card.bridge())) {

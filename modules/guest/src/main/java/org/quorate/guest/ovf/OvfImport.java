@@ -24,9 +24,9 @@ import org.quorate.storage.image.FileRange;
 import org.quorate.storage.image.ForeignImage;
 import org.quorate.storage.image.OvaArchive;
 
-/** Guests made from what another product saved: an OVF descriptor with its images, or an OVA. */
+/** Imports guests exported by other products: an OVF descriptor with its images, or an OVA. */
 public final class OvfImport {
-  /** Of a size in GiB: fine enough for whole MiB. */
+  /** The decimal places of a size in GiB: enough for whole MiB. */
   private static final int DECIMALS = 9;
 
   private final ConfigStore store;
@@ -49,9 +49,9 @@ public final class OvfImport {
   }
 
   /**
-   * Reads a descriptor and looks at its images; nothing is made.
+   * Reads a descriptor and inspects its images, without creating anything.
    *
-   * @throws InvalidInput with what is wrong
+   * @throws InvalidInput describing the error
    */
   public OvfMachine read(Path descriptor) throws IOException, InterruptedException {
     try (FileRange file = FileRange.open(descriptor)) {
@@ -136,9 +136,9 @@ public final class OvfImport {
   }
 
   /**
-   * Makes a guest as the descriptor tells it; nothing is left when that fails.
+   * Creates a guest from the descriptor; a failure leaves nothing behind.
    *
-   * @param format of the disks; empty for what is nearest to their images
+   * @param format of the disks; empty for the format closest to their images
    */
   public void take(
       VmId vmid, Path descriptor, StorageId storage, Optional<DiskFormat> format, Progress progress)

@@ -5,13 +5,13 @@ import java.util.Optional;
 import org.quorate.storage.DiskSize;
 
 /**
- * What an OVF descriptor tells of its one virtual machine (DMTF DSP0243).
+ * The single virtual machine of an OVF descriptor (DMTF DSP0243).
  *
- * @param name empty when it has none that a VM can have here
- * @param cores 1 when nothing is said
- * @param memoryMebibytes empty when nothing is said
- * @param disks in the order in which they are plugged in
- * @param cards how many network cards it has
+ * @param name empty if it has none that is valid here
+ * @param cores 1 if not specified
+ * @param memoryMebibytes empty if not specified
+ * @param disks in attachment order
+ * @param cards the number of NICs
  */
 public record OvfMachine(
     Optional<String> name, int cores, Optional<Long> memoryMebibytes, List<Disk> disks, int cards) {
@@ -23,9 +23,9 @@ public record OvfMachine(
    * A disk.
    *
    * @param key its option, {@code scsi0}
-   * @param file the image beside the descriptor; empty for a disk that is empty
-   * @param fileBytes how long the image is, when that is said
-   * @param size what the guest sees, when that is said
+   * @param file the image beside the descriptor; empty for a blank disk
+   * @param fileBytes the image's length, if specified
+   * @param size the virtual size, if specified
    */
   public record Disk(
       String key, Optional<String> file, Optional<Long> fileBytes, Optional<DiskSize> size) {}

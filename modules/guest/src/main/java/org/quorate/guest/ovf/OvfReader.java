@@ -27,7 +27,9 @@ import org.xml.sax.ErrorHandler;
 import org.xml.sax.SAXException;
 import org.xml.sax.SAXParseException;
 
-/** Reads OVF descriptors of every version; elements count by their names, whatever the prefix. */
+/**
+ * Parses OVF descriptors of every version; elements are matched by local name, whatever the prefix.
+ */
 public final class OvfReader {
   /** Far above what any product writes. */
   public static final int MAX_BYTES = 4 << 20;
@@ -39,7 +41,7 @@ public final class OvfReader {
   private static final String CARD = "10";
   private static final String DISK = "17";
 
-  /** Controllers, and what a disk at one is called here. */
+  /** The controller types, and the bus name of a disk on each. */
   private static final Map<String, String> CONTROLLERS =
       Map.of("5", "ide", "6", "scsi", "20", "sata");
 
@@ -59,15 +61,15 @@ public final class OvfReader {
   }
 
   /**
-   * Reads one.
+   * Parses a descriptor.
    *
-   * @throws InvalidInput naming what is wrong with it
+   * @throws InvalidInput describing the error
    */
   public static OvfMachine read(byte[] descriptor) {
     return new OvfReader(parsed(descriptor)).machine();
   }
 
-  /** Nothing outside of the text is read: without a document type there are no entities. */
+  /** No external resource is read: without a document type there are no entities. */
   private static Document parsed(byte[] descriptor) {
     try {
       DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultNSInstance();
@@ -97,7 +99,7 @@ public final class OvfReader {
   private static final class Strict implements ErrorHandler {
     @Override
     public void warning(SAXParseException remark) {
-      // It can be read.
+      // A warning does not prevent parsing.
     }
 
     @Override
@@ -134,7 +136,7 @@ public final class OvfReader {
         case CARD -> cards++;
         case DISK -> disks.add(disk(item, items));
         default -> {
-          // A VM here has the usual controllers and chips by itself.
+          // A VM gets the usual controllers and chipset devices automatically.
         }
       }
     }
@@ -231,7 +233,7 @@ public final class OvfReader {
     return name;
   }
 
-  /** The next free place at a controller like the disk's; SCSI when it has none. */
+  /** The next free slot on the bus of the disk's controller; SCSI if it has none. */
   private String key(Element item, List<Element> items) {
     String parent = text(item, "Parent");
     String bus =
@@ -267,7 +269,7 @@ public final class OvfReader {
     return "";
   }
 
-  /** What a direct child holds; empty when there is none. */
+  /** The text of a direct child; empty if there is none. */
   private static String text(Element element, String child) {
     for (Node one = element.getFirstChild(); one != null; one = one.getNextSibling()) {
       if (child.equals(one.getLocalName())) {

@@ -1,3 +1,3 @@
-/** Virtual machines that other products saved, as their OVF descriptors tell them. */
+/** Imports virtual machines from the OVF descriptors that other products export. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.guest.ovf;

@@ -23,7 +23,7 @@ import org.quorate.model.config.Flag;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
 
-/** What this host offers guests; asked again when another QEMU was installed. */
+/** Probes what this host offers guests; it probes again after another QEMU was installed. */
 public final class HostProbe {
   /** A busy host that reads QEMU from its disk for the first time needs tens of seconds. */
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -50,15 +50,15 @@ public final class HostProbe {
     this.binary = binary;
   }
 
-  /** The one of this process for that QEMU: asking it starts it five times. */
+  /** This process's shared probe for that QEMU: probing starts QEMU five times. */
   public static HostProbe of(Path binary) {
     return ALL.computeIfAbsent(binary, HostProbe::new);
   }
 
   /**
-   * The host's facts.
+   * The host's capabilities.
    *
-   * @throws IOException when QEMU is not installed or does not tell its version
+   * @throws IOException if QEMU is not installed or does not report its version
    */
   public synchronized Host host() throws IOException, InterruptedException {
     if (!Files.isExecutable(binary)) {

@@ -10,28 +10,28 @@ import org.quorate.guest.qemu.MediatedDevice;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * What a guest takes of its host's memory and devices and gives back when it ended. Noted in a
- * file, so that a daemon that began meanwhile knows of it.
+ * The host memory and devices that a guest reserves, and releases when it exits. They are recorded
+ * in a file, so that a restarted daemon knows them.
  */
 public final class HostReservations {
-  /** Where the kernel tells of memory in large pages. */
+  /** The kernel's directory of huge page pools. */
   public static final Path PAGES = Path.of("/sys/kernel/mm/hugepages");
 
   private static final String LARGE = "pages";
   private static final String FILE = "file";
   private static final String SETTING = "setting";
 
-  /** Where NVIDIA's driver is told what a part of a card shall be; 0 for nothing. */
+  /** The file that sets the type of an NVIDIA vGPU; 0 for none. */
   static final String PART_TYPE = "nvidia/current_vgpu_type";
 
-  /** Guests that start at the same time count the same pages. */
+  /** Serializes concurrent starts, which would count the same pages. */
   private static final Object COUNTING = new Object();
 
   private final Path note;
   private final Path pages;
 
   /**
-   * @param note the file; nothing was taken where there is none
+   * @param note the record file; nothing is reserved if it does not exist
    * @param pages normally {@link #PAGES}
    */
   public HostReservations(Path note, Path pages) {
@@ -40,9 +40,9 @@ public final class HostReservations {
   }
 
   /**
-   * Makes large pages ready.
+   * Reserves huge pages.
    *
-   * @throws IOException when the host has no room for them; then it has what it had
+   * @throws IOException if the host has too little free memory; the pool is then unchanged
    */
   public void take(HugePages wanted) throws IOException {
     Path kind = kind(wanted.kibibytes());
@@ -77,16 +77,16 @@ public final class HostReservations {
     return Files.isDirectory(kind) ? number(kind, "free_hugepages") : 0;
   }
 
-  /** Notes a file in memory that this guest shares with others. */
+  /** Records a shared memory file that this guest uses. */
   public void share(String file) throws IOException {
     write(FILE + " " + file);
   }
 
   /**
-   * Has a device give a part of itself.
+   * Creates a mediated device.
    *
    * @param bus normally {@code /sys/bus/pci}
-   * @throws IOException when it has none of this type left
+   * @throws IOException if no instance of this type is available
    */
   public void divide(MediatedDevice part, Path bus) throws IOException {
     Path device = bus.resolve("devices").resolve(part.address());
@@ -108,7 +108,7 @@ public final class HostReservations {
               + part.address()
               + "/mdev'");
     }
-    // Noted first: what was not made is not missed when it is given back.
+    // Recorded first: releasing something that was never created is harmless.
     write(
         SETTING
             + " "
@@ -121,7 +121,7 @@ public final class HostReservations {
     }
   }
 
-  /** Gives everything back; shared memory goes with the last guest that has it. */
+  /** Releases everything; shared memory is removed with its last guest. */
   public void release() throws IOException {
     if (!Files.exists(note)) {
       return;

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * File locks that processes of this node hold. The kernel lists them in {@code /proc/locks}; what
- * other clients of a network file system hold is known to its server only and is not there.
+ * The file locks held by processes of this node, from {@code /proc/locks}. Locks of other clients
+ * of a network file system are known only to its server and are not listed.
  */
 public final class KernelFileLocks {
   private final Path list;

@@ -18,16 +18,16 @@ public final class PidFile {
       return text.matches("[1-9][0-9]{0,9}")
           ? ProcessHandle.of(Long.parseLong(text))
           : Optional.empty();
-    } catch (NoSuchFileException gone) { // a program that ends removes it at any moment
+    } catch (NoSuchFileException gone) { // an exiting process may remove it at any time
       return Optional.empty();
     }
   }
 
   /**
-   * Asks the program to end (SIGTERM).
+   * Sends SIGTERM to the process.
    *
-   * @param word of its command line, which no other program's has
-   * @return the process that ends; empty when it is gone already
+   * @param word an argument that is unique to its command line
+   * @return the terminating process; empty if it has already exited
    */
   public static Optional<ProcessHandle> end(Path file, String word) throws IOException {
     Optional<ProcessHandle> process =

@@ -3,13 +3,13 @@ package org.quorate.guest.process;
 import java.time.Duration;
 
 /**
- * The pauses of one wait. They grow with the time that it took so far: a wait of hours asks rarely,
- * and a short one is hardly prolonged.
+ * The poll intervals of one wait. They grow with the elapsed time, so a long wait polls rarely and
+ * a short one is barely prolonged.
  */
 public final class PollBackoff {
   private static final Duration SHORTEST = Duration.ofMillis(1);
 
-  /** How often it is asked in as much time as it took so far. */
+  /** The poll interval is the elapsed time divided by this. */
   private static final int PAUSES = 25;
 
   private final long beganNanos = System.nanoTime();
@@ -19,7 +19,7 @@ public final class PollBackoff {
     this.longest = longest;
   }
 
-  /** Sleeps until it is time to ask again. */
+  /** Sleeps until the next poll. */
   public void pause() throws InterruptedException {
     Duration pause =
         Duration.ofNanos(System.nanoTime() - beganNanos).dividedBy(PAUSES).plus(SHORTEST);

@@ -49,12 +49,12 @@ public final class QemuProcess {
     return Optional.ofNullable(findAll(files, List.of(vmid)).get(vmid));
   }
 
-  /** As {@link #find} for several guests, with one look at /proc; those that run. */
+  /** As {@link #find} for several guests, with one scan of /proc; returns those that run. */
   public static Map<VmId, QemuProcess> findAll(RunFiles files, Collection<VmId> guests)
       throws IOException {
     Map<VmId, QemuProcess> found = new HashMap<>();
     Map<String, VmId> missing = new HashMap<>();
-    // Of many guests most have none: opening each in vain takes longer than one look.
+    // Most guests have no pid file: one directory listing is faster than a failed open for each.
     Set<String> pidFiles = guests.size() > 1 ? pidFiles(files) : Set.of();
     for (VmId vmid : guests) {
       boolean none = guests.size() > 1 && !pidFiles.contains(files.pid(vmid));
@@ -90,7 +90,8 @@ public final class QemuProcess {
   private static Optional<QemuProcess> byFile(RunFiles files, VmId vmid) throws IOException {
     Path pidFile = Path.of(files.pid(vmid));
     Optional<ProcessHandle> named = PidFile.process(pidFile);
-    // One that hangs at its end has no command line any more: only this file says whose it is.
+    // A process that hangs while exiting has no command line any more: only this file identifies
+    // it.
     return named.isPresent() && HostProcess.of(named.get().pid()).hangsAtItsEnd()
         ? named.map(QemuProcess::new)
         : named.flatMap(handle -> of(handle, pidFile));
@@ -128,7 +129,7 @@ public final class QemuProcess {
     return !HostProcess.of(handle.pid()).ended() && !another();
   }
 
-  /** Whether its number belongs to another process by now. */
+  /** Whether its pid has been reused by another process. */
   private boolean another() {
     return ProcessHandle.of(handle.pid()).filter(now -> !now.equals(handle)).isPresent();
   }
@@ -142,22 +143,22 @@ public final class QemuProcess {
     return handle.info().startInstant().orElse(Instant.EPOCH);
   }
 
-  /** Completes when the process has ended, late by some seconds at most. */
+  /** Completes when the process has exited, at most a few seconds late. */
   public CompletableFuture<ProcessHandle> ended() {
     return handle.onExit();
   }
 
-  /** Asks it to end (SIGTERM); QEMU then closes its disks and exits. */
+  /** Sends SIGTERM; QEMU then closes its disks and exits. */
   public void terminate() {
     handle.destroy();
   }
 
-  /** Ends it at once (SIGKILL). */
+  /** Sends SIGKILL. */
   public void kill() {
     handle.destroyForcibly();
   }
 
-  /** Waits for its end; false when the time is up. */
+  /** Waits for the process to exit; false on timeout. */
   public boolean awaitEnd(Duration limit) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     PollBackoff polling = new PollBackoff(POLL);
@@ -171,9 +172,9 @@ public final class QemuProcess {
   }
 
   /**
-   * As {@link #awaitEnd(Duration)}, for a process that was told to end. It has ended only when its
-   * memory is freed, which takes up to 0.1 s for each GiB, so the wait goes on while that is under
-   * way.
+   * As {@link #awaitEnd(Duration)}, for a process that was asked to exit. It has exited only when
+   * its memory is freed, which takes up to 0.1 s per GiB, so the wait is extended while that is in
+   * progress.
    */
   public boolean awaitExit(Duration limit) throws InterruptedException {
     long residentBefore = residentBytes();

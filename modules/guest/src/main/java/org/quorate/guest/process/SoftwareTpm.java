@@ -14,21 +14,21 @@ import org.quorate.guest.qemu.Tpm;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
 
-/** The TPM of a guest: Debian's swtpm, which ends with the QEMU that talks to it. */
+/** A guest's TPM: Debian's swtpm, which exits with its QEMU. */
 public final class SoftwareTpm {
-  /** Making a TPM's keys takes some seconds on a busy host. */
+  /** Generating a TPM's keys takes several seconds on a busy host. */
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** A state that was ever written begins with a mark. */
+  /** An initialized state begins with a magic number. */
   private static final int MARK = 8;
 
   private SoftwareTpm() {}
 
   /**
-   * Starts it, and manufactures it before its first start; one whose state arrives with its guest
-   * was manufactured where that comes from.
+   * Starts swtpm, and manufactures the TPM before its first start, unless its state arrives with
+   * the guest.
    *
-   * @param pid the file that takes its process id
+   * @param pid the pid file
    */
   public static void start(VmId vmid, Tpm tpm, Path pid) throws IOException, InterruptedException {
     if (tpm.volume().isPresent()) {
@@ -46,7 +46,7 @@ public final class SoftwareTpm {
     run("started", SystemdScope.argv(vmid, List.of(), tpm.argv(capabilities, pid.toString())));
   }
 
-  /** In a file of its own first: when swtpm_setup fails, it removes what it was to fill. */
+  /** Uses a temporary file, because swtpm_setup removes its target when it fails. */
   private static void manufacture(String version, Path state, Path work)
       throws IOException, InterruptedException {
     try {
@@ -74,7 +74,7 @@ public final class SoftwareTpm {
   }
 
   /**
-   * Ends one that no QEMU ever talked to; one that is gone already is fine.
+   * Stops a swtpm that QEMU never connected to; one that has exited is no error.
    *
    * @param export where its state is exported, if that has no path of its own
    */

@@ -10,28 +10,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A guest's own place among systemd's units. In the daemon's unit a guest would count as a process
- * that the daemon left behind, share its limits, and be ended with it when the host shuts down.
+ * Runs a guest in its own systemd scope. In the daemon's unit a guest would count as a left-over
+ * process, share the daemon's limits, and be killed with it at host shutdown.
  */
 public final class SystemdScope {
   private static final Logger LOG = LoggerFactory.getLogger(SystemdScope.class);
 
   private static final Path SYSTEMD = Path.of("/run/systemd/system");
 
-  /** Units that end before a scope is stopped: they shut the guests down in order. */
+  /** Units that stop before the scope does: they shut the guests down in order. */
   private static final List<String> ENDED_FIRST =
       List.of("quorate-guests.service", "quorate-ha.service", "quorate-api.service");
 
   private SystemdScope() {}
 
-  /** Whether this host has such places. */
+  /** Whether this host supports scopes. */
   public static boolean isPossible() {
     return Files.isDirectory(SYSTEMD);
   }
 
   /**
-   * The command that runs {@code argv} there if the host has systemd, and in any case without the
-   * daemon's OOM protection.
+   * The command that runs {@code argv} in a scope if the host has systemd, and in any case without
+   * the daemon's OOM protection.
    *
    * @param properties of the scope, {@code CPUQuota=200%}
    */
@@ -42,7 +42,7 @@ public final class SystemdScope {
   }
 
   /**
-   * @param now makes the unit's name unique: a guest that ended may leave its scope for a moment
+   * @param now makes the unit's name unique: the scope of an exited guest may linger briefly
    */
   public static List<String> argv(
       VmId vmid, List<String> properties, List<String> argv, boolean systemd, long now) {

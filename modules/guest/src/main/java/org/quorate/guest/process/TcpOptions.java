@@ -21,7 +21,7 @@ import java.nio.file.Path;
  * tcp(7).
  */
 public final class TcpOptions {
-  /** A storage on the other side that takes nothing for so long ends the connection too. */
+  /** A remote storage that accepts no data for this long also ends the connection. */
   private static final int SILENCE_SECONDS = 30;
 
   private static final int PROBE_SECONDS = 3;
@@ -73,19 +73,18 @@ public final class TcpOptions {
   }
 
   /**
-   * Has the kernel end a process's connections to a port when their other end falls silent. When
-   * QEMU waits for a disk on such a connection, neither its guest runs nor its monitor answers.
+   * Makes the kernel close a process's connections to a port when the peer stops responding. While
+   * QEMU waits for a disk on such a connection, both its guest and its monitor hang.
    *
-   * @return whether there was one; a kernel may forbid this even to root
+   * @return whether there was such a connection; a kernel may deny this even to root
    */
   public static boolean limitSilence(long pid, int port) throws IOException {
     return set(pid, PEER, port, WATCHED);
   }
 
   /**
-   * Has a process that listens on a port send without waiting for acknowledgements, on the
-   * connections that it accepts from now on. QEMU 7.2 does wait, 40 ms for each small answer that
-   * follows another.
+   * Sets TCP_NODELAY on the connections that a process accepts on a port from now on. Without it
+   * QEMU 7.2 delays each small reply that follows another by 40 ms.
    *
    * @return as {@link #limitSilence}
    */
@@ -94,7 +93,7 @@ public final class TcpOptions {
   }
 
   /**
-   * @param end asks for the end of a socket that has the port
+   * @param end queries the socket endpoint that has the port
    */
   private static boolean set(long pid, MethodHandle end, int port, int[][] options)
       throws IOException {

@@ -27,7 +27,7 @@ final class TpmExport {
   /** Connecting to a storage on a busy host; twice the time in which a lock of RBD expires. */
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** swtpm syncs every write, so nothing is lost if a storage that hangs is given up sooner. */
+  /** swtpm syncs every write, so a shorter timeout for a hung storage loses nothing. */
   private static final Duration END_LIMIT = Duration.ofSeconds(5);
 
   private static final String NODE = "tpmstate";
@@ -59,9 +59,9 @@ final class TpmExport {
   }
 
   /**
-   * Makes this node the volume's writer, by writing its first byte again. After a crash RBD holds
-   * the first write until the former writer's lock has expired, about 30 s. If that write were
-   * swtpm's, QEMU would hang meanwhile and be taken for one that failed to start.
+   * Makes this node the volume's writer, by rewriting its first byte. After a crash RBD blocks the
+   * first write until the former writer's lock has expired, about 30 s. If that write were swtpm's,
+   * QEMU would hang and its start would be treated as failed.
    */
   static void claim(Path file) throws IOException, InterruptedException {
     // Ending the export, as a failed start does, also ends a write that hangs.
@@ -96,7 +96,7 @@ final class TpmExport {
    * @param tpm the swtpm that was asked to end, and may still be writing
    */
   static void end(Path file, Optional<ProcessHandle> tpm) throws IOException {
-    // In this order: while the daemon runs, even looking at the file hangs if its storage does.
+    // In this order: while the daemon runs, even a stat of the file hangs if its storage does.
     if (Files.notExists(pid(file)) && Files.notExists(file)) {
       return;
     }

@@ -14,9 +14,9 @@ import java.util.TreeSet;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
 
-/** Takes PCI devices from the host's drivers, so that a guest can have them. */
+/** Unbinds PCI devices from the host's drivers for passthrough. */
 public final class VfioDevices {
-  /** The driver that hands a device to a program. */
+  /** The driver that passes a device to user space. */
   private static final String LENDER = "vfio-pci";
 
   private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -46,7 +46,7 @@ public final class VfioDevices {
     return functions;
   }
 
-  /** Those of them that are parts of a device: NVIDIA's driver is told what they shall be. */
+  /** The virtual functions among them whose vGPU type is set through NVIDIA's driver. */
   public Set<String> adjustable() throws IOException {
     Set<String> adjustable = new TreeSet<>();
     for (String address : functions()) {
@@ -59,10 +59,10 @@ public final class VfioDevices {
   }
 
   /**
-   * How many more parts of a type a device can give.
+   * The number of available instances of a mediated device type.
    *
-   * @param id a part that counts as given back
-   * @return -1 when it is not divided that way
+   * @param id an instance that counts as released
+   * @return -1 if the device does not offer the type
    */
   public int left(String address, String type, String id) throws IOException {
     Path device = bus.resolve("devices").resolve(address);
@@ -88,8 +88,8 @@ public final class VfioDevices {
   }
 
   /**
-   * Takes a device from its driver; one that is lent already is fine. It stays so until the host
-   * restarts: most drivers do not get on with a device that a guest has used.
+   * Rebinds a device for passthrough, unless it already is. It stays so until the host reboots:
+   * most drivers cannot handle a device that a guest has used.
    */
   public void lend(String address) throws IOException, InterruptedException {
     Path device = bus.resolve("devices").resolve(address);

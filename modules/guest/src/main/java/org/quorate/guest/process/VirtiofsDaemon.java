@@ -12,17 +12,14 @@ import org.quorate.guest.qemu.SharedDirectory;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 
-/**
- * The program that hands a directory of the host to one guest (virtiofsd). It ends with the QEMU
- * that talks to it.
- */
+/** Runs virtiofsd, which shares a host directory with one guest. It exits with its QEMU. */
 public final class VirtiofsDaemon {
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(20);
 
   private VirtiofsDaemon() {}
 
-  /** Starts it and waits until QEMU can find it. */
+  /** Starts it and waits until QEMU can connect. */
   public static void start(VmId vmid, SharedDirectory directory)
       throws IOException, InterruptedException {
     String program =
@@ -66,7 +63,7 @@ public final class VirtiofsDaemon {
     return words;
   }
 
-  /** The one that came with QEMU 7 has other words and no mode that keeps names only. */
+  /** The virtiofsd of QEMU 7 has other options and no cache mode for metadata only. */
   private static List<String> older(String program, SharedDirectory directory) {
     VirtiofsShare folder = directory.folder();
     List<String> words = new ArrayList<>(List.of(program, "-f"));
@@ -91,7 +88,7 @@ public final class VirtiofsDaemon {
     }
   }
 
-  /** Ends one that no QEMU talks to any more; one that is gone already is fine. */
+  /** Stops a virtiofsd that has no QEMU any more; one that has exited is no error. */
   public static void end(String socket) throws IOException {
     var unused = PidFile.end(Path.of(socket + ".pid"), "--socket-path=" + socket);
   }

@@ -1,3 +1,3 @@
-/** QEMU processes on this node, found and ended without ever touching another process. */
+/** Finds and stops this node's QEMU processes, without ever signalling an unrelated process. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.guest.process;

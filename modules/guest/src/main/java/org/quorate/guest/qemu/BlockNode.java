@@ -16,7 +16,7 @@ public final class BlockNode {
   private BlockNode() {}
 
   /**
-   * A drive's, as the arguments of {@code blockdev-add}.
+   * A drive's node, as the arguments of {@code blockdev-add}.
    *
    * @param name of the node
    */
@@ -26,7 +26,7 @@ public final class BlockNode {
     return node;
   }
 
-  /** The same arguments for what stands behind {@code -blockdev} on a command line. */
+  /** The same arguments, parsed from the value of {@code -blockdev}. */
   public static Map<String, Object> of(String text) {
     if (text.startsWith("{")) {
       Map<String, Object> node =
@@ -63,7 +63,7 @@ public final class BlockNode {
     return text(plain);
   }
 
-  /** The text's parts; a comma that is written twice belongs to one. */
+  /** Splits the text at commas; a doubled comma is an escaped one. */
   private static List<String> parts(String text) {
     List<String> parts = new ArrayList<>();
     StringBuilder part = new StringBuilder();

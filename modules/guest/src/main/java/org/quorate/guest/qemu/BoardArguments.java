@@ -9,7 +9,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
 
-/** What sits on the guest's board besides its screen, drives, cards and the host's devices. */
+/** The guest's devices other than its display, drives, NICs and passed-through devices. */
 final class BoardArguments {
   private static final int BALLOON_SLOT = 0x3;
   private static final int AGENT_SLOT = 0x4;
@@ -33,8 +33,8 @@ final class BoardArguments {
   }
 
   /**
-   * @param spice whether somebody can hear the guest
-   * @param warnings takes what has no effect
+   * @param spice whether SPICE can carry the guest's audio
+   * @param warnings receives the options without effect
    */
   void add(boolean spice, List<String> warnings) {
     if (options.whole("balloon", 1) > 0) {
@@ -140,7 +140,7 @@ final class BoardArguments {
             });
   }
 
-  /** Without SPICE a sound card that nobody hears: programs of the guest want one. */
+  /** Without SPICE the sound card has no output; guest programs may still require one. */
   private void sound(boolean spice, List<String> warnings) {
     options
         .get("audio0")

@@ -8,13 +8,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A command line in the making. In the standard layout every PCI device gets the slot that {@link
- * StandardSlots} has for its id. The slots that callers name are those of the legacy layout; there,
- * devices with a fixed slot come before those for which QEMU chooses one, so that it never chooses
- * a slot that a later device wants.
+ * Builds a command line. In the standard layout every PCI device gets the slot that {@link
+ * StandardSlots} has for its ID. The slots that callers pass are those of the legacy layout; there,
+ * devices with a fixed slot precede those whose slot QEMU chooses, so that it never takes a slot
+ * that a later device needs.
  */
 final class CommandLine {
-  /** A bus behind the root bus, on which devices can come and go on every machine type. */
+  /** A bus behind the root bus that supports hotplug on every machine type. */
   static final String BRIDGE = "pci.1";
 
   private static final int BRIDGE_SLOT = 0x1a;
@@ -32,8 +32,7 @@ final class CommandLine {
 
   /**
    * @param bus the machine's root PCI bus
-   * @param places where devices of a guest that arrives sit, by their id; see {@link
-   *     DeviceTopology}
+   * @param places the device addresses of an incoming guest, by ID; see {@link DeviceTopology}
    * @param standard empty for the legacy layout
    */
   CommandLine(String bus, Map<String, String> places, Optional<StandardSlots> standard) {
@@ -48,12 +47,12 @@ final class CommandLine {
     return this;
   }
 
-  /** A device that sits on no PCI slot. */
+  /** Adds a device that occupies no PCI slot. */
   CommandLine device(String device) {
     return to(tail, device);
   }
 
-  /** A device that those on the PCI buses must find when they come. */
+  /** Adds a device that must be created before the PCI devices. */
   CommandLine before(String device) {
     return to(first, device);
   }
@@ -99,7 +98,7 @@ final class CommandLine {
             + (place == null ? ",bus=" + BRIDGE + ",addr=0x" + Integer.toHexString(slot) : place));
   }
 
-  /** The bus behind the root bus is there even if nothing sits on it yet. */
+  /** Adds the bus behind the root bus even if it is empty. */
   CommandLine withBridge() {
     bridged = true;
     return this;
@@ -119,7 +118,7 @@ final class CommandLine {
             + place.replaceFirst(".*/", "");
   }
 
-  /** A PCI device that says itself where it sits. */
+  /** Adds a PCI device that specifies its own address. */
   CommandLine placed(String device) {
     return to(fixed, device);
   }

@@ -8,7 +8,7 @@ import org.quorate.guest.config.MemoryEncryption;
 import org.quorate.guest.config.OsType;
 import org.quorate.model.InvalidInput;
 
-/** The guest's processors. */
+/** The guest's vCPUs. */
 final class CpuArguments {
   private final Options options;
   private final Host host;
@@ -17,7 +17,7 @@ final class CpuArguments {
   private final Optional<String> forced;
 
   /**
-   * @param arriving how the machine of a guest that arrives is put together
+   * @param arriving the arrangement of an incoming guest
    */
   CpuArguments(Options options, Host host, boolean kvm, Optional<DeviceTopology> arriving) {
     atStart = arriving.map(DeviceTopology::processors).orElse(0);
@@ -63,13 +63,13 @@ final class CpuArguments {
     }
   }
 
-  /** The processor that the options give; returns its model. */
+  /** Adds the configured CPU and returns its model. */
   private String configured(CommandLine line) {
     boolean encrypted = MemoryEncryption.in(options.values()).isPresent();
-    // An encrypted guest compares what it sees with the processor's own word.
+    // An encrypted guest verifies its CPU against what the processor itself reports.
     String fallback = encrypted ? "host" : kvm ? "kvm64" : "qemu64";
     Cpu cpu = Cpu.parse(options.get("cpu").orElse(fallback)).forQemu();
-    // The host's own model needs KVM; TCG's nearest is everything it can translate.
+    // The host model needs KVM; TCG's closest match is everything it can emulate.
     String model = !kvm && cpu.model().equals("host") ? "max" : cpu.model();
     List<String> parts = new ArrayList<>(List.of(model));
     cpu.flags().stream().map(this::nested).forEach(parts::add);
@@ -83,8 +83,8 @@ final class CpuArguments {
     }
     if (kvm) {
       parts.addAll(HyperV.added(enlightenments(line.isStandard()), cpu.flags()));
-      // What this CPU lacks would be left out with a warning that nobody reads, and a guest that
-      // arrives would lose it while it runs. TCG lacks much that no guest misses.
+      // Otherwise a feature that this CPU lacks is dropped with only a warning, and an incoming
+      // guest loses it while running. TCG lacks many features that no guest needs.
       parts.add("enforce");
     }
     line.add("-cpu", String.join(",", parts));
@@ -118,7 +118,7 @@ final class CpuArguments {
     return defaults;
   }
 
-  /** Guests within the guest: Intel and AMD have a flag each. */
+  /** Nested virtualization: Intel and AMD each have their own flag. */
   private String nested(String flag) {
     return flag.endsWith("nested-virt")
         ? flag.charAt(0) + (host.processor().isAmd() ? "svm" : "vmx")

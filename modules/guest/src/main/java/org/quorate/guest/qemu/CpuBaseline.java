@@ -9,17 +9,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The best CPU type that every node has, so that guests which have it move between them.
+ * The best CPU type that all nodes support, so that guests with it can migrate between them.
  *
  * @param type for the option {@code cpu}
- * @param next the next better type; empty when there is none
- * @param lacking what keeps nodes from it
+ * @param next the next better type; empty if there is none
+ * @param lacking what nodes lack for it
  */
 public record CpuBaseline(String type, String next, SortedMap<String, SortedSet<String>> lacking) {
   /** One level of processors. */
   private record Level(String type, Set<String> flags) {}
 
-  /** From the least to the best; each has what those before it have. */
+  /** In ascending order; each level includes the previous ones. */
   private static final List<Level> LEVELS =
       List.of(
           new Level("x86-64-v2", Set.of("popcnt", "pni", "sse4_1", "sse4_2", "ssse3")),

@@ -8,15 +8,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a host's CPU can do, by the flags in {@code /proc/cpuinfo}. A guest with the CPU type {@code
- * host} has seen all of it, and its programs use it without asking again after a migration.
+ * The capabilities of a host's CPU, from the flags in {@code /proc/cpuinfo}. A guest with the CPU
+ * type {@code host} has seen all of them, and its programs keep using them after a migration.
  */
 public final class CpuFlags {
   private static final Pattern LINE = Pattern.compile("(?m)^flags\\s*:(.*)$");
 
   /**
-   * Instructions that programs use. The other flags tell of the kernel, of its mitigations and of
-   * what only an operating system needs: they differ between kernels on equal CPUs.
+   * The instruction set flags that programs use. The other flags describe the kernel, its
+   * mitigations and system-level features, and differ between kernels on identical CPUs.
    */
   private static final Pattern INSTRUCTIONS =
       Pattern.compile(

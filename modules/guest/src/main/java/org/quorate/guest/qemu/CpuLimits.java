@@ -7,11 +7,11 @@ import java.util.List;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
-/** How much of the host's processors a guest gets, in the words of systemd.resource-control(5). */
+/** A guest's CPU limit and weight, as properties of systemd.resource-control(5). */
 final class CpuLimits {
   private static final BigDecimal PERCENT = BigDecimal.valueOf(100);
 
-  /** The largest that the kernel takes; configurations from before cgroup 2 have larger ones. */
+  /** The kernel's maximum; configurations from before cgroup 2 have larger values. */
   private static final int WEIGHT_MAX = 10_000;
 
   private CpuLimits() {}

@@ -68,7 +68,7 @@ public enum DebianRelease {
         Set.of());
   }
 
-  /** Whether the release cannot meet a need, whatever is installed or plugged in. */
+  /** Whether the release cannot meet a requirement, whatever is installed or plugged in. */
   public boolean lacks(HostRequirement need) {
     return need.path().isEmpty() || (this == TRIXIE && UefiFirmware.isSmallCode(need.path()));
   }

@@ -15,17 +15,18 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 
 /**
- * How the machine of a running guest is put together, where that is not how its configuration would
- * be built now: the product may have learned more since the guest was started, and devices came and
- * went while it ran. A QEMU that takes the guest over must have the same.
+ * The device arrangement of a running guest, where it differs from what its configuration would
+ * produce now: the release may have changed since the start, and devices may have been hot-plugged.
+ * The target QEMU of a migration must match it.
  *
- * @param generation by which rules the machine was built; 1, {@link #LEGACY} or {@link #STANDARD}
- * @param places where PCI devices sit, {@code pci.0/0x5.0} by the device's id; empty when all are
- *     where they were at the start
- * @param dimms the memory that was plugged in, in MiB, by slot
- * @param processors how many it was started with when others came later; 0 when none did
- * @param cpu what its processor was said to be, where its configuration says another one
- * @param vhost false if it was started on a host without vhost-net: its cards may have negotiated
+ * @param generation the rules by which the machine was built; 1, {@link #LEGACY} or {@link
+ *     #STANDARD}
+ * @param places the PCI addresses, such as {@code pci.0/0x5.0}, by device ID; empty if none has
+ *     changed since the start
+ * @param dimms the hot-plugged memory in MiB, by slot
+ * @param processors the vCPU count at the start if more were added; otherwise 0
+ * @param cpu the CPU it was started with, if that differs from its configuration
+ * @param vhost false if it was started on a host without vhost-net: its NICs may have negotiated
  *     features that vhost-net lacks. Only the standard layout uses vhost-net
  */
 public record DeviceTopology(
@@ -35,7 +36,7 @@ public record DeviceTopology(
     int processors,
     Optional<String> cpu,
     boolean vhost) {
-  /** Machines of the first generation know no NUMA, tablet, or bridge, whatever is configured. */
+  /** First-generation machines have no NUMA, tablet or bridge, whatever is configured. */
   public static final DeviceTopology FIRST =
       new DeviceTopology(1, Map.of(), List.of(), 0, Optional.empty(), true);
 
@@ -45,10 +46,10 @@ public record DeviceTopology(
   /** The generation of {@link Layout#STANDARD}. */
   static final int STANDARD = 3;
 
-  /** Says in a QEMU's command line that {@link #vhost} is false; the guest does not see it. */
+  /** Marks a QEMU command line for which {@link #vhost} is false; invisible to the guest. */
   static final String NO_VHOST_MARK = "null,id=no-vhost";
 
-  /** Says the same among the options of a running guest, and nowhere else. */
+  /** The same marker among the options of a running guest; it is used nowhere else. */
   static final String NO_VHOST_KEY = "running-without-vhost";
 
   private static final String PLACE = "[a-z0-9._-]{1,40}/0x[0-9a-f]{1,2}\\.[0-7]";
@@ -69,7 +70,7 @@ public record DeviceTopology(
     }
   }
 
-  /** Says in a QEMU's command line by which rules it was written; the guest does not see it. */
+  /** Marks a QEMU command line with its generation; invisible to the guest. */
   static String mark(int generation) {
     return "null,id=generation" + generation;
   }

@@ -8,13 +8,15 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
 
 /**
- * The guest's screen and who looks at it: VNC for the console, SPICE where the guest has a card or
- * devices for it. Both listen on sockets that only root can open.
+ * The guest's display and its servers: VNC for the console, and SPICE if the guest has an adapter
+ * or devices for it. Both listen on sockets that only root can open.
  */
 final class DisplayArguments {
   private static final int VGA_SLOT = 0x2;
 
-  /** Of the tablet's USB controller: a function of the i440FX chip, else behind the bridge. */
+  /**
+   * The slot of the tablet's USB controller: a function of the i440FX chip, else behind the bridge.
+   */
   private static final int CHIP_SLOT = 0x1;
 
   private static final int TABLET_SLOT = 0x1;
@@ -48,14 +50,15 @@ final class DisplayArguments {
     q35 = line.bus().startsWith("pcie");
   }
 
-  /** Whether somebody can look at the guest by SPICE. */
+  /** Whether the guest offers SPICE. */
   static boolean hasSpice(Options options) {
     return Display.parse(options.get("vga").orElse("std")).isSpice()
         || HostUsb.in(options.values()).stream().anyMatch(HostUsb::spice);
   }
 
   /**
-   * @param emulated whether the guest has an emulated screen; not when a device of the host is one
+   * @param emulated whether the guest has an emulated display; false if a passed-through GPU is
+   *     primary
    * @param spice whether SPICE is offered
    */
   void add(boolean emulated, boolean spice) {
@@ -125,7 +128,7 @@ final class DisplayArguments {
             "keyboard '" + layout + "': this node's QEMU does not know it: delete the option"));
   }
 
-  /** Without it the viewer's pointer and the guest's are in different places. */
+  /** Without a tablet, the client's pointer and the guest's drift apart. */
   private void tablet() {
     if (q35 && line.isStandard()) {
       line.device("usb-tablet,id=tablet,bus=ehci.0,port=1");
@@ -162,7 +165,7 @@ final class DisplayArguments {
     }
   }
 
-  /** How the agent in the guest talks with the program that shows its screen. */
+  /** The channel between the agent in the guest and the display client. */
   private void viewer(String backend) {
     line.add("-chardev", backend);
     line.bridged("virtio-serial-pci,id=viewer", VIEWER_SLOT);

@@ -56,7 +56,7 @@ final class DriveArguments {
         throw new InvalidInput(drive.key() + ": volume '" + drive + "' is unknown");
       }
       if (drive.discardsWrites()) {
-        // QEMU writes to a file of its own below /var/tmp, which has no name and goes with it.
+        // QEMU writes to an unlinked temporary file below /var/tmp, which disappears when it exits.
         node = ",drive=forgetful-" + drive.key();
         line.add(
             "-drive",
@@ -176,7 +176,7 @@ final class DriveArguments {
           model + ",id=scsihw" + controller + queues + thread, controller == 0 ? SCSI_SLOT : -1);
     }
     boolean whole = drive.device().isPresent() && drive.properties().flag("scsiblock", false);
-    // The guest speaks with the host's disk itself, which has a cache, a name and a number.
+    // The guest accesses the host disk directly, which has its own cache, name and serial number.
     String about =
         whole
             ? common.replaceAll(",(write-cache|serial|wwn)=(?:[^,]|,,)*", "")
@@ -232,7 +232,7 @@ final class DriveArguments {
             + ssd(drive));
   }
 
-  /** A word that the guest reads off its disk. */
+  /** An identification string that the guest reads from its disk. */
   private static String named(Drive drive, String property) {
     return drive
         .properties()

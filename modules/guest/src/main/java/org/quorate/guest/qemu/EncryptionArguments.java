@@ -7,14 +7,14 @@ import org.quorate.model.InvalidInput;
 
 /** Memory that the host cannot read (QEMU's "confidential guest support"). */
 final class EncryptionArguments {
-  /** Firmware and variables in one file: nothing that the guest stores there is kept. */
+  /** Firmware and variables in one file: changes to the variables are not persistent. */
   private static final String FIRMWARE = "/usr/share/ovmf/OVMF.fd";
 
   private static final int NO_DEBUG = 0x1;
   private static final int NO_KEY_SHARING = 0x2;
   private static final int ENCRYPTED_STATE = 0x4;
 
-  /** Of SEV-SNP: a bit that is always set, and the one that allows two guests on one core. */
+  /** SEV-SNP policy: a bit that is always set, and the one that allows two guests on one core. */
   private static final int SNP = 0x20000;
 
   private static final int SNP_THREADS = 0x10000;
@@ -39,13 +39,13 @@ final class EncryptionArguments {
     }
   }
 
-  /** For the machine itself. */
+  /** The properties for {@code -machine}. */
   String machine() {
     return ",confidential-guest-support=encryption0"
         + (request.kind() == MemoryEncryption.Kind.TDX ? ",kernel-irqchip=split" : "");
   }
 
-  /** The firmware, where it cannot be code and variables on two chips. */
+  /** The firmware file, if code and variables cannot be on two flash devices. */
   Optional<String> firmware() {
     return request.kind().wholeFirmware() ? Optional.of(FIRMWARE) : Optional.empty();
   }

@@ -8,7 +8,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.image.Image;
 
-/** UEFI instead of the PC's BIOS: two flash chips, the code and the guest's variables. */
+/** UEFI instead of the legacy BIOS: two flash devices, for the code and the guest's variables. */
 final class FirmwareArguments {
   private static final String CODE = "uefi-code";
 
@@ -19,9 +19,9 @@ final class FirmwareArguments {
   private final boolean smm;
 
   /**
-   * @param disk where the variables are kept
-   * @param spare a file for them when nobody keeps them
-   * @param smmPossible whether the machine can guard the variables in System Management Mode
+   * @param disk the EFI disk that stores the variables
+   * @param spare a temporary file for them if there is no EFI disk
+   * @param smmPossible whether the machine can protect the variables in System Management Mode
    */
   FirmwareArguments(Optional<Drive> disk, String spare, boolean smmPossible) {
     this.disk = disk;
@@ -37,7 +37,7 @@ final class FirmwareArguments {
     return disk.filter(drive -> drive.properties().flag("pre-enrolled-keys", false)).isPresent();
   }
 
-  /** What the machine is told of its chips. */
+  /** The flash properties for {@code -machine}. */
   String machine() {
     return ",pflash0=" + CODE + ",pflash1=" + node + (smm ? ",smm=on" : "");
   }
@@ -46,7 +46,7 @@ final class FirmwareArguments {
     return firmware.need();
   }
 
-  /** The variables that a guest without a disk for them begins with each time. */
+  /** The initial variables, copied at each start of a guest without an EFI disk. */
   Optional<FileCopy> copy() {
     return disk.isPresent()
         ? Optional.empty()
@@ -77,7 +77,7 @@ final class FirmwareArguments {
             + ",read-only=on,file.driver=file,file.filename="
             + firmware.code());
     Image image = disk.map(drive -> image(drive, images)).orElse(new Image(spare, DiskFormat.RAW));
-    // A volume may be longer than what was asked for; the chip must not be.
+    // A volume may be larger than requested; the flash device must not be.
     Map<String, Object> chip = new LinkedHashMap<>();
     chip.put("driver", "raw");
     chip.put("node-name", node);

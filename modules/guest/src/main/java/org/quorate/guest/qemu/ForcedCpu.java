@@ -5,17 +5,17 @@ import java.util.Optional;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
-/** A processor that a start was told instead of the one in the guest's options. */
+/** A CPU override for one start, which replaces the CPU in the guest's options. */
 public final class ForcedCpu {
-  /** Stands among the options of such a start, and nowhere else. */
+  /** The key among the options of such a start; it is used nowhere else. */
   public static final String KEY = "force-cpu";
 
-  /** Says in a command line that no option gives the processor; the guest does not see it. */
+  /** Marks a command line whose CPU comes from no option; invisible to the guest. */
   private static final String MARK = "null,id=forced-cpu";
 
   private ForcedCpu() {}
 
-  /** Refuses what cannot be QEMU's {@code -cpu}: a model and its properties. */
+  /** Refuses a value that is not valid for QEMU's {@code -cpu}: a model and its properties. */
   public static void require(String text) {
     if (!text.matches("[A-Za-z0-9][A-Za-z0-9_.-]*(,[A-Za-z0-9+-][A-Za-z0-9_.=+-]*)*")) {
       throw new InvalidInput(
@@ -28,7 +28,7 @@ public final class ForcedCpu {
     line.add("-cpu", text);
   }
 
-  /** What a running QEMU was told. */
+  /** The override that a running QEMU was started with. */
   static Optional<String> of(List<String> argv) {
     return argv.contains(MARK) ? Optional.of(argv.get(argv.indexOf("-cpu") + 1)) : Optional.empty();
   }

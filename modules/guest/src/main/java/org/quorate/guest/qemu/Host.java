@@ -7,12 +7,12 @@ import java.util.Set;
  * What the host offers a guest.
  *
  * @param binary absolute path of QEMU
- * @param processor runs guests itself if it can; otherwise QEMU translates (TCG)
- * @param parts names of the devices, objects and machine types that this QEMU can make, as it lists
- *     them itself: its modules may come in packages of their own
- * @param bridges the host's bridges and the size (MTU) of the packets that they carry
+ * @param processor the host CPU; without hardware virtualization QEMU uses TCG
+ * @param parts the devices, objects and machine types that this QEMU lists; its modules may be in
+ *     separate packages
+ * @param bridges the host's bridges and their MTUs
  * @param pciFunctions addresses of its PCI devices, {@code 0000:01:00.0}
- * @param adjustablePci those of them that are parts of a device, and become what a guest needs
+ * @param adjustablePci the virtual functions among them whose type is set for each guest
  */
 public record Host(
     String binary,
@@ -42,7 +42,7 @@ public record Host(
     return new Host(binary, version, processor, now, parts, bridges, pciFunctions, adjustablePci);
   }
 
-  /** Whether guests run by the processor's virtualization. */
+  /** Whether guests use hardware virtualization. */
   public boolean kvm() {
     return processor.virtualizes() && features.kvmDevice();
   }

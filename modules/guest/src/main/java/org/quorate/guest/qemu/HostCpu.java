@@ -5,10 +5,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The host's processor, as far as guests notice it.
+ * The host CPU, as far as it affects guests.
  *
  * @param flags as {@code /proc/cpuinfo} lists them
- * @param family its number there; 0 when it tells none
+ * @param family the CPU family there; 0 if it is not listed
  */
 public record HostCpu(Set<String> flags, int family) {
   private static final Pattern FAMILY = Pattern.compile("(?m)^cpu family\\s*:\\s*([0-9]{1,4})$");
@@ -27,21 +27,21 @@ public record HostCpu(Set<String> flags, int family) {
   }
 
   /**
-   * Whether it can run guests itself. Opening /dev/kvm proves nothing: there are kernels where it
-   * opens and no ordinary guest runs.
+   * Whether it supports hardware virtualization. Opening /dev/kvm proves nothing: on some kernels
+   * it opens although no ordinary guest runs.
    */
   public boolean virtualizes() {
     return isAmd() || flags.contains("vmx");
   }
 
-  /** Whether it virtualizes in AMD's way. */
+  /** Whether it uses AMD's virtualization extensions. */
   boolean isAmd() {
     return flags.contains("svm");
   }
 
   /**
-   * The bit of a memory address that asks an EPYC to encrypt; QEMU compares it with the processor's
-   * own word (CPUID 0x8000001f) and refuses another one.
+   * The address bit that enables encryption on an EPYC; QEMU refuses a value that differs from the
+   * one in CPUID 0x8000001f.
    */
   int encryptionBit() {
     return family == 0 || family >= MILAN ? 51 : 47;

@@ -1,7 +1,7 @@
 package org.quorate.guest.qemu;
 
 /**
- * Something of the host without which the guest cannot start.
+ * A host requirement without which the guest cannot start.
  *
  * @param path a file, directory or device; where one of several suffices, with '|' between them;
  *     empty for what this host surely lacks

@@ -9,14 +9,14 @@ import org.quorate.guest.config.Throttle;
  * Everything needed to start a guest.
  *
  * @param argv QEMU's command line, program first
- * @param taps the interfaces to make before
- * @param needs what the host must have
+ * @param taps the interfaces to create first
+ * @param needs the host requirements
  * @param warnings options that have no effect, one sentence each
- * @param unplugged cards whose cable is to be pulled before the guest runs
+ * @param unplugged the NICs whose link is set down before the guest runs
  * @param goes whether QEMU starts the guest paused only for that
- * @param speeds limits of drives that have some, by the drive's key
- * @param balloonBytes what the guest is to be left with of its memory; 0 for all
- * @param beside what else has to be made ready
+ * @param speeds the I/O limits of throttled drives, by key
+ * @param balloonBytes the balloon target; 0 for all memory
+ * @param beside the other resources to prepare
  */
 public record LaunchSpec(
     List<String> argv,

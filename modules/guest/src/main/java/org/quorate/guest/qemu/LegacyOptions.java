@@ -9,14 +9,14 @@ import org.quorate.guest.config.OsType;
 import org.quorate.model.config.PropertyString;
 
 /**
- * The options of a guest that an earlier release started, as that release understood them: what had
- * no effect then must have none in the QEMU that takes the guest over.
+ * The options of a guest that an earlier release started, as that release interpreted them: what
+ * had no effect then must have none in the migration target's QEMU.
  */
 final class LegacyOptions {
   private static final String IDLE =
       "numa[0-9]?|hugepages|keephugepages|spice_enhancements|tdf|smp|ostype";
 
-  /** What was read of an option, the part first that may stand without its name. */
+  /** The properties that were read of each option, the default key first. */
   private static final Map<String, List<String>> READ =
       Map.of(
           "cpu", List.of("cputype", "flags"), "vga", List.of("type"), "agent", List.of("enabled"));

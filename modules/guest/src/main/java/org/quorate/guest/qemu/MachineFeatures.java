@@ -5,7 +5,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 
-/** What the option {@code machine} says beside the type. */
+/** The properties of the option {@code machine} other than the type. */
 final class MachineFeatures {
   private final PropertyString parts;
   private final MachineType type;
@@ -32,7 +32,7 @@ final class MachineFeatures {
     return kvm && !isIommu("intel");
   }
 
-  /** For the machine itself. */
+  /** The properties for {@code -machine}. */
   String machine() {
     return isIommu("intel") && kvm ? ",kernel-irqchip=split" : "";
   }

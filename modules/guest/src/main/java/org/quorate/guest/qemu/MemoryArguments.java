@@ -9,7 +9,7 @@ import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.NumaNode;
 import org.quorate.model.InvalidInput;
 
-/** The guest's memory: how much, of what kind, and by which of its NUMA nodes. */
+/** The guest's memory: its size, backend and NUMA distribution. */
 final class MemoryArguments {
   /**
    * Before this release, migration under TCG loses guest memory when RAM is a multiple of 256 KiB.
@@ -35,8 +35,8 @@ final class MemoryArguments {
   private final List<HostRequirement> needs;
 
   /**
-   * @param shared whether programs beside QEMU work in it
-   * @param needs takes what the host must have
+   * @param shared whether processes other than QEMU map it
+   * @param needs receives the host requirements
    */
   MemoryArguments(
       Options options,
@@ -55,7 +55,7 @@ final class MemoryArguments {
     cores = options.whole("cores", 1);
   }
 
-  /** What the machine is told of it. */
+  /** The memory properties for {@code -machine}. */
   String machine() {
     boolean whole = (shared || page().isPresent()) && nodes().isEmpty();
     return (whole ? ",memory-backend=ram0" : "")
@@ -111,7 +111,7 @@ final class MemoryArguments {
     dimms(line);
   }
 
-  /** Memory that was plugged in while the guest ran elsewhere. */
+  /** Adds the memory that was hot-plugged on the migration source. */
   private void dimms(CommandLine line) {
     List<Integer> dimms =
         arriving.map(hardware -> hardware.arrangement().dimms()).orElse(List.of());
@@ -134,7 +134,7 @@ final class MemoryArguments {
     return options.get("memory").map(Memory::parse).orElse(Memory.DEFAULT).mebibytes();
   }
 
-  /** Without what was plugged in since. */
+  /** The memory size without hot-plugged DIMMs. */
   private long atStart() {
     return configured()
         - arriving.stream()
@@ -160,7 +160,7 @@ final class MemoryArguments {
     }
   }
 
-  /** The size of the host's pages in MiB, where the usual ones are not wanted. */
+  /** The huge page size in MiB, if huge pages are requested. */
   private OptionalInt page() {
     Optional<String> wanted = options.get("hugepages");
     if (wanted.isEmpty()) {

@@ -8,15 +8,15 @@ import org.quorate.guest.config.Net;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 
-/** A network card {@code netN}, the cable of that name, and the host's end of it. */
+/** A NIC {@code netN}, its backend of the same name, and the host's tap interface. */
 final class NetArguments {
   private static final int NET_SLOT = 0x12;
   private static final int NET_FIXED = 6;
 
-  /** What a guest's card has without being told. */
+  /** The default MTU of a guest's NIC. */
   private static final int USUAL_MTU = 1500;
 
-  /** Less than this no Linux guest takes from its card. */
+  /** The smallest MTU that a Linux guest accepts from its NIC. */
   private static final int MTU_MIN = 68;
 
   private final VmId vmid;
@@ -29,10 +29,10 @@ final class NetArguments {
   private final List<String> warnings;
 
   /**
-   * @param vhost whether the host's kernel moves the packets of virtio cards
-   * @param arriving what the cards of a guest that arrives were told before
-   * @param taps takes the interfaces to make
-   * @param warnings takes what has no effect
+   * @param vhost whether virtio NICs use vhost-net
+   * @param arriving the MTUs that the NICs of an incoming guest already have
+   * @param taps receives the interfaces to create
+   * @param warnings receives the options without effect
    */
   NetArguments(
       VmId vmid,
@@ -91,7 +91,7 @@ final class NetArguments {
         net.index() < NET_FIXED ? NET_SLOT + net.index() : -1);
   }
 
-  /** More than one let several processors work on the card's packets. */
+  /** Multiple queues let several vCPUs process the NIC's packets. */
   private int queues(Net net) {
     int queues = net.queues().orElse(0);
     boolean possible = net.model().equals("virtio") && net.bridge().isPresent();
@@ -102,7 +102,7 @@ final class NetArguments {
     return possible ? queues : 0;
   }
 
-  /** The packet size for the guest's end, which only virtio cards can be told. */
+  /** The MTU advertised to the guest, which only virtio NICs support. */
   private String told(Net net) {
     if (arriving.isPresent()) {
       Integer before = arriving.get().mtus().get(QemuCommand.key(net));

@@ -6,7 +6,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 
-/** A guest's options, read as what they are. */
+/** Typed access to a guest's options. */
 record Options(SortedMap<String, String> values) {
   Optional<String> get(String key) {
     return Optional.ofNullable(values.get(key));

@@ -8,7 +8,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
 
-/** The host's PCI devices that the guest gets, whole or in part, by VFIO. */
+/** The PCI devices and mediated devices that are passed through with VFIO. */
 final class PciArguments {
   private static final String DEVICES = "/sys/bus/pci/devices/";
   private static final String PARTS = "/sys/bus/mdev/devices/";
@@ -19,10 +19,10 @@ final class PciArguments {
 
   private static final int PORTS_A_SLOT = 8;
 
-  /** Slots that no other device takes, for devices on the old bus. */
+  /** Slots that no other device uses, for conventional PCI devices. */
   private static final List<Integer> FREE_SLOTS = List.of(0x10, 0x11, 0x18, 0x19, 0x6);
 
-  /** Where the firmware looks for the processor's own graphics. */
+  /** The slot in which the firmware expects integrated graphics. */
   private static final int GRAPHICS_SLOT = 0x2;
 
   private final VmId vmid;
@@ -36,9 +36,9 @@ final class PciArguments {
   private int taken;
 
   /**
-   * @param needs takes what the host must have
-   * @param lent takes the addresses of the devices
-   * @param parts takes those of which the guest gets a part
+   * @param needs receives the host requirements
+   * @param lent receives the addresses of the devices
+   * @param parts receives the mediated devices
    */
   PciArguments(
       VmId vmid,

@@ -71,7 +71,7 @@ public final class QemuCapabilities {
     return types;
   }
 
-  /** By the words of QEMU's list. */
+  /** Derives the vendor from QEMU's description. */
   private static String vendor(String line) {
     if (line.matches(".*(EPYC|Opteron|AMD|athlon|phenom).*")) {
       return "AuthenticAMD";

@@ -44,12 +44,12 @@ public final class QemuCommand {
   private final boolean kvm;
   private final Optional<RunningHardware> arriving;
 
-  /** Whether the guest was started by a release that built machines otherwise. */
+  /** Whether the guest was started by a first-generation release. */
   private final boolean first;
 
   private final boolean standard;
 
-  /** Whether the host's kernel moves the packets of virtio cards. */
+  /** Whether virtio NICs use vhost-net. */
   private final boolean vhost;
 
   private final HostLimits limits;
@@ -120,10 +120,9 @@ public final class QemuCommand {
   }
 
   /**
-   * The command line of a guest that arrives from another node: QEMU waits for its state and stays
-   * paused then.
+   * The command line for an incoming migration: QEMU waits for the state and then stays paused.
    *
-   * @param arriving what must be as in the QEMU that it leaves
+   * @param arriving the hardware that must match the source's QEMU
    */
   public static LaunchSpec build(
       VmId vmid,
@@ -186,7 +185,7 @@ public final class QemuCommand {
     List<SharedDirectory> directories = sharing.directories();
     MemoryArguments memory =
         new MemoryArguments(options, host, kvm, arriving, !directories.isEmpty(), needs);
-    if (arriving.isEmpty()) { // one that arrives keeps the accelerator that it has
+    if (arriving.isEmpty()) { // an incoming guest keeps its accelerator
       limits.accelerator().ifPresent(reason -> needs.add(new HostRequirement("", reason)));
     }
     needs.addAll(limits.needs(machine, kvm));
@@ -349,7 +348,7 @@ public final class QemuCommand {
     return speeds;
   }
 
-  /** One that arrives brings its balloon with it. */
+  /** An incoming guest brings its balloon state. */
   private long balloonBytes() {
     long bytes = Memory.withBalloon(options.values());
     long all = options.get("memory").map(Memory::parse).orElse(Memory.DEFAULT).bytes();

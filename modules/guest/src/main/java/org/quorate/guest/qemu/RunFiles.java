@@ -37,17 +37,17 @@ public record RunFiles(String directory) {
     return file(vmid, "serial" + port);
   }
 
-  /** The firmware's variables of a guest that keeps them nowhere. */
+  /** The temporary firmware variables of a guest without an EFI disk. */
   public String firmware(VmId vmid) {
     return file(vmid, "efivars");
   }
 
-  /** Where QEMU finds the guest's TPM. */
+  /** The socket of the guest's TPM. */
   public String tpm(VmId vmid) {
     return file(vmid, "swtpm");
   }
 
-  /** The process id of the TPM. */
+  /** The pid file of the TPM. */
   public String tpmPid(VmId vmid) {
     return tpm(vmid) + ".pid";
   }
@@ -57,32 +57,32 @@ public record RunFiles(String directory) {
     return file(vmid, "tpmstate");
   }
 
-  /** Where its screen is shown to VNC. */
+  /** The VNC socket. */
   public String vnc(VmId vmid) {
     return file(vmid, "vnc");
   }
 
-  /** Where its screen is shown to SPICE. */
+  /** The SPICE socket. */
   public String spice(VmId vmid) {
     return file(vmid, "spice");
   }
 
-  /** Where QEMU finds the program that hands out a directory. */
+  /** The virtiofsd socket of a shared directory. */
   public String folder(VmId vmid, int index) {
     return file(vmid, "virtiofs" + index);
   }
 
-  /** What the guest took of its host and gives back. */
+  /** The record of the host resources that the guest has reserved. */
   public String loans(VmId vmid) {
     return file(vmid, "loans");
   }
 
-  /** Through which a guest's memory goes to a volume and comes back. */
+  /** The socket through which a guest's memory is saved and restored. */
   public String state(VmId vmid) {
     return file(vmid, "state");
   }
 
-  /** What the guest reads on its cloud-init drive. */
+  /** The record of the options on the guest's cloud-init drive. */
   public String seed(VmId vmid) {
     return file(vmid, "cloudinit");
   }

@@ -16,10 +16,9 @@ import org.quorate.model.config.Flag;
  * What the QEMUs on both sides of a migration must have in common although their hosts differ.
  *
  * @param machine with its version: {@code pc-i440fx-7.2}
- * @param kvm else QEMU translates (TCG)
+ * @param kvm whether KVM is used; otherwise TCG
  * @param memoryKibibytes RAM that the guest was started with
- * @param mtus the packet sizes that cards were told, by the card's key; a card that was told none
- *     must not be told one
+ * @param mtus the MTUs advertised to the NICs, by key; a NIC that had none must not get one
  * @param ejected the keys of the CD drives that are empty although they are configured with an
  *     image
  */
@@ -36,12 +35,12 @@ public record RunningHardware(
   private static final Pattern MEMORY =
       Pattern.compile("size=([0-9]{1,12})k(?:,slots=[0-9]+,maxmem=[0-9]+k)?");
 
-  /** Of a guest without a card that was told a packet size, put together as its options say. */
+  /** For a guest without advertised MTUs, arranged as its options specify. */
   public RunningHardware(String machine, boolean kvm, long memoryKibibytes) {
     this(machine, kvm, memoryKibibytes, Map.of(), DeviceTopology.FIRST);
   }
 
-  /** Of a guest that has all of its CD images. */
+  /** For a guest that has all of its CD images. */
   public RunningHardware(
       String machine,
       boolean kvm,
@@ -80,7 +79,7 @@ public record RunningHardware(
         DeviceTopology.of(argv));
   }
 
-  /** The same with what came and went since the guest was started. */
+  /** A copy with the hotplug changes since the guest's start. */
   public RunningHardware with(DeviceTopology now) {
     return new RunningHardware(machine, kvm, memoryKibibytes, mtus, now, ejected);
   }
@@ -90,7 +89,7 @@ public record RunningHardware(
     return new RunningHardware(machine, kvm, memoryKibibytes, mtus, arrangement, keys);
   }
 
-  /** The same with the packet sizes of the cards that it has now. */
+  /** A copy with the MTUs of the current NICs. */
   public RunningHardware withMtus(Map<String, Integer> now) {
     return new RunningHardware(machine, kvm, memoryKibibytes, now, arrangement, ejected);
   }

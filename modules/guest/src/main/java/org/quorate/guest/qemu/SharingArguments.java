@@ -23,7 +23,7 @@ final class SharingArguments {
     this.files = files;
   }
 
-  /** The programs that hand out the directories. */
+  /** The directories that need a virtiofsd. */
   List<SharedDirectory> directories() {
     List<SharedDirectory> directories = new ArrayList<>();
     for (VirtiofsShare folder : VirtiofsShare.in(options.values())) {

@@ -6,17 +6,17 @@ import org.quorate.guest.config.Net;
 import org.quorate.model.VmId;
 
 /**
- * The host's end of a guest's network cable.
+ * The host's tap interface for a guest's NIC.
  *
  * @param name {@code tap100i0}
- * @param bridge what it is plugged into
- * @param address the host end's own MAC
- * @param mtu always its bridge's: a bridge takes the smallest of its ports for itself, and with it
- *     larger packets from everybody else; empty when the bridge is not there
- * @param tag the virtual network that the guest is in without knowing; empty for the bridge's own
- * @param trunks the virtual networks that the guest may tag itself, {@code 2;10-20}; empty for all
- * @param queues whether several processors work on it
- * @param bytesPerSecond at most so many in each direction; 0 for any number
+ * @param bridge the bridge that it is attached to
+ * @param address the tap's own MAC
+ * @param mtu always the bridge's: a bridge adopts the smallest MTU of its ports, which would affect
+ *     all other ports; empty if the bridge does not exist
+ * @param tag the VLAN, transparent to the guest; empty for the bridge's default
+ * @param trunks the VLANs that the guest may tag itself, {@code 2;10-20}; empty for all
+ * @param queues whether it is multiqueue
+ * @param bytesPerSecond the rate limit in each direction; 0 for none
  */
 public record Tap(
     String name,
@@ -28,7 +28,7 @@ public record Tap(
     String trunks,
     boolean queues,
     long bytesPerSecond) {
-  /** The interface's name; 15 characters at most, Linux's limit, for every VM id and card. */
+  /** The interface's name; within Linux's limit of 15 characters for every VM ID and NIC. */
   public static String name(VmId vmid, int index) {
     return "tap" + vmid + "i" + index;
   }

@@ -6,27 +6,27 @@ import java.util.Optional;
 import org.quorate.storage.image.Image;
 
 /**
- * The guest's security chip, which a program beside QEMU plays.
+ * The guest's TPM, which swtpm emulates.
  *
- * @param state path of what it stores
- * @param volume an image that only QEMU reaches, such as one on RBD, and that is exported at that
- *     path; empty where the path is the volume's own
- * @param socket where QEMU finds it
+ * @param state the path of its state
+ * @param volume an image that only QEMU can open, such as one on RBD, and that is exported at that
+ *     path; empty if the path is the volume's own
+ * @param socket swtpm's socket
  * @param tpm2 version 2.0, else 1.2
- * @param arriving whether QEMU brings the state along, from another node or from a saved memory
+ * @param arriving whether QEMU supplies the state, from a migration or from saved memory
  */
 public record Tpm(
     String state, Optional<Image> volume, String socket, boolean tpm2, boolean arriving) {
-  /** What a swtpm says of itself that locks the state's file and can hand the lock over. */
+  /** The capability of a swtpm that locks the state file and can hand the lock over. */
   private static final String HANDS_OVER = "\"cmdarg-migration\"";
 
   /**
-   * The program's command line. Two of them have the state's file open while a guest moves over a
-   * shared storage: the source's writes nothing after it gave its state away, the target's nothing
-   * before it has it. Since swtpm 0.8 each locks the file, unless it is told of the other.
+   * The command line of swtpm. During a migration on shared storage two instances have the state
+   * file open: the source's does not write after sending its state, nor the target's before
+   * receiving it. Since swtpm 0.8 each locks the file, unless it is configured for migration.
    *
-   * @param capabilities what {@code swtpm socket --print-capabilities} says
-   * @param pid the file that takes its process id
+   * @param capabilities the output of {@code swtpm socket --print-capabilities}
+   * @param pid the pid file
    */
   public List<String> argv(String capabilities, String pid) {
     List<String> words = new ArrayList<>(List.of("/usr/bin/swtpm", "socket"));

@@ -6,15 +6,14 @@ import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
 /**
- * UEFI firmware as Debian's package ovmf brings it, by the option {@code efidisk0}: the code
- * belongs to the host, its variables (boot entries, keys) to the guest. Whether Secure Boot is on
- * depends on the keys among the variables; only the code of {@link #withSmm} keeps the guest's
- * kernel from changing them (README.Debian of ovmf).
+ * The UEFI firmware of Debian's package ovmf, selected by the option {@code efidisk0}: the code
+ * belongs to the host, the variables (boot entries, keys) to the guest. The keys among the
+ * variables determine whether Secure Boot is on; only the code of {@link #withSmm} prevents the
+ * guest's kernel from changing them (README.Debian of ovmf).
  *
  * @param code path of the code
- * @param variables path of the variables that a guest begins with
- * @param bytes how long the variables are; the firmware looks for them at an address that follows
- *     from it
+ * @param variables path of the initial variables
+ * @param bytes the size of the variables, from which the firmware derives their address
  */
 public record UefiFirmware(String code, String variables, long bytes) {
   private static final String DIRECTORY = "/usr/share/OVMF/";
@@ -35,7 +34,7 @@ public record UefiFirmware(String code, String variables, long bytes) {
     };
   }
 
-  /** The firmware for a guest whose variables are kept nowhere; they begin empty. */
+  /** The firmware for a guest without an EFI disk; its variables start empty. */
   public static UefiFirmware withoutDisk() {
     return of("_4M", false, LARGE);
   }
@@ -62,7 +61,7 @@ public record UefiFirmware(String code, String variables, long bytes) {
     return path.startsWith(DIRECTORY + "OVMF_CODE.");
   }
 
-  /** What the host must have. */
+  /** The host requirement for this firmware. */
   public HostRequirement need() {
     String remedy =
         isSmall()

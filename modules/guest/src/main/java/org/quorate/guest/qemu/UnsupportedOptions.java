@@ -18,19 +18,19 @@ import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 
 /**
- * Words of a configuration that are kept but not carried out. Those that change the guest's
- * hardware or isolation refuse the start; the others are named in a warning, so that nobody relies
- * on them. Said when a guest starts and when an option is set.
+ * Configuration settings that are stored but not implemented. Those that change the guest's
+ * hardware or isolation prevent the start; the others cause a warning, so that nobody relies on
+ * them. Reported when a guest starts and when an option is set.
  */
 public final class UnsupportedOptions {
-  /** Options of which nothing has an effect, so that only false is silent. */
+  /** Options without any effect; only a false value causes no warning. */
   private static final Set<String> IDLE = Set.of("autostart");
 
   /** Options that have an effect only together with another one. */
   private static final Map<String, String> NEEDS =
       Map.of("keephugepages", "hugepages", "spice_enhancements", "vga");
 
-  /** Options that a guest reads from a drive of its own. */
+  /** Options that a guest reads from its cloud-init drive. */
   private static final Set<String> CLOUD_INIT =
       Set.of(
           "cicustom",
@@ -43,7 +43,7 @@ public final class UnsupportedOptions {
           "searchdomain",
           "sshkeys");
 
-  /** The parts of an option that are carried out, the one that may stand without its name first. */
+  /** The implemented properties of each option, the default key first. */
   private static final Map<String, List<String>> PARTS =
       Map.ofEntries(
           // A guest has no backups and clones here that could be frozen or trimmed.
@@ -78,7 +78,7 @@ public final class UnsupportedOptions {
           "snapshot",
           "werror",
           "rerror",
-          // What backups, replication and moves make of the disk; the guest has no part in it.
+          // These affect only backups, replication and migration, not the guest.
           "backup",
           "replicate",
           "shared");
@@ -89,7 +89,7 @@ public final class UnsupportedOptions {
   private UnsupportedOptions() {}
 
   /**
-   * Refuses what cannot be left out.
+   * Refuses unsupported settings that cannot be ignored.
    *
    * @return the warnings of all options
    */
@@ -140,7 +140,7 @@ public final class UnsupportedOptions {
   }
 
   /**
-   * One sentence for each word of this option that has no effect.
+   * One sentence for each property of this option that has no effect.
    *
    * @param values all options of the VM, this one included
    */
@@ -229,7 +229,7 @@ public final class UnsupportedOptions {
     return parts;
   }
 
-  /** A card's address stands under the name of its model. */
+  /** A NIC's MAC address is stored under the name of its model. */
   private static boolean isModel(String part) {
     return Net.MODELS.contains(part);
   }

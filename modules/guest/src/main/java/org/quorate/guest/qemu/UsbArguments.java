@@ -5,14 +5,14 @@ import org.quorate.guest.config.HostUsb;
 import org.quorate.model.InvalidInput;
 
 /**
- * USB devices that the guest gets: the host's, of which one that is unplugged comes when it is
- * plugged in, and those of whoever looks at its screen by SPICE.
+ * The guest's USB devices: host devices, which attach as soon as they are plugged in, and devices
+ * redirected from a SPICE client.
  */
 final class UsbArguments {
   private static final int CONTROLLER_SLOT = 0x1b;
   private static final int PORTS = 15;
 
-  /** The controller on which all of them are. */
+  /** The controller to which all of them attach. */
   private static final String CONTROLLER = "qemu-xhci,id=xhci,p2=" + PORTS + ",p3=" + PORTS;
 
   private UsbArguments() {}
@@ -29,7 +29,7 @@ final class UsbArguments {
     }
   }
 
-  /** What QEMU is to make of one. */
+  /** The QEMU device for one of them. */
   private static String device(HostUsb usb, Host host) {
     String port = ",id=" + usb.key() + ",bus=xhci.0,port=" + (usb.index() + 1);
     if (usb.spice()) {

@@ -28,9 +28,9 @@ import org.quorate.model.local.LocalSocket;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A connection to one QEMU. QEMU serves one client at a time; another waits, so connections are
- * kept short. Every wait has a limit; after a time-out the connection is closed and the outcome of
- * the command is unknown. Safe for use by several threads.
+ * A QMP connection to one QEMU. QEMU serves one client at a time and blocks others, so connections
+ * are kept short. Every wait has a timeout; after a timeout the connection is closed and the
+ * outcome of the command is unknown. Thread-safe.
  */
 public final class QmpClient implements AutoCloseable {
   /** The longest line accepted; query-qmp-schema, the longest answer known, has 0.2 MiB. */
@@ -39,7 +39,8 @@ public final class QmpClient implements AutoCloseable {
   /** Events kept for {@link #await}; older ones are dropped. */
   private static final int MAX_EVENTS = 1000;
 
-  // The JSON library's first work takes seconds on a slow host, which is no silence of QEMU's.
+  // Warms up the JSON library: its first use takes seconds on a slow host, which must not count as
+  // a QEMU timeout.
   static {
     var unused = QmpMessage.JSON.readTree(QmpMessage.JSON.writeValueAsString(Map.of("id", 1)));
   }
@@ -57,8 +58,8 @@ public final class QmpClient implements AutoCloseable {
   /**
    * Connects and leaves capability negotiation mode.
    *
-   * @param limit for connecting, greeting and negotiation each
-   * @throws IOException when nobody listens, or the answer does not come in time
+   * @param limit the timeout for each of connecting, greeting and negotiation
+   * @throws IOException if the connection fails or times out
    */
   public static QmpClient connect(Path socket, Duration limit)
       throws IOException, InterruptedException {
@@ -86,7 +87,7 @@ public final class QmpClient implements AutoCloseable {
     }
   }
 
-  /** What callers know an interrupt by, whether it comes while they write or while they wait. */
+  /** The exception for an interrupt, whether it occurs during a write or a wait. */
   private static InterruptedException interrupted() {
     var unused = Thread.interrupted();
     return new InterruptedException();
@@ -122,7 +123,7 @@ public final class QmpClient implements AutoCloseable {
     }
   }
 
-  /** The next event that fits, dropping those before it; empty when the time is up. */
+  /** The next matching event; earlier ones are dropped. Empty on timeout. */
   public Optional<QmpEvent> await(Predicate<QmpEvent> wanted, Duration limit)
       throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();

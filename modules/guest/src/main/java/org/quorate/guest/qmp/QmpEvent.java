@@ -3,7 +3,7 @@ package org.quorate.guest.qmp;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Something that happened in QEMU by itself.
+ * An asynchronous QEMU event.
  *
  * @param name {@code SHUTDOWN}, {@code RESET}, {@code BLOCK_JOB_READY}, …
  * @param data its details; a missing node when there are none

@@ -2,7 +2,7 @@ package org.quorate.guest.qmp;
 
 import java.io.IOException;
 
-/** QEMU answered a command with an error: it was surely not carried out. */
+/** QEMU answered a command with an error: it was certainly not executed. */
 public final class QmpException extends IOException {
   private static final long serialVersionUID = 1L;
 

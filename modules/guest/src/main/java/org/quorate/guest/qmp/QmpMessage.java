@@ -27,7 +27,7 @@ sealed interface QmpMessage {
   /** The command with that id failed. */
   record Failure(long id, String description) implements QmpMessage {}
 
-  /** Something that happened by itself. */
+  /** An asynchronous event. */
   record Event(QmpEvent event) implements QmpMessage {}
 
   /** Reads one line; an id that is missing or foreign counts as -1. */

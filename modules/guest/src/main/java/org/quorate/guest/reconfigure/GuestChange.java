@@ -37,9 +37,9 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /**
- * Carries out one {@link ConfigChange}. What a running guest has to be told is first written down
- * as pending, then done, then made part of the options in force: whatever fails in between, the
- * file says what is so and what is still to come.
+ * Applies one {@link ConfigChange}. A change to a running guest is first recorded as pending, then
+ * applied, then moved to the current options, so that after any failure the file shows what is in
+ * effect and what is pending.
  */
 public final class GuestChange {
   private final ConfigStore store;
@@ -78,8 +78,8 @@ public final class GuestChange {
   }
 
   /**
-   * Changes the configuration. What a running guest cannot take waits as pending for its next
-   * start.
+   * Changes the configuration. What cannot be applied to a running guest stays pending until its
+   * next start.
    */
   public void set(VmId vmid, ConfigChange wanted, Progress progress)
       throws IOException, InterruptedException {
@@ -160,9 +160,9 @@ public final class GuestChange {
   }
 
   /**
-   * Whether a running guest does not have the change by its being written down.
+   * Whether the change needs more than a write of the file to take effect in a running guest.
    *
-   * @param steps takes what QEMU is to be told, by option
+   * @param steps receives the hotplug steps, by option
    */
   private static boolean waits(
       VmConfig config, String key, Optional<String> value, Map<String, List<HotplugStep>> steps) {
@@ -181,12 +181,14 @@ public final class GuestChange {
         free ? GuestEdit.freeing(vmid, config, key, freed) : edit.without(vmid, config, key), key);
   }
 
-  /** The configuration with nothing to come for an option that has its value now. */
+  /** The configuration without a pending change for an option that already has its value. */
   private static VmConfig settled(VmConfig config, String key) {
     return config.withPending(config.pending().without(key));
   }
 
-  /** A disk that only a pending change named is kept as unused when that change is given up. */
+  /**
+   * A disk that only a pending change referenced is kept as unused when that change is reverted.
+   */
   public static VmConfig keepDroppedDisks(
       VmId vmid, VmConfig before, VmConfig after, SortedSet<VolumeId> freed) {
     Set<VolumeId> named = GuestDisks.owned(vmid, after);
@@ -207,7 +209,7 @@ public final class GuestChange {
     return config.withPending(pending);
   }
 
-  /** Tells QEMU what it can take at once; the configuration as it is then. */
+  /** Applies the hotplug steps and returns the resulting configuration. */
   private VmConfig carriedOut(VmId vmid, Map<String, List<HotplugStep>> steps, Progress progress)
       throws IOException, InterruptedException {
     VmConfig config = store.require(vmid);
@@ -232,7 +234,7 @@ public final class GuestChange {
     return changed;
   }
 
-  /** Names what the guest does not have yet. */
+  /** Reports the changes that are still pending. */
   private static void tellWaiting(VmConfig config, ConfigChange wanted, Progress progress) {
     SortedSet<String> waiting = new TreeSet<>(wanted.set().keySet());
     waiting.addAll(wanted.delete());

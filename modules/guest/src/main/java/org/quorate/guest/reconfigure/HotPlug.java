@@ -30,7 +30,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
 
-/** Carries changes out in a guest that runs. */
+/** Applies changes to a running guest. */
 public final class HotPlug {
   private final Storages storages;
   private final Taps taps;
@@ -53,10 +53,10 @@ public final class HotPlug {
   }
 
   /**
-   * Carries out the steps of one changed option. Call with the guest's lock held.
+   * Executes the steps of one changed option. Call with the guest's lock held.
    *
-   * @param now the options in force
-   * @return why it could not be done, in words; empty when it was
+   * @param now the current options
+   * @return why the change could not be applied; empty on success
    */
   Optional<String> change(VmId vmid, SortedMap<String, String> now, List<HotplugStep> steps)
       throws InterruptedException {
@@ -105,7 +105,7 @@ public final class HotPlug {
     return Optional.empty();
   }
 
-  /** Gives the guest what a start with the new options would, and takes what it would not have. */
+  /** Plugs and unplugs devices until the guest matches a start with the new options. */
   private Optional<String> exchange(
       VmId vmid, SortedMap<String, String> now, SortedMap<String, String> then, QmpClient qmp)
       throws IOException, InterruptedException {

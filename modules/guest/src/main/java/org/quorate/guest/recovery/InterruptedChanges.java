@@ -16,12 +16,12 @@ import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.Recovery.Outcome;
 
 /**
- * Guests whose snapshot or template a daemon had in hand when it died, as their configurations
- * tell. A snapshot that was not whole is removed; everything else is brought to its end.
+ * Recovers snapshot operations and template conversions that a daemon's death interrupted, as the
+ * configurations show them. An incomplete snapshot is removed; everything else is completed.
  */
 public record InterruptedChanges(
     ConfigStore store, GuestLocks locks, Cluster cluster, Snapshots snapshots, Clones clones) {
-  /** Who works on the guest goes first. */
+  /** Any other operation on the guest has priority. */
   private static final Duration NO_WAIT = Duration.ZERO;
 
   /** The operation that left this configuration locked, if it is one of these. */
@@ -39,7 +39,7 @@ public record InterruptedChanges(
         Snapshots.KIND.phases().contains(phase) ? operation.inPhase(phase) : operation);
   }
 
-  /** The snapshot with which a locked guest was left; empty without one. */
+  /** The snapshot of a locked guest's unfinished operation; empty if there is none. */
   private static String inHand(VmConfig config) {
     return config.get("lock").isEmpty()
         ? ""

@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Guests and disks that were being made when a daemon or the node was lost. A guest that has
- * nothing but its lock is removed, and so is each disk that no configuration of the cluster names.
+ * Cleans up guests and disks whose creation was interrupted by a daemon or node failure. A guest
+ * that has only its lock is removed, and so is each disk that no configuration in the cluster
+ * references.
  */
 public record OrphanedAllocations(
     GuestSettings settings,
@@ -42,7 +43,7 @@ public record OrphanedAllocations(
     Cluster cluster) {
   private static final Logger log = LoggerFactory.getLogger(OrphanedAllocations.class);
 
-  /** Who is making something, or works on the guest, goes first. */
+  /** A running allocation, or any other operation on the guest, has priority. */
   private static final Duration NO_WAIT = Duration.ZERO;
 
   /** Recovers an {@link Allocation}. Nothing is freed without quorum. */
@@ -82,10 +83,14 @@ public record OrphanedAllocations(
     }
     Optional<VmConfig> empty =
         store.read(vmid).filter(config -> allocation.newGuest() && isEmpty(config));
-    if (empty.isPresent()) { // what cannot be changed cannot be removed: better known before
+    if (empty
+        .isPresent()) { // a configuration that cannot be written cannot be removed either, so fail
+                        // early
       store.write(vmid, empty.get());
     }
-    if (processes.find(vmid).isPresent()) { // a copy may go on to a disk that is to go
+    if (processes
+        .find(vmid)
+        .isPresent()) { // a copy may still be writing to a disk that is about to be freed
       diskMoveFactory.resolveInterrupted(vmid, progress::line);
     }
     List<VolumeId> freed = new ArrayList<>();

@@ -35,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconnects a daemon that starts to one guest: to its QEMU if it runs, else it cleans up after it.
- * It ends the block jobs and pauses of the previous daemon, and finds the operation that has locked
- * the configuration.
+ * Reattaches a starting daemon to one guest: it reconnects to a running QEMU, or cleans up after a
+ * stopped one. It ends the block jobs and pauses of the previous daemon, and finds the operation
+ * that has locked the configuration.
  */
 public record Reattach(
     GuestSettings settings,
@@ -126,7 +126,7 @@ public record Reattach(
     }
   }
 
-  /** What becomes of a guest that an operation has locked. */
+  /** Describes what will happen to a guest that an operation has locked. */
   private static String afterwards(VmId vmid, String lock) {
     return switch (lock) {
       case ConfigLock.MIGRATE -> "its migration is over, and it is unlocked";

@@ -3,9 +3,9 @@ package org.quorate.guest.replication;
 import java.util.Optional;
 
 /**
- * What a node has of a guest's disks that another node copies to it. What arrives lies beside the
- * replica until all of it is there; then it is written into the replica, which can begin anew as
- * often as it is broken off. So whoever needs the disks finds one whole moment.
+ * The state of a guest's replica on the target node. Incoming data is stored beside the replica
+ * until it is complete; then it is applied to the replica, which can be repeated as often as it is
+ * interrupted. The disks therefore always yield one complete recovery point.
  *
  * <pre>
  * | arriving | input    | arriving | replica
@@ -20,37 +20,37 @@ import java.util.Optional;
  * | WRITING  | DROP     | NOTHING  | as it was
  * </pre>
  *
- * @param whole the moment that the replica shows; empty before the first one is there
- * @param arriving the moment that is being copied here
+ * @param whole the replica's recovery point; empty before the first sync is complete
+ * @param arriving the incoming recovery point
  */
 public record Replica(Optional<SyncPoint> whole, Optional<SyncPoint> arriving, Phase phase) {
   public static final Replica NONE = new Replica(Optional.empty(), Optional.empty(), Phase.NOTHING);
 
-  /** How far it is with what arrives. */
+  /** The state of the incoming recovery point. */
   public enum Phase {
     NOTHING,
-    /** The source writes to it; after a crash nobody knows what of that is on the disk. */
+    /** The source is writing; after a crash it is unknown what is durable. */
     WRITING,
-    /** The source broke off, what came is on the disk: it may go on from there. */
+    /** The source was interrupted, and the received data is durable: the sync can resume. */
     RESTING,
-    /** It is all there and on the disk: it is being written into the replica. */
+    /** All data is received and durable, and is being applied to the replica. */
     COMPLETE
   }
 
-  /** What happens to it. */
+  /** An event that changes the state. */
   public enum Input {
     OPEN,
     KEEP,
     COMPLETE,
     APPLIED,
-    /** The daemon that looked after it is a new one. */
+    /** The daemon was restarted. */
     RESTART,
     DROP
   }
 
   /**
-   * @param point of OPEN; the others are about what arrives
-   * @throws IllegalStateException for an input that cannot come
+   * @param point the new point for OPEN; other inputs refer to the incoming one
+   * @throws IllegalStateException for an input that is impossible in this state
    */
   public Replica step(Input input, Optional<SyncPoint> point) {
     return switch (input) {
@@ -96,7 +96,7 @@ public record Replica(Optional<SyncPoint> whole, Optional<SyncPoint> arriving, P
         phase);
   }
 
-  /** Whether this moment will be the replica's, whatever happens. */
+  /** Whether the replica is certain to reach this recovery point. */
   public boolean has(SyncPoint point) {
     return whole.filter(point::equals).isPresent()
         || phase == Phase.COMPLETE && arriving.filter(point::equals).isPresent();

@@ -4,40 +4,40 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What a disk's next copy begins with, decided by what the target has and the source remembers. */
+/** The base of a disk's next sync, determined by the target's state and the source's bitmaps. */
 public enum SyncBase {
-  /** Nothing: all of the disk is sent. */
+  /** No base: the whole disk is sent. */
   NOTHING,
-  /** The replica: what changed since its moment is sent. */
+  /** The replica: the changes since its recovery point are sent. */
   REPLICA,
-  /** What an earlier round left half-way: what that lacks is sent. */
+  /** The partial result of an interrupted sync: the missing blocks are sent. */
   REST,
-  /** The replica as it is: the disk cannot have changed, and nothing is sent or opened. */
+  /** The replica is current: the disk cannot have changed, so nothing is sent or opened. */
   SAME;
 
   private static final String SINCE = "replica-";
 
-  /** How the names begin of bitmaps that say what a copy lacks which was broken off. */
+  /** The name prefix of the bitmaps that mark what an interrupted sync did not send. */
   public static final String LACKING = "rest-";
 
   /**
-   * The name of the bitmap in which a disk's changes since a moment are marked.
+   * The name of the bitmap that tracks a disk's changes since a recovery point.
    *
-   * @param job tells the replicas of a guest apart
+   * @param job distinguishes the replicas of a guest
    */
   public static String since(int job, SyncPoint point) {
     return SINCE + job + "-" + point.id();
   }
 
-  /** The same of what a copy that was broken off lacks. */
+  /** The name of the bitmap that marks what an interrupted sync did not send. */
   public static String lacking(int job, SyncPoint point) {
     return LACKING + job + "-" + point.id();
   }
 
   /**
-   * Chooses.
+   * Chooses the base.
    *
-   * @param bitmaps those of the disk that can be relied on
+   * @param bitmaps the disk's consistent bitmaps
    */
   public static SyncBase of(int job, Replica there, Set<String> bitmaps) {
     boolean rests = there.phase() == Replica.Phase.RESTING;
@@ -47,7 +47,7 @@ public enum SyncBase {
     return has(bitmaps, there.whole().map(point -> since(job, point))) ? REPLICA : NOTHING;
   }
 
-  /** Whether a bitmap is of replication, of whatever job. */
+  /** Whether a bitmap belongs to any replication job. */
   public static boolean isOurs(String bitmap) {
     return bitmap.matches("(" + SINCE + "|" + LACKING + ")[0-9]+-[0-9a-f]{16}");
   }
@@ -56,7 +56,7 @@ public enum SyncBase {
     return name.filter(bitmaps::contains).isPresent();
   }
 
-  /** The bitmap that says what is to be sent; empty for all of the disk. */
+  /** The bitmap that marks the blocks to send; empty for the whole disk. */
   public Optional<String> bitmap(int job, Replica there) {
     return switch (this) {
       case NOTHING, SAME -> Optional.empty();
@@ -65,7 +65,7 @@ public enum SyncBase {
     };
   }
 
-  /** Those that are of no use any more, now that the target's state is known. */
+  /** The bitmaps that are obsolete now that the target's state is known. */
   public static Set<String> useless(int job, Replica there, Set<String> bitmaps) {
     Set<String> useless = new TreeSet<>();
     for (String name : bitmaps) {

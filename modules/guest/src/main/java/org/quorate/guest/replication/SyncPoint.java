@@ -6,10 +6,10 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
 /**
- * A moment that a replica shows: one over all disks of a guest.
+ * A recovery point: one point in time across all disks of a guest.
  *
- * @param id no two moments have the same, whatever clocks say
- * @param seconds since 1970, on the clock of the node where the guest was
+ * @param id unique, regardless of clocks
+ * @param seconds since 1970, on the clock of the guest's node at that time
  */
 public record SyncPoint(String id, long seconds) {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");

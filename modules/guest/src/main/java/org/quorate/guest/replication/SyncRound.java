@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * The source of a replica: decides what is done next from what came of the last. Whatever breaks
- * off, the disks' bitmaps say what the target lacks, and the next round goes on from there.
+ * The source of a replica: derives the next stage from the last one's outcome. After any
+ * interruption the disks' bitmaps mark what the target lacks, and the next round resumes there.
  *
  * <pre>
  * | from   | answer   | to     | why
@@ -25,31 +25,31 @@ import java.util.Map;
  * </pre>
  *
  * @param reason why it fails, the first reason; empty while it does not
- * @param sinceMs when somebody last knew how it stands, on a monotonic clock
+ * @param sinceMs when the state was last known, on a monotonic clock
  */
 public record SyncRound(Stage stage, String reason, long sinceMs) {
-  /** A quorate-api that restarts answers sooner. */
+  /** Longer than a restart of quorate-api takes. */
   public static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  /** What is done next. */
+  /** The next step of the sync. */
   public enum Stage {
-    /** Asks the target what it has. */
+    /** Queries the target's state. */
     ASK,
-    /** Has the target make room, and takes the moment. */
+    /** Has the target allocate space, and takes the recovery point. */
     TAKE,
-    /** Copies the disks as they were. */
+    /** Copies the disks as of the recovery point. */
     SEND,
-    /** Has the target make it its replica. */
+    /** Has the target apply the data to its replica. */
     COMMIT,
-    /** Keeps what has arrived, for the next round. */
+    /** Keeps the transferred data for the next round. */
     KEEP,
-    /** Over: the target has this moment. */
+    /** Finished: the target has this recovery point. */
     WHOLE,
-    /** Over: it has an earlier one, or none. */
+    /** Finished: the target has an earlier recovery point, or none. */
     FAILED
   }
 
-  /** What came of it. */
+  /** The outcome of a stage. */
   public enum Answer {
     DONE,
     GOING_ON,
@@ -88,8 +88,8 @@ public record SyncRound(Stage stage, String reason, long sinceMs) {
   /**
    * The next stage.
    *
-   * @param why the reason of an answer that is not good
-   * @throws IllegalStateException for an answer that the stage's work cannot have
+   * @param why the reason for an unsuccessful answer
+   * @throws IllegalStateException for an answer that is impossible in this stage
    */
   public SyncRound answered(Answer answer, String why, long nowMs) {
     Stage next = NEXT.getOrDefault(stage, Map.of()).get(answer);

@@ -10,9 +10,9 @@ import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.model.VmId;
 
-/** The program in a guest that speaks for it, as far as one runs there. */
+/** Access to the QEMU guest agents of running guests. */
 public final class GuestAgents {
-  /** Beside the time that the agent has: QEMU answers at once, or hangs. */
+  /** Added to the agent's timeout: QEMU either responds immediately or hangs. */
   private static final Duration AGENT_LOOK = Duration.ofSeconds(1);
 
   private final RunFiles runFiles;
@@ -24,10 +24,10 @@ public final class GuestAgents {
   }
 
   /**
-   * Asks the guest's agent for a sign of life.
+   * Pings the guest agent.
    *
-   * @throws AgentChannel.Busy when somebody else talks with it: then it was not asked
-   * @throws IOException when it gives none within the limit
+   * @throws AgentChannel.Busy if another client is using it; no ping was sent
+   * @throws IOException if it does not respond within the timeout
    */
   public void ping(VmId vmid, Duration limit) throws IOException, InterruptedException {
     processes.requireRunning(vmid);
@@ -38,12 +38,12 @@ public final class GuestAgents {
   }
 
   /**
-   * Has the guest's agent do something.
+   * Executes a guest agent command.
    *
-   * @param command as its protocol names it
-   * @return its answer as maps, lists, texts and numbers
-   * @throws GuestAgent.CommandRejected when it says no
-   * @throws IOException when it does not answer
+   * @param command its name in the protocol
+   * @return the result as maps, lists, strings and numbers
+   * @throws GuestAgent.CommandRejected if the agent returns an error
+   * @throws IOException if it does not respond
    */
   public Object ask(VmId vmid, String command, Map<String, ?> arguments, Duration limit)
       throws IOException, InterruptedException {
@@ -54,7 +54,7 @@ public final class GuestAgents {
     return GuestAgent.ask(Path.of(runFiles.agent(vmid)), command, arguments, limit);
   }
 
-  /** A QEMU that does not tell is asked by way of its agent: then that is silent as well. */
+  /** If QEMU does not respond, the agent is tried anyway, and then times out as well. */
   private boolean isTaken(VmId vmid) throws InterruptedException {
     try (QmpClient qmp = QmpClient.connect(Path.of(runFiles.qmp(vmid)), AGENT_LOOK)) {
       return AgentChannel.isTaken(qmp, AGENT_LOOK);

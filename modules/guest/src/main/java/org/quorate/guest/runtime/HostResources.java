@@ -24,7 +24,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
 
-/** What the host does for a guest beside running its QEMU. */
+/** The host resources and helper processes of a guest, besides QEMU. */
 public final class HostResources {
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
@@ -46,7 +46,7 @@ public final class HostResources {
     }
   }
 
-  /** What the host lacks, a sentence each; of a device that it has not, nothing more. */
+  /** What the host lacks, one sentence each; paths below a missing device are not listed. */
   public static List<String> missing(List<HostRequirement> needs) {
     return absent(needs).stream().map(HostRequirement::otherwise).toList();
   }
@@ -68,7 +68,7 @@ public final class HostResources {
         && Stream.of(need.path().split("\\|")).anyMatch(path -> Files.exists(Path.of(path)));
   }
 
-  /** Makes ready what QEMU finds when it starts. */
+  /** Prepares the resources that QEMU needs at its start. */
   public void make(VmId vmid, LaunchSpec.Beside parts) throws IOException, InterruptedException {
     Optional<FileCopy> firmware = parts.firmware();
     if (firmware.isPresent()) {
@@ -99,7 +99,7 @@ public final class HostResources {
     }
   }
 
-  /** Ends what works for a guest that ended, and gives back what it had. */
+  /** Stops the helpers of an exited guest and releases its resources. */
   public static void end(RunFiles files, VmId vmid) throws IOException {
     SoftwareTpm.end(Path.of(files.tpmPid(vmid)), Path.of(files.tpmState(vmid)));
     for (int index = 0; index < RunFiles.FOLDERS; index++) {
@@ -108,7 +108,7 @@ public final class HostResources {
     new HostReservations(Path.of(files.loans(vmid)), HostReservations.PAGES).release();
   }
 
-  /** Keeps a guest that runs to its processors; threads that it begins later follow. */
+  /** Pins a running guest to its host CPUs; later threads inherit the affinity. */
   public static void pin(long pid, LaunchSpec.Beside parts, Progress progress)
       throws IOException, InterruptedException {
     if (!parts.shares().isEmpty() && !SystemdScope.isPossible()) {

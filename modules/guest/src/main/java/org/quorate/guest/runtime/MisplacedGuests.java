@@ -13,8 +13,8 @@ import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
 /**
- * Guests that run here while their configuration says that they are another node's: after somebody
- * moved the file by hand, for example while this node was cut off. The other node may run them too.
+ * Finds guests that run here although another node owns their configuration, as after the file was
+ * moved by hand while this node was partitioned. The other node may run them too.
  */
 public final class MisplacedGuests {
   private final ConfigStore store;
@@ -49,7 +49,7 @@ public final class MisplacedGuests {
     return found;
   }
 
-  /** Whether it runs here and no configuration says so; one that is moving has its reasons. */
+  /** Whether the guest runs here without a local configuration; a migrating guest is exempt. */
   public boolean runsWithoutFile(VmId vmid) throws IOException {
     return store.read(vmid).isEmpty()
         && !migrationRecords.has(vmid)
@@ -57,16 +57,16 @@ public final class MisplacedGuests {
   }
 
   /**
-   * Whether the file surely is not this node's. While quorate-clusterfs restarts no file is there
-   * at all, hence the look after the reading.
+   * Whether the file is certainly not this node's. All files are absent while quorate-clusterfs
+   * restarts, hence the check after the read.
    */
   public boolean isElsewhere(VmId vmid) throws IOException {
     return store.read(vmid).isEmpty() && ownership.isPresent() && store.read(vmid).isEmpty();
   }
 
   /**
-   * Refuses a guest that is neither this node's nor runs here. What runs here can always be ended
-   * here, also when its configuration moved away.
+   * Refuses a guest that this node neither owns nor runs. A guest that runs here can always be
+   * stopped here, even if its configuration has moved.
    */
   public void requireHere(VmId vmid) throws IOException {
     if (!runsWithoutFile(vmid)) {

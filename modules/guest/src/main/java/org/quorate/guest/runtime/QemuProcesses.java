@@ -31,7 +31,7 @@ public final class QemuProcesses {
     this.store = store;
   }
 
-  /** Guests that were started on this node and not tidied up after; they need not run. */
+  /** Guests that were started on this node and not yet cleaned up; they may have exited. */
   public SortedSet<VmId> started() throws IOException {
     SortedSet<VmId> ids = new TreeSet<>();
     if (Files.isDirectory(settings.run())) {
@@ -64,7 +64,7 @@ public final class QemuProcesses {
   }
 
   /**
-   * @param limit for its greeting, which a QEMU that hangs does not give
+   * @param limit the timeout for the greeting, which a hung QEMU never sends
    */
   public QmpClient qmp(VmId vmid, Duration limit) throws IOException, InterruptedException {
     return QmpClient.connect(Path.of(files.qmp(vmid)), limit);
@@ -76,10 +76,10 @@ public final class QemuProcesses {
   }
 
   /**
-   * Ends the guest's QEMU at once. One that is killed leaves the file that says it runs here: that
-   * is removed too. Call with the lock held.
+   * Kills the guest's QEMU and removes the file that it leaves, which marks it as running here.
+   * Call with the lock held.
    *
-   * @return the process if it is still there after that; else there is none, with proof
+   * @return the process if it still exists; otherwise it has provably exited
    */
   public Optional<QemuProcess> kill(VmId vmid) throws IOException, InterruptedException {
     Optional<QemuProcess> process = find(vmid);

@@ -30,7 +30,7 @@ import org.quorate.storage.node.VolumeChains.Kind;
 import org.quorate.storage.node.VolumeChains.Operation;
 import tools.jackson.databind.JsonNode;
 
-/** The snapshots of a guest's disks: of all, or of none. */
+/** Snapshots all disks of a guest, or none. */
 public final class DiskSnapshots {
   private final ConfigStore store;
   private final Storages storages;
@@ -119,7 +119,7 @@ public final class DiskSnapshots {
       inside(vmid, inside);
       return;
     }
-    // Nothing is written while the guest stands still, and what it wrote is on its disks then.
+    // A paused guest writes nothing, and its earlier writes have reached the disks.
     processes
         .blocks(vmid)
         .whilePaused(
@@ -146,7 +146,7 @@ public final class DiskSnapshots {
     }
   }
 
-  /** Lets a guest go on that a daemon left standing still, which ended while it took a snapshot. */
+  /** Resumes a guest that a previous daemon left paused during a snapshot. */
   public void resumeAfterInterruptedSnapshot(VmId vmid) throws IOException, InterruptedException {
     if (store.require(vmid).get("lock").filter("snapshot"::equals).isPresent()) {
       processes.blocks(vmid).execute("cont", Map.of());
@@ -224,7 +224,7 @@ public final class DiskSnapshots {
     }
   }
 
-  /** Refuses when a disk cannot go back to the snapshot. */
+  /** Refuses if a disk cannot be rolled back to the snapshot. */
   void require(SortedMap<String, VolumeId> disks, String name)
       throws IOException, InterruptedException {
     for (Map.Entry<String, VolumeId> disk : disks.entrySet()) {

@@ -40,9 +40,9 @@ import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains.Operation;
 
 /**
- * States of a guest's disks and configuration to which it can go back. While one is made or
- * removed, the configuration is locked and the snapshot's section has a {@code snapstate}, so that
- * what a daemon's end left half done is seen.
+ * Snapshots of a guest's disks and configuration. While one is created or deleted, the
+ * configuration is locked and the snapshot's section has a {@code snapstate}, so that an
+ * interrupted operation can be detected.
  */
 public final class Snapshots {
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{1,39}");
@@ -61,7 +61,7 @@ public final class Snapshots {
   /** Names the volume with the guest's memory. */
   private static final String MEMORY = "vmstate";
 
-  /** What a snapshot's section has beside the guest's options. */
+  /** The options of a snapshot's section that are not guest options. */
   private static final Pattern OWN =
       Pattern.compile("snaptime|snapstate|parent|vmstate|running.*|lock|unused[0-9]+");
 
@@ -97,7 +97,7 @@ public final class Snapshots {
     this.stop = stop;
   }
 
-  /** Keeps the guest as it is under a name; of one that runs, without its memory. */
+  /** Takes a snapshot, without the memory of a running guest. */
   public void take(VmId vmid, String name, String description, Progress progress)
       throws IOException, InterruptedException {
     take(vmid, name, description, false, progress);
@@ -114,9 +114,10 @@ public final class Snapshots {
   }
 
   /**
-   * Keeps the guest as it is under a name.
+   * Takes a snapshot.
    *
-   * @param memory whether a running guest's memory, too: it stands still while that is written
+   * @param memory whether to include a running guest's memory; the guest is paused while it is
+   *     written
    */
   public void take(VmId vmid, String name, String description, boolean memory, Progress progress)
       throws IOException, InterruptedException {
@@ -190,7 +191,7 @@ public final class Snapshots {
     }
   }
 
-  /** Changes what is said about a snapshot. */
+  /** Changes a snapshot's description. */
   public void describe(VmId vmid, String name, String description)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
@@ -201,8 +202,8 @@ public final class Snapshots {
   }
 
   /**
-   * Puts disks and configuration back; a guest that runs is stopped first. Where the snapshot has
-   * the memory, the guest's next start goes on from it.
+   * Rolls back disks and configuration; a running guest is stopped first. If the snapshot includes
+   * memory, the guest's next start resumes from it.
    */
   public void rollback(VmId vmid, String name, Progress progress)
       throws IOException, InterruptedException {
@@ -289,7 +290,7 @@ public final class Snapshots {
     progress.line("VM " + vmid + " is as it was at snapshot '" + name + "'");
   }
 
-  /** The configuration without a note of what is being done with a snapshot. */
+  /** The configuration without the marker of a snapshot operation in progress. */
   private static VmConfig whole(VmConfig config, String name) {
     SortedMap<String, String> values = new TreeMap<>(config.snapshot(name).orElseThrow());
     values.remove(ConfigLock.SNAPSHOT_STATE);
@@ -301,7 +302,7 @@ public final class Snapshots {
     SortedMap<String, String> values = options(snapshot);
     values.put(PARENT, name);
     Protection.keepInRollback(config, values);
-    // Tells the guest's programs that time went back.
+    // A new generation ID signals the rollback to the guest's software.
     values.computeIfPresent(
         "vmgenid", (key, old) -> Flag.isOff(old) ? old : UUID.randomUUID().toString());
     VmConfig changed = config.withValues(values).withPending(VmConfig.empty().pending());
@@ -318,9 +319,9 @@ public final class Snapshots {
   }
 
   /**
-   * Removes a snapshot.
+   * Deletes a snapshot.
    *
-   * @param force also when a disk does not let go of it
+   * @param force even if it cannot be deleted from a disk
    */
   public void delete(VmId vmid, String name, boolean force, Progress progress)
       throws IOException, InterruptedException {
@@ -351,7 +352,7 @@ public final class Snapshots {
     }
   }
 
-  /** As {@link #applyRollback}, to remove one. */
+  /** As {@link #applyRollback}, for a deletion. */
   public void remove(VmId vmid, VmConfig config, String name, boolean force, Progress progress)
       throws IOException, InterruptedException {
     SortedMap<String, String> values = new TreeMap<>(snapshot(vmid, config, name));
@@ -393,9 +394,9 @@ public final class Snapshots {
   }
 
   /**
-   * The configuration without a snapshot; what came after it comes after its parent now.
+   * The configuration without a snapshot, whose children are attached to its parent.
    *
-   * @param freed volumes that go with it
+   * @param freed the volumes that are freed with it
    */
   private static VmConfig without(
       VmId vmid, VmConfig config, String name, @Nullable String parent, SortedSet<VolumeId> freed) {

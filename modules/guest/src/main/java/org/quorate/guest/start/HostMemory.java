@@ -16,7 +16,7 @@ import org.quorate.model.io.ReadLimit;
  * @param overcommit the text of /proc/sys/vm/overcommit_memory
  */
 public record HostMemory(String meminfo, String overcommit) {
-  /** This host's, now. */
+  /** Reads this host's current values. */
   public static HostMemory read() throws IOException {
     return new HostMemory(
         ReadLimit.DEFAULT.readString(Path.of("/proc/meminfo")),

@@ -35,13 +35,13 @@ public record StartObstacle(Kind kind, String name, String text) {
     }
   }
 
-  /** Whether it says that the node cannot reach this volume. */
+  /** Whether it means that the node cannot reach this volume. */
   public boolean concerns(VolumeId volume) {
     return (kind == Kind.VOLUME && name.equals(volume.toString()))
         || (kind == Kind.STORAGE && name.equals(volume.storage().toString()));
   }
 
-  /** The texts of several in one line. */
+  /** Joins the texts of several obstacles into one line. */
   public static String text(List<StartObstacle> obstacles) {
     return obstacles.stream().map(StartObstacle::text).collect(Collectors.joining("; "));
   }

@@ -25,7 +25,7 @@ public final class GuestWiring {
   public final GuestRecovery recovery;
 
   /**
-   * @param quorum asked at each start
+   * @param quorum queried at each start
    */
   public GuestWiring(GuestSettings settings, Storages storages, Cluster cluster, Quorum quorum) {
     this(settings, new ConfigStore(settings.nodes(), settings.node()), storages, cluster, quorum);

@@ -48,7 +48,7 @@ public final class Guests {
   private final GuestWiring wiring;
   private final QemuDriver driver;
 
-  /** Guests of a node from which none moves while it runs. */
+  /** For a node without live migration. */
   public Guests(GuestSettings settings, Storages storages) {
     this(settings, storages, Cluster.ALONE);
   }
@@ -58,7 +58,7 @@ public final class Guests {
   }
 
   /**
-   * @param quorum asked at each start
+   * @param quorum queried at each start
    */
   public Guests(GuestSettings settings, Storages storages, Cluster cluster, Quorum quorum) {
     this(new GuestWiring(settings, storages, cluster, quorum));
@@ -94,12 +94,15 @@ public final class Guests {
     Thread.ofVirtual().name("host").start(this::knowHost);
   }
 
-  /** Asking QEMU and the first command line take half a second, which no guest should wait for. */
+  /**
+   * Probing QEMU and building the first command line take half a second, which no guest should wait
+   * for.
+   */
   private void knowHost() {
     try {
       wiring.configuration.launchPlanner.warmUp();
     } catch (IOException later) {
-      // Whoever needs it asks again, and hears why.
+      // The next caller probes again and gets the error.
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
     }

@@ -79,7 +79,7 @@ public final class LifecycleWiring {
             configuration.launchPlanner);
   }
 
-  /** A start that looks up the holders of image runtime.locks in {@code imageLocks}. */
+  /** A start that looks up the holders of image locks in {@code imageLocks}. */
   public GuestStart guestStart(KernelFileLocks imageLocks) {
     return new GuestStart(
         runtime.settings,

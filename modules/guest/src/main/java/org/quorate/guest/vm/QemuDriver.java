@@ -110,7 +110,7 @@ public final class QemuDriver implements GuestDriver {
   /**
    * As {@link #stop(VmId, boolean, Progress)}.
    *
-   * @param killTimeout how long a QEMU that hangs may take before it is killed; empty for the usual
+   * @param killTimeout how long a hung QEMU may take before it is killed; empty for the default
    */
   public void stop(VmId vmid, boolean ignoreLock, Optional<Duration> killTimeout, Progress progress)
       throws IOException, InterruptedException {
@@ -158,7 +158,7 @@ public final class QemuDriver implements GuestDriver {
     wiring.lifecycle.hibernation.suspend(vmid, storage, progress);
   }
 
-  /** Whether the guest's memory lies on a volume. */
+  /** Whether the guest's memory is saved on a volume. */
   public boolean isHibernated(VmId vmid) throws IOException {
     return Hibernation.of(wiring.runtime.store.require(vmid)).isPresent();
   }
@@ -187,8 +187,8 @@ public final class QemuDriver implements GuestDriver {
   /**
    * As {@link #destroy(VmId, boolean, boolean, Progress)}.
    *
-   * @param first done when nothing stands in the way any more and the guest cannot be started; when
-   *     it fails, the guest stays as it is
+   * @param first runs after all checks have passed, while the guest cannot be started; if it fails,
+   *     the guest is unchanged
    */
   public void destroy(
       VmId vmid,

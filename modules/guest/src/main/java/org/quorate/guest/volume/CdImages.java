@@ -22,8 +22,8 @@ import org.quorate.storage.node.VolumeProbe;
 import tools.jackson.databind.JsonNode;
 
 /**
- * CD images never keep a guest from running. One whose file is gone or whose storage is unavailable
- * is left out of the run, and stays in the configuration.
+ * Handles missing CD images, which never prevent a guest from running. An image whose file is gone
+ * or whose storage is unavailable is omitted from the run, and stays in the configuration.
  */
 public final class CdImages {
   /** Enough to mount a network file system; a slower storage delays every start by this much. */
@@ -70,7 +70,7 @@ public final class CdImages {
   public SortedMap<String, String> forRun(SortedMap<String, String> values, Progress progress)
       throws IOException, InterruptedException {
     SortedMap<String, String> missing = missing(values);
-    // A line and no warning of the task: clients take a task with warnings for one that failed.
+    // A plain line, not a warning: clients treat a task with warnings as failed.
     missing.forEach(
         (key, why) ->
             progress.line("WARN: " + key + ": the CD image is ejected for this run: " + why));

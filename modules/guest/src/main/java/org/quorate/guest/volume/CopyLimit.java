@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.StorageDefinition;
 
-/** How fast disks may be copied: {@code bwlimit} of storage.cfg, and of datacenter.cfg. */
+/** The bandwidth limit of disk copies: {@code bwlimit} in storage.cfg and datacenter.cfg. */
 public final class CopyLimit {
   private static final String OPTION = "bwlimit";
   private static final long KIB = 1024;
@@ -13,10 +13,10 @@ public final class CopyLimit {
   private CopyLimit() {}
 
   /**
-   * The lowest limit of the storages that take part; the cluster's holds where a storage has none.
+   * The lowest limit of the storages involved; the cluster's applies to a storage without one.
    *
    * @param work {@code clone}, {@code move} or {@code restore}
-   * @return bytes a second; 0 for no limit
+   * @return bytes per second; 0 for no limit
    */
   public static long of(String work, Collection<StorageDefinition> storages, String datacenter) {
     Optional<String> all =

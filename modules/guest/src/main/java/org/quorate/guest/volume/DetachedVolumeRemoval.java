@@ -36,7 +36,7 @@ public final class DetachedVolumeRemoval {
         () -> run(() -> storages.free(volume), () -> storages.find(volume).isEmpty(), PATIENCE));
   }
 
-  /** Waits for the removal's end, or for the name to be gone once the patience is used up. */
+  /** Waits for the removal to end or, after the timeout, for the name to disappear. */
   static boolean run(
       Uninterruptible.Action removal, Uninterruptible.Work<Boolean> nameIsGone, Duration patience)
       throws IOException, InterruptedException {

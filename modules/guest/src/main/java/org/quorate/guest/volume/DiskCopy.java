@@ -31,7 +31,7 @@ import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
 import org.quorate.storage.node.VolumeChains.Kind;
 
-/** Copies a volume that nobody writes to into a new one, by qemu-img; what is empty stays thin. */
+/** Copies a volume without writers into a new one with qemu-img; unallocated space stays thin. */
 public final class DiskCopy {
   private static final int STEP = 10;
 
@@ -50,7 +50,7 @@ public final class DiskCopy {
   }
 
   /**
-   * @param bytesPerSecond at most, of copies on this node; 0 for no limit
+   * @param bytesPerSecond the bandwidth limit of copies on this node; 0 for none
    */
   private DiskCopy(
       GuestSettings settings,
@@ -67,10 +67,10 @@ public final class DiskCopy {
   }
 
   /**
-   * @param key what the disk is called in what is told
-   * @param snapshot the state that is copied; empty for the present one
-   * @param format empty for the one it has, or the only one that the storage has
-   * @param allocated takes the new volume, also when this fails half-way
+   * @param key the disk's name in messages
+   * @param snapshot the snapshot to copy; empty for the current state
+   * @param format empty for its current format, or the only one that the storage supports
+   * @param allocated receives the new volume, also after a partial failure
    */
   public Volume copy(
       String key,
@@ -101,8 +101,8 @@ public final class DiskCopy {
   /**
    * A volume or one of its snapshots, readable until it is closed.
    *
-   * @param arguments what and where it is, for qemu-img
-   * @param size as the guest sees it
+   * @param arguments its format and address, for qemu-img
+   * @param size the virtual size
    */
   public record Source(List<String> arguments, DiskSize size, Closeable release)
       implements Closeable {
@@ -181,11 +181,11 @@ public final class DiskCopy {
   }
 
   /**
-   * Writes an image into a volume that was just allocated. The writes are durable when this
-   * returns, and the volume is deactivated.
+   * Writes an image into a newly allocated volume. On return the writes are durable and the volume
+   * is deactivated.
    *
-   * @param key what it is called in what is told
-   * @param image what and where it is, in qemu-img's words
+   * @param key the disk's name in messages
+   * @param image its format and address, in qemu-img's syntax
    */
   public void fill(String key, List<String> image, Volume made, Progress progress)
       throws IOException, InterruptedException {
@@ -227,9 +227,9 @@ public final class DiskCopy {
   }
 
   /**
-   * Writes an image into a disk that another node made for it.
+   * Writes an image into a disk that another node has allocated for it.
    *
-   * @param atMost bytes a second; 0 for no limit
+   * @param atMost bytes per second; 0 for no limit
    */
   public void send(
       String key,
@@ -264,7 +264,7 @@ public final class DiskCopy {
     }
   }
 
-  /** Tells of every tenth of a copy. */
+  /** Logs a copy's progress in steps of 10 percent. */
   public static IntConsumer percent(String key, Progress progress) {
     return new IntConsumer() {
       private int told;

@@ -27,7 +27,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.node.Storages;
 
-/** The volumes that a guest's configuration names, and how they go. */
+/** Finds, allocates and frees the volumes that a guest's configuration references. */
 public final class GuestDisks {
   private static final int MAX_UNUSED = 256;
 
@@ -68,7 +68,7 @@ public final class GuestDisks {
     return named;
   }
 
-  /** Every volume that the options in force and the pending ones name. */
+  /** Every volume that the current and the pending options reference. */
   public static Set<VolumeId> references(VmConfig config) {
     Set<VolumeId> all = new HashSet<>(volumes(config.values()));
     all.addAll(volumes(config.pending().values()));
@@ -106,8 +106,8 @@ public final class GuestDisks {
   }
 
   /**
-   * Makes an empty disk after a look at the storage's room. Thin disks may promise more than there
-   * is, which is told; a full storage is refused.
+   * Allocates an empty disk after checking the storage's free space. Overcommitting a thin storage
+   * is logged; a full storage is refused.
    */
   public Volume allocate(
       StorageId storage, VmId vmid, DiskFormat format, DiskSize size, Progress progress)
@@ -118,7 +118,7 @@ public final class GuestDisks {
       throw new Refused("storage '" + storage + "' is full: make room there, or use another one");
     }
     if (space.total() > 0 && size.bytes() > space.available()) {
-      // Told, not counted: clients take a task that ends with warnings for one that failed.
+      // Logged as a plain line: clients treat a task that ends with warnings as failed.
       progress.line(
           "WARN: storage '"
               + storage
@@ -131,9 +131,7 @@ public final class GuestDisks {
     return storages.allocate(storage, vmid, format, size);
   }
 
-  /**
-   * None where that says nothing of new disks: a Ceph without a manager makes them all the same.
-   */
+  /** None if the value is meaningless for new disks: Ceph without a manager still creates them. */
   private Storage.Space space(StorageDefinition storage) {
     try {
       return storage.offersLuns() ? Storage.Space.NONE : storages.space(storage);
@@ -159,8 +157,8 @@ public final class GuestDisks {
   }
 
   /**
-   * Refuses to lose sight of a volume that cannot be freed now but may come back. One whose storage
-   * is defined nowhere any more can only be left.
+   * Refuses to drop the reference to a volume that cannot be freed now but may become available
+   * again. One whose storage is no longer defined can only be abandoned.
    */
   public void requireFreeable(Collection<VolumeId> volumes) throws IOException {
     requireNoDependents(volumes);
@@ -176,7 +174,7 @@ public final class GuestDisks {
     }
   }
 
-  /** Refuses to free volumes from which linked clones were made, naming these. */
+  /** Refuses to free the base volumes of linked clones, and names the clones. */
   public void requireNoDependents(Collection<VolumeId> volumes) throws IOException {
     for (VolumeId volume : volumes) {
       Optional<String> need;
@@ -197,8 +195,8 @@ public final class GuestDisks {
   }
 
   /**
-   * Frees volumes that the configuration, already written, does not name any more. One that resists
-   * is named there again.
+   * Frees volumes that the already written configuration no longer references. One that cannot be
+   * freed is added to it again.
    */
   void free(VmId vmid, Collection<VolumeId> volumes, Progress progress) throws IOException {
     for (VolumeId volume : volumes) {

@@ -23,7 +23,7 @@ public final class GuestImages {
   private final boolean locked;
 
   /**
-   * @param locked whether QEMU keeps others from them
+   * @param locked whether QEMU takes image locks on them
    */
   public GuestImages(Storages storages, boolean locked) {
     this.storages = storages;
@@ -68,9 +68,9 @@ public final class GuestImages {
   }
 
   /**
-   * Where the disks would be. One of a storage that is not known goes by its own name.
+   * The expected locations of the disks. A volume on an unknown storage is represented by its name.
    *
-   * @param missing takes a sentence for each that is not there
+   * @param missing receives a sentence for each missing disk
    */
   public Map<String, Image> expected(SortedMap<String, String> values, List<String> missing)
       throws IOException {
@@ -126,7 +126,7 @@ public final class GuestImages {
               + "', because this node cannot mount NFS: move it with 'qm disk move'");
     }
     if (!image.isLocal()) {
-      return Optional.empty(); // its storage told when it was made ready
+      return Optional.empty(); // its storage reported that during activation
     }
     Path path = Path.of(image.address());
     if (drive.volume().isPresent()) {

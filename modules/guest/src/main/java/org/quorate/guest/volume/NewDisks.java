@@ -25,10 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The disks that an operation makes, and the new guest that they may be for. Each is noted before
- * anything is written to it, so that the recovery can remove what a daemon that died has left. Each
- * ends with {@link #keep} or {@link #undo}, on the thread that began; what is only closed is judged
- * by the recovery as well.
+ * The disks that an operation allocates, and the new guest that they may be for. Each is recorded
+ * before it is written to, so that recovery can remove what a dead daemon has left. Finish with
+ * {@link #keep} or {@link #undo} on the same thread; after a plain close, recovery decides.
  */
 public final class NewDisks implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NewDisks.class);
@@ -49,16 +48,18 @@ public final class NewDisks implements AutoCloseable {
   private final List<VolumeId> disks = new ArrayList<>();
   private final List<VolumeId> replaced = new ArrayList<>();
 
-  /** Says that somebody is at work; null before the first note and after the end. */
+  /** Marks the operation as running; null before the first record and after the end. */
   private GuestLocks.@Nullable Held held;
 
   /** Null until the record is first written, and after the end. */
   private @Nullable RunningOperation running;
 
-  /** Set while a configuration may name them, which keeps {@link #undo} from freeing them. */
+  /**
+   * Set while a configuration may reference them, which prevents {@link #undo} from freeing them.
+   */
   private boolean mayBeNamed;
 
-  /** Takes each volume as soon as it is there. */
+  /** Receives each volume as soon as it exists. */
   @FunctionalInterface
   public interface Taker {
     public void add(VolumeId made) throws IOException, InterruptedException;
@@ -101,10 +102,10 @@ public final class NewDisks implements AutoCloseable {
   }
 
   /**
-   * Notes disks that go as soon as no configuration names them. Every operation that frees a disk
-   * of a guest that stays passes here first.
+   * Records disks to free as soon as no configuration references them. Every operation that frees a
+   * disk of a remaining guest calls this first.
    *
-   * @throws Refused when the guest is protected
+   * @throws Refused if the guest is protected
    */
   public void replace(Collection<VolumeId> old) throws IOException, InterruptedException {
     if (!old.isEmpty()) {
@@ -115,26 +116,28 @@ public final class NewDisks implements AutoCloseable {
     }
   }
 
-  /** A configuration names the new ones and no longer those that they replace, which go. */
+  /**
+   * Keeps the new disks, which the configuration now references, and frees those that they replace.
+   */
   public void keepAndFree(Progress progress) throws IOException {
     try {
       // A new disk takes the name of a replaced one that was missing from its storage.
       List<VolumeId> old =
           replaced.stream().filter(one -> disks.stream().noneMatch(one::isSameAs)).toList();
       guestDisks.free(vmid, old, progress);
-    } finally { // one that resists is named again
+    } finally { // one that cannot be freed is referenced again
       keep();
     }
   }
 
-  /** Whatever fails from now on, the recovery decides which of them go. */
+  /** After any later failure, recovery decides which disks are freed. */
   public void mayBeNamed() {
     mayBeNamed = true;
   }
 
   /**
-   * Writes the configuration that names them. A write that fails may have been done, so they can be
-   * undone only when the former configuration is written again.
+   * Writes the configuration that references them. A failed write may have taken effect, so they
+   * can be rolled back only after the former configuration is written again.
    */
   public void name(VmConfig naming, VmConfig former) throws IOException {
     mayBeNamed = true;
@@ -149,7 +152,7 @@ public final class NewDisks implements AutoCloseable {
     }
   }
 
-  /** As {@link #name(VmConfig, VmConfig)}, in place of what the guest's file says now. */
+  /** As {@link #name(VmConfig, VmConfig)}, replacing the guest's current file. */
   public void name(VmConfig naming) throws IOException {
     name(naming, store.require(vmid));
   }
@@ -157,29 +160,29 @@ public final class NewDisks implements AutoCloseable {
   private void restore(VmConfig former, IOException unknown) throws IOException {
     try {
       store.writeWithRetry(vmid, former);
-    } catch (IOException still) { // people have to hear that it may have been done
+    } catch (IOException still) { // the user has to learn that it may have taken effect
       unknown.addSuppressed(still);
       throw unknown;
     }
   }
 
-  /** Whether it is unknown what the configuration says. */
+  /** Whether the content of the configuration is unknown. */
   public boolean isInDoubt() {
     return mayBeNamed;
   }
 
-  /** A configuration names them now, and what they replace is gone. */
+  /** Keeps the disks: a configuration references them, and those that they replace are freed. */
   public void keep() {
     try {
       journal.remove(Allocation.KIND, operation.subject());
-    } catch (IOException harmless) { // disks that are named stay
+    } catch (IOException harmless) { // referenced disks are kept
       log.warn("VM {}: a note of its new disks stays: {}", vmid, harmless.getMessage());
     } finally {
       close();
     }
   }
 
-  /** Lets go of the guest. */
+  /** Releases the guest. */
   @Override
   public void close() {
     if (held != null) {
@@ -192,7 +195,7 @@ public final class NewDisks implements AutoCloseable {
     }
   }
 
-  /** A configuration names them now, or nothing shall be left of them. */
+  /** Ends the operation: the disks are either referenced or to be removed completely. */
   public void end(boolean kept) throws IOException {
     if (kept) {
       keep();
@@ -201,7 +204,10 @@ public final class NewDisks implements AutoCloseable {
     }
   }
 
-  /** Frees them; a new guest goes too. What resists stays noted, and is tried again later. */
+  /**
+   * Frees the disks and removes a new guest. What cannot be freed stays recorded and is retried
+   * later.
+   */
   public void undo() throws IOException {
     try {
       if (mayBeNamed) {
@@ -235,16 +241,16 @@ public final class NewDisks implements AutoCloseable {
       Journal journal,
       GuestDisks guestDisks,
       StrandedDisks strandedDisks) {
-    /** Disks for a guest that is there. */
+    /** Disks for an existing guest. */
     public NewDisks of(VmId vmid) {
       return new NewDisks(this, false, vmid, vmid);
     }
 
     /**
-     * Takes the id of a new guest, which has nothing but a lock until its configuration is written.
+     * Reserves the ID of a new guest, which has only a lock until its configuration is written.
      *
      * @param subject the guest that the task is about
-     * @throws FileAlreadyExistsException when a guest has the id
+     * @throws FileAlreadyExistsException if a guest has the ID
      */
     public NewDisks ofNew(VmId vmid, String lock, VmId subject)
         throws IOException, InterruptedException {
@@ -259,15 +265,15 @@ public final class NewDisks implements AutoCloseable {
         made.keep();
         throw refused;
       } finally {
-        if (!taken) { // the file may be there all the same: the note stays
+        if (!taken) { // the file may exist regardless, so the record stays
           made.close();
         }
       }
     }
 
     /**
-     * Writes a configuration that names some volumes no more, and frees them; also when the daemon
-     * dies in between.
+     * Writes a configuration that no longer references some volumes, and frees them, even if the
+     * daemon dies in between.
      */
     public void drop(VmId vmid, VmConfig config, Collection<VolumeId> volumes, Progress progress)
         throws IOException, InterruptedException {

@@ -29,8 +29,8 @@ import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
 
 /**
- * A guest's disks as they were at one moment, whether it runs or not. While a stopped guest's are
- * open here it cannot start.
+ * A point-in-time view of the disks of a running or stopped guest. A stopped guest cannot start
+ * while its disks are open here.
  */
 public final class PointInTimeDisks implements AutoCloseable {
   /**
@@ -41,7 +41,7 @@ public final class PointInTimeDisks implements AutoCloseable {
    */
   public record Disk(String key, Volume volume, boolean seen) {}
 
-  /** Of files in which a running guest's old blocks are kept meanwhile. */
+  /** Part of the name of fleecing images, which hold a running guest's overwritten blocks. */
   private static final String ASIDE = ".aside";
 
   private final GuestSettings settings;
@@ -52,16 +52,16 @@ public final class PointInTimeDisks implements AutoCloseable {
   private final List<Disk> disks;
   private final Optional<BlockLayer> guest;
 
-  /** Whether the guest does nothing until this is closed, although it may have a QEMU. */
+  /** Whether the guest does not execute until this is closed, although it may have a QEMU. */
   private final boolean still;
 
-  /** Has open what the guest's own QEMU has not; null before there is something. */
+  /** Opens the disks that the guest's own QEMU does not; null until it is needed. */
   private @Nullable StorageDaemon daemon;
 
-  /** Null before it is prepared, and for a guest that does nothing. */
+  /** Null before it is prepared, and for a guest that is not executing. */
   private @Nullable PointInTimeView moment;
 
-  /** Of the guest's QEMU, asked once: no disk moves while the guest's lock is held. */
+  /** The nodes of the guest's QEMU, queried once: no disk moves while the guest's lock is held. */
   private Set<String> nodes = Set.of();
 
   private final List<Path> aside = new ArrayList<>();
@@ -76,7 +76,7 @@ public final class PointInTimeDisks implements AutoCloseable {
   private final List<VolumeId> activated = new ArrayList<>();
 
   /**
-   * @param still whether the guest does nothing until this is closed
+   * @param still whether the guest does not execute until this is closed
    */
   private PointInTimeDisks(Factory factory, VmId vmid, List<Disk> disks, boolean still)
       throws IOException, InterruptedException {
@@ -119,7 +119,7 @@ public final class PointInTimeDisks implements AutoCloseable {
     }
   }
 
-  /** Whether the guest goes on meanwhile. */
+  /** Whether the guest keeps running meanwhile. */
   public boolean isRunning() {
     return guest.isPresent() && !still;
   }
@@ -159,12 +159,12 @@ public final class PointInTimeDisks implements AutoCloseable {
         : !disk.seen() || disk.volume().id().isBase();
   }
 
-  /** The program that has the disk open. */
+  /** The process that has the disk open. */
   public BlockLayer blocks(Disk disk) throws IOException, InterruptedException {
     return isInGuest(disk) ? guest.orElseThrow() : daemon().blocks();
   }
 
-  /** The node that the disk's bitmaps are of. */
+  /** The node that has the disk's bitmaps. */
   public String own(Disk disk) throws IOException, InterruptedException {
     if (!isInGuest(disk)) {
       return disk.key();
@@ -175,13 +175,13 @@ public final class PointInTimeDisks implements AutoCloseable {
     return BlockLayer.own(disk.key(), nodes);
   }
 
-  /** The node that shows it as it was; call after {@link #take}. */
+  /** The node with the point-in-time view of the disk; call after {@link #take}. */
   public String shown(Disk disk) throws IOException, InterruptedException {
     PointInTimeView taken = moment;
     return taken != null && disk.seen() ? taken.node(disk.key()) : own(disk);
   }
 
-  /** Does all that {@link #take} needs and a guest does not notice. */
+  /** Does the preparation for {@link #take} that does not affect the guest. */
   public void prepare() throws IOException, InterruptedException {
     identify();
     if (guest.isEmpty()) {
@@ -206,9 +206,9 @@ public final class PointInTimeDisks implements AutoCloseable {
   }
 
   /**
-   * Takes the moment.
+   * Fixes the point in time.
    *
-   * @param marks what else belongs to it
+   * @param marks other work that belongs to that point in time
    */
   public void take(PointInTimeView.Still marks) throws IOException, InterruptedException {
     take(marks, Map.of());
@@ -275,12 +275,12 @@ public final class PointInTimeDisks implements AutoCloseable {
     if (Files.isRegularFile(path)) {
       return path.resolveSibling(name);
     }
-    // Beside a device there is only memory.
+    // A device's directory is in memory, so it cannot hold the image.
     Path state = Files.createDirectories(settings.replicas());
     return state.resolve("." + disk.volume().id().storage() + name);
   }
 
-  /** Lets each program that has disks open prove who this node is. */
+  /** Gives this node's TLS credentials to each process that has disks open. */
   public void identify() throws IOException, InterruptedException {
     try (TlsDirectory identity = TlsDirectory.of(settings)) {
       if (guest.isPresent()) {
@@ -297,7 +297,7 @@ public final class PointInTimeDisks implements AutoCloseable {
     }
   }
 
-  /** The guest's disks are as if nobody had looked at them. */
+  /** Removes the view and restores the guest's disks to their previous setup. */
   @Override
   public void close() throws IOException {
     try {

@@ -28,12 +28,12 @@ public final class ReceivedDisks {
     this.storages = storages;
   }
 
-  /** What a disk is called between the nodes. */
+  /** A disk's export name. */
   static String name(String key) {
     return "disk-" + key;
   }
 
-  /** Opens them; the port at that address. */
+  /** Exports the disks and returns the port at that address. */
   public int listen(VmId vmid, List<Drive> drives, String address)
       throws IOException, InterruptedException {
     close(vmid);
@@ -49,7 +49,7 @@ public final class ReceivedDisks {
       for (Drive drive : drives) {
         VolumeId volume = drive.volume().orElseThrow();
         Image image = storages.open(volume);
-        // As a plain disk, whatever it is to the guest.
+        // Opened as a plain disk, whatever its role in the guest.
         Drive plain = Drive.of("scsi0", volume + ",cache=writeback,discard=on").orElseThrow();
         daemon.blocks().add(BlockNode.of(plain, image, name(drive.key())));
         exports.add(name(drive.key()));
@@ -63,7 +63,7 @@ public final class ReceivedDisks {
     }
   }
 
-  /** Nobody writes to them any more. */
+  /** Closes the exports. */
   public void close(VmId vmid) throws IOException {
     StorageDaemon daemon = open.remove(vmid);
     if (daemon != null) {

@@ -14,9 +14,9 @@ import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
 
 /**
- * Disks that two guests would write to, which only a file system made for that survives. The names
- * of LUNs and of hosts' devices do not say whose they are, and no image lock guards them. A disk
- * with {@code shared=1} is meant to be.
+ * Detects disks that two guests would write to, which only a cluster file system survives. The
+ * names of LUNs and host devices do not identify an owner, and no image lock protects them. A disk
+ * with {@code shared=1} is shared on purpose.
  */
 public final class SharedDiskCheck {
   private final GuestSettings settings;
@@ -29,7 +29,7 @@ public final class SharedDiskCheck {
     this.storages = storages;
   }
 
-  /** What is to be said of each disk of the guest that another one has too. */
+  /** A message for each disk of the guest that another guest also uses. */
   public List<String> of(VmId vmid, VmConfig config) throws IOException {
     List<String> shared = new ArrayList<>();
     for (Drive drive : Drive.seen(config.values())) {
@@ -46,7 +46,7 @@ public final class SharedDiskCheck {
     return shared;
   }
 
-  /** The same for a disk that is given to the guest; what it has already may be changed. */
+  /** The same check for a disk being added; a disk that the guest already has may be changed. */
   public Optional<VmId> otherThanOfNew(VmId vmid, Drive drive) throws IOException {
     Optional<VmConfig> before = store.read(vmid);
     return before.isPresent() && names(before.get(), drive) ? Optional.empty() : other(vmid, drive);
@@ -71,7 +71,7 @@ public final class SharedDiskCheck {
     return Optional.empty();
   }
 
-  /** {@code /dev/sdb} is another disk on each node; what is named by its serial number is not. */
+  /** {@code /dev/sdb} is a different disk on each node; a path with a serial number is not. */
   private boolean isSameOnAllNodes(Drive drive) throws IOException {
     return drive.volume().isPresent()
         ? storages

@@ -32,8 +32,8 @@ public final class StrandedDisks {
   }
 
   /**
-   * Call before the guest stops naming these volumes. Nothing records which node has a missing one,
-   * so all are told to rename it; otherwise a later guest with this id could attach it.
+   * Call before the guest stops referencing these volumes. Nothing records which node has a missing
+   * one, so all are asked to rename it; otherwise a later guest with this ID could attach it.
    */
   public void release(VmId vmid, Collection<VolumeId> volumes) throws IOException {
     List<String> stranded = new ArrayList<>();

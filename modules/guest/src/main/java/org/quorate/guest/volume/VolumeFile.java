@@ -92,7 +92,7 @@ public final class VolumeFile implements AutoCloseable {
         daemon.close();
         Files.deleteIfExists(path);
       }
-    } catch (IOException left) { // whoever wrote has called fsync
+    } catch (IOException left) { // the writer has already called fsync
       log.warn("cannot remove the export '{}': {}", path, left.getMessage());
     }
   }

@@ -10,7 +10,7 @@ import org.quorate.model.config.GuestConfig;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.operations.schedule.Scheduler;
 
-/** Looks whether this node is short of memory that its guests could lend. */
+/** Periodically checks this node's memory usage and adjusts the guests' balloons. */
 public final class AutoBallooning {
   private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
   private static final String TARGET = "ballooning-target";
@@ -27,7 +27,7 @@ public final class AutoBallooning {
         () -> machines.rebalanceMemory(target(nodeConfig)));
   }
 
-  /** Percent of the node's memory that are to be in use. */
+  /** The target usage of the node's memory, in percent. */
   static int target(Path nodeConfig) throws IOException {
     try {
       String text =

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says loudly that a guest runs here whose configuration is another node's: two of them may write
- * to one disk. Which of the two is the good one only people can tell, so none is ended.
+ * Raises an alarm when a guest runs here although another node owns its configuration: two
+ * instances may write to one disk. Only an administrator can decide which is valid, so neither is
+ * stopped.
  */
 public final class MisplacedGuestAlarm {
   private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
@@ -26,10 +27,10 @@ public final class MisplacedGuestAlarm {
   private final NodeName node;
   private final Consumer<String> clusterLog;
 
-  /** Those of the last look: a file and its guest do not move at the same moment. */
+  /** The result of the previous check: a file and its guest do not move at the same instant. */
   private SortedMap<VmId, Optional<NodeName>> before = new TreeMap<>();
 
-  /** When each was told, by the monotonic clock; forgotten when it is in order again. */
+  /** When each guest was reported, in monotonic time; removed when the problem is resolved. */
   private final Map<VmId, Long> toldNanos = new HashMap<>();
 
   public MisplacedGuestAlarm(NodeName node, Consumer<String> clusterLog) {

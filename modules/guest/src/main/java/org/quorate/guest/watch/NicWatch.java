@@ -12,14 +12,14 @@ import org.slf4j.LoggerFactory;
 
 /** Reconnects guests after changes of the host's network that were made by hand. */
 public final class NicWatch implements Progress {
-  /** How long such a change disconnects a guest; a look costs some reads of sysfs. */
+  /** How long such a change disconnects a guest; a check costs a few reads of sysfs. */
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(NicWatch.class);
 
   private final Consumer<String> clusterLog;
 
-  /** The warnings since a card was last reconnected: each is logged once. */
+  /** The warnings since a NIC was last reconnected: each is logged once. */
   private final Set<String> warned = new HashSet<>();
 
   public NicWatch(Consumer<String> clusterLog) {

@@ -3,14 +3,14 @@ package org.quorate.host.command;
 import java.io.IOException;
 import java.util.List;
 
-/** Programs of the host. */
+/** Runs programs on the host. */
 @FunctionalInterface
 public interface HostCommands {
   /**
-   * Runs one to its end.
+   * Runs a program to completion.
    *
-   * @return what it wrote to its output
-   * @throws IOException when it cannot be started, fails, or does not end; with its words
+   * @return its standard output
+   * @throws IOException if it cannot be started, fails, or times out; with its error message
    */
   String run(List<String> argv) throws IOException, InterruptedException;
 
@@ -19,7 +19,9 @@ public interface HostCommands {
     return run(argv);
   }
 
-  /** The same of a program whose exit code tells of something else than its own failure. */
+  /**
+   * As {@link #run}, for a program whose exit code reports something other than its own failure.
+   */
   default String output(List<String> argv) throws IOException, InterruptedException {
     return run(argv);
   }

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import org.quorate.model.process.Program;
 
-/** The real ones. */
+/** The implementation that starts real processes. */
 public final class HostPrograms implements HostCommands {
   /** systemd's own time-out for a unit that stops is 90 s. */
   private static final Duration LIMIT = Duration.ofSeconds(100);

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.Serial;
 import java.util.Map;
 
-/** A program that the host lacks, with the Debian package that brings it. */
+/** A program that the host lacks, with the Debian package that provides it. */
 public final class MissingProgram extends IOException {
   @Serial private static final long serialVersionUID = 1;
 

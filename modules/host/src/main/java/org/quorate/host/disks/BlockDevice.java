@@ -9,15 +9,15 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A disk, a partition or what was made of them, as lsblk(8) shows it; texts are empty when unknown.
+ * A disk, a partition or a device built on them, as lsblk(8) shows it; unknown strings are empty.
  *
  * @param name {@code /dev/sdb}
- * @param parent what it is part of, or made of
+ * @param parent the underlying device
  * @param type {@code disk}, {@code part}, {@code lvm}, {@code crypt}, {@code raid1}, …
  * @param bus {@code block:scsi:pci}
  * @param rotates whether it is a hard disk
  * @param table {@code gpt} or {@code dos}
- * @param content the file system or what else its first bytes tell of
+ * @param content the file system or other signature
  * @param mountpoint {@code [SWAP]} for swap
  */
 public record BlockDevice(
@@ -44,7 +44,7 @@ public record BlockDevice(
           "--output",
           "NAME,PKNAME,TYPE,SUBSYSTEMS,SIZE,ROTA,MODEL,SERIAL,VENDOR,WWN,PTTYPE,FSTYPE,MOUNTPOINT");
 
-  /** All that the host has now; one made of several others is there once for each. */
+  /** All current block devices; one with several parents is listed once for each. */
   static List<BlockDevice> all(HostCommands host) throws IOException, InterruptedException {
     try {
       JsonNode devices = JsonMapper.shared().readTree(host.run(LSBLK)).path("blockdevices");

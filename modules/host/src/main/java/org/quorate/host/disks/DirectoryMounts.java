@@ -131,7 +131,7 @@ public final class DirectoryMounts {
         "dirremove",
         name,
         log -> {
-          // Found while its link is there, and emptied only once nothing has it mounted.
+          // Resolved while its link exists, and wiped only once it is unmounted.
           BlockDevice disk = cleanup.disks() ? disks.find(device) : null;
           host.run(List.of("systemctl", "stop", unit.getFileName().toString()));
           host.run(List.of("systemctl", "disable", unit.getFileName().toString()));

@@ -13,12 +13,12 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What a disk says of itself, asked by smartctl(8). */
+/** A disk's SMART data, from smartctl(8). */
 public final class DiskHealth {
   static final String UNKNOWN = "UNKNOWN";
   private static final int PERCENT = 100;
 
-  /** SCSI disks write a word of their own. */
+  /** SCSI disks report their health in a different format. */
   private static final Pattern SCSI = Pattern.compile("SMART Health Status:\\s*(.+)");
 
   private final HostCommands host;
@@ -28,14 +28,14 @@ public final class DiskHealth {
   }
 
   /**
-   * In short.
+   * The health summary.
    *
-   * @param verdict PASSED, FAILED or OK; {@link #UNKNOWN} when it does not tell
-   * @param left how many percent of its life are left; empty when it does not tell
+   * @param verdict PASSED, FAILED or OK; {@link #UNKNOWN} if it is not reported
+   * @param left the remaining life in percent; empty if it is not reported
    */
   record Summary(String verdict, OptionalInt left) {}
 
-  /** Without waking a disk that sleeps. */
+  /** Reads the summary without waking a disk in standby. */
   Summary summary(String device) throws InterruptedException {
     try {
       JsonNode said = json("--nocheck=standby", "--health", "--attributes", device);
@@ -50,7 +50,10 @@ public final class DiskHealth {
     }
   }
 
-  /** Its verdict, and unless only that is wanted its attributes, or for other disks its words. */
+  /**
+   * The verdict and, unless only that is requested, the attributes or, for other disks, the raw
+   * text.
+   */
   Map<String, Object> details(String device, boolean verdictOnly)
       throws IOException, InterruptedException {
     JsonNode said = json("--health", "--attributes", device);
@@ -81,7 +84,7 @@ public final class DiskHealth {
     List<String> argv = new ArrayList<>(List.of("smartctl", "--json"));
     argv.addAll(List.of(options));
     try {
-      // Its exit code tells of the disk: a failing one is no failure of the program.
+      // The exit code describes the disk: a failing disk is not a failure of the program.
       return JsonMapper.shared().readTree(host.output(argv));
     } catch (JacksonException unreadable) {
       throw new IOException("smartctl answered what is no JSON", unreadable);

@@ -25,8 +25,8 @@ public final class DiskStorages {
   }
 
   /**
-   * Refuses a name that another storage has; the same storage of another node gets this one as
-   * well.
+   * Refuses a name that another storage has; an equal storage of another node is extended to this
+   * one.
    */
   void requireFree(String type, String name, Map<String, String> where) throws IOException {
     file.read().section(name).ifPresent(there -> requireSame(there, type, where));
@@ -72,8 +72,9 @@ public final class DiskStorages {
   }
 
   /**
-   * Takes this node out of the storages that lie there, and forgets those of no other node. One
-   * that says nothing of nodes stays, with a warning: others may have disks of the same name.
+   * Removes this node from the storages at that location, and deletes those that have no other
+   * node. One without a node list stays, with a warning: other nodes may have disks of the same
+   * name.
    */
   void remove(String type, Map<String, String> where, Progress log) {
     file.edit(

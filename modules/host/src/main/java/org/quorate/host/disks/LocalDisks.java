@@ -14,12 +14,11 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
 /**
- * The disks that may be taken or emptied. Nothing here empties one that something uses: that is
- * looked up first, and wipefs(8) then opens the disk for itself alone, which the kernel refuses for
- * one in use.
+ * The disks that may be used or wiped. A disk in use is never wiped: that is checked first, and
+ * wipefs(8) then opens the disk exclusively, which the kernel refuses while it is in use.
  */
 public final class LocalDisks {
-  /** Loop devices let people try it without a disk. */
+  /** Loop devices allow testing without a disk. */
   private static final Set<String> TAKEN = Set.of("disk", "part", "loop");
 
   private final HostCommands host;
@@ -47,7 +46,7 @@ public final class LocalDisks {
         "'" + Quoted.of(name) + "' is no disk of this node: use /dev/sdb, see 'lsblk'");
   }
 
-  /** The disk, its partitions and what is made of them, as they are now. */
+  /** The disk, its partitions and the devices built on them, in their current state. */
   private List<BlockDevice> family(BlockDevice disk) throws IOException, InterruptedException {
     List<BlockDevice> all = BlockDevice.all(host);
     List<BlockDevice> family = new ArrayList<>();
@@ -61,7 +60,7 @@ public final class LocalDisks {
     return family;
   }
 
-  /** Refuses a disk that is mounted or belongs to something, as a whole or with a partition. */
+  /** Refuses a disk that is mounted or otherwise in use, as a whole or through a partition. */
   void requireIdle(BlockDevice disk) throws IOException, InterruptedException {
     Map<String, String> groups = groups();
     List<String> pools =
@@ -100,14 +99,14 @@ public final class LocalDisks {
   }
 
   /**
-   * The disk, which nothing uses and which holds nothing.
+   * The disk, if it is unused and empty.
    *
-   * @throws InvalidInput with what it holds
+   * @throws InvalidInput naming its content
    */
   BlockDevice requireEmpty(String name) throws IOException, InterruptedException {
     BlockDevice disk = find(name);
     requireIdle(disk);
-    // lsblk knows contents from udev, which may not have seen the latest: wipefs looks itself.
+    // lsblk gets signatures from udev, which may be outdated; wipefs reads the disk itself.
     String held =
         family(disk).size() > 1
             ? "partitions"
@@ -128,7 +127,7 @@ public final class LocalDisks {
     return disk;
   }
 
-  /** Makes a disk that nothing uses look empty, partitions first. */
+  /** Wipes the signatures of an unused disk, partitions first. */
   void wipe(BlockDevice disk) throws IOException, InterruptedException {
     requireIdle(disk);
     for (BlockDevice one : family(disk).reversed()) {
@@ -136,7 +135,7 @@ public final class LocalDisks {
     }
   }
 
-  /** Gives a disk that nothing uses an empty partition table. */
+  /** Writes an empty partition table to an unused disk. */
   void writeGpt(BlockDevice disk, Optional<String> uuid) throws IOException, InterruptedException {
     wipe(disk);
     host.run(List.of("sgdisk", "--clear", "--disk-guid=" + uuid.orElse("R"), disk.name()));

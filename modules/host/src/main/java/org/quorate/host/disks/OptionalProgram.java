@@ -5,11 +5,11 @@ import java.util.List;
 import org.quorate.host.command.HostCommands;
 import org.quorate.host.command.MissingProgram;
 
-/** What a program tells of the host. */
+/** Runs a query program that may not be installed. */
 public final class OptionalProgram {
   private OptionalProgram() {}
 
-  /** Its output; nothing on a host that lacks the program, and with it what it would tell of. */
+  /** The program's output; empty if the host lacks it, and thus also what it would list. */
   static String output(HostCommands host, List<String> argv)
       throws IOException, InterruptedException {
     try {

@@ -15,12 +15,14 @@ import org.quorate.host.command.HostCommands;
 /** Lists the node's disks with their use and health, and initializes or wipes them. */
 public final class PhysicalDisks {
 
-  /** What the kernel makes itself, such as zram, hangs on no bus; an RBD image is no local disk. */
+  /** Virtual devices such as zram are on no bus; an RBD image is not a local disk. */
   private static final Set<String> NOT_LOCAL = Set.of("block", "block:rbd");
 
   private static final int NO_OSD = -1;
 
-  /** Where ceph-volume(8) writes down whose a logical volume is, and the disk below it. */
+  /**
+   * Matches the OSD of a logical volume and its underlying disk, as ceph-volume(8) records them.
+   */
   private static final Pattern OSD = Pattern.compile("(/dev/[^(]+)\\(.*ceph\\.osd_id=([0-9]+)");
 
   private final HostCommands host;

@@ -117,7 +117,7 @@ public final class VolumeGroups {
           host.run(List.of("vgcreate", name, disk.name()));
           log.line("made volume group '" + name + "' of '" + disk.name() + "'");
           if (thin) {
-            // What is left lets the pool's metadata grow, and be repaired.
+            // The remaining space lets the pool's metadata grow and be repaired.
             host.runToEnd(
                 List.of(
                     "lvcreate",
@@ -138,7 +138,7 @@ public final class VolumeGroups {
         });
   }
 
-  /** Refuses to remove what still has volumes, by their names. */
+  /** Refuses to remove a group or pool that still has volumes, and names them. */
   private static void requireNone(String what, List<String[]> volumes) {
     if (!volumes.isEmpty()) {
       throw new Refused(
@@ -182,7 +182,7 @@ public final class VolumeGroups {
 
   private void removeGroup(String name, List<String> members, boolean wipes)
       throws IOException, InterruptedException {
-    // Without '--force' and an answer it stops at a volume that was made in the meantime.
+    // Without '--force' or a confirmation it stops at a volume that was created in the meantime.
     host.run(List.of("vgremove", name));
     for (String member : members) {
       host.run(List.of("pvremove", member));

@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.Map;
 import org.quorate.model.Refused;
 
-/** How disks stand together in a ZFS pool, as zpool-create(8) wants it. */
+/** The vdev layout of a ZFS pool, as arguments of zpool-create(8). */
 public final class ZfsLayout {
-  /** The fewest disks of each, of which at least one may fail but for the first. */
+  /**
+   * The minimum number of disks per level; all but the first tolerate at least one disk failure.
+   */
   private static final Map<String, Integer> FEWEST =
       Map.of(
           "single", 1, "mirror", 2, "raid10", 4, "raidz", 3, "raidz2", 4, "raidz3", 5, "draid", 3,
@@ -19,9 +21,9 @@ public final class ZfsLayout {
   private ZfsLayout() {}
 
   /**
-   * The words after the pool's name.
+   * The arguments after the pool's name.
    *
-   * @param draid {@code data=N,spares=N}; empty for ZFS's own choice
+   * @param draid {@code data=N,spares=N}; empty for ZFS's defaults
    */
   public static List<String> of(String level, String draid, List<String> devices) {
     int fewest = FEWEST.getOrDefault(level, 1);

@@ -64,7 +64,7 @@ public final class ZfsPools {
     return rows;
   }
 
-  /** ZFS writes a dash for what it does not know. */
+  /** ZFS prints a dash for unknown values. */
   private static long number(String text) {
     String digits = text.replaceFirst("%$", "");
     return digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : 0;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What {@code zpool status} writes, as a tree. */
+/** Parses the output of {@code zpool status} into a tree. */
 public final class ZfsStatus {
   private static final Set<String> TOLD = Set.of("state", "status", "action", "scan", "errors");
   private static final int COUNTERS = 5;
@@ -18,7 +18,7 @@ public final class ZfsStatus {
   /** One of its devices, at its depth. */
   private record Step(int indent, List<Object> children) {}
 
-  /** The pool's words, and as {@code children} what it is made of. */
+  /** The pool's status fields, with its vdevs as {@code children}. */
   static Map<String, Object> parse(String name, String text) {
     Map<String, Object> status = new LinkedHashMap<>();
     status.put("name", name);

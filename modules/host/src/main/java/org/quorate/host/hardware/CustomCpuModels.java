@@ -72,7 +72,7 @@ public final class CustomCpuModels {
     return row;
   }
 
-  /** With the prefix under which guests name it, or without. */
+  /** Finds a model by name, with or without the prefix that guests use. */
   private static Section model(SectionConfig config, String name) {
     return models(config).stream()
         .filter(one -> one.id().equals(name) || (CUSTOM + one.id()).equals(name))

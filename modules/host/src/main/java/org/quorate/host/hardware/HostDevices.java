@@ -23,11 +23,14 @@ import org.quorate.model.io.ReadLimit;
  * @param names of vendors and devices, normally {@code /usr/share/misc/pci.ids}; may be missing
  */
 public record HostDevices(Path sys, Path names) {
-  /** Of the node that this runs on. */
+  /** The devices of this node. */
   public static final HostDevices HERE =
       new HostDevices(Path.of("/sys"), Path.of("/usr/share/misc/pci.ids"));
 
-  /** What a part of an NVIDIA card can become, a line each: {@code 602 : NVIDIA A40-4Q}. */
+  /**
+   * The file that lists the vGPU types of an NVIDIA card, one per line: {@code 602 : NVIDIA
+   * A40-4Q}.
+   */
   private static final String NVIDIA_TYPES = "nvidia/creatable_vgpu_types";
 
   private static final Pattern NVIDIA_TYPE = Pattern.compile("\\s*([0-9]{1,6})\\s*:\\s*(.+)");
@@ -80,7 +83,7 @@ public record HostDevices(Path sys, Path names) {
     return Optional.of(row);
   }
 
-  /** The parts that a device can be divided into; none for most. */
+  /** The mediated device types of a device; none for most. */
   public List<Map<String, Object>> parts(String address) throws IOException {
     List<Map<String, Object>> types = new ArrayList<>();
     String all = "bus/pci/devices/" + address + "/mdev_supported_types";
@@ -162,7 +165,7 @@ public record HostDevices(Path sys, Path names) {
     return entries;
   }
 
-  /** Devices come and go, and what they say of themselves is in any encoding. */
+  /** Devices may disappear at any time, and their strings may have any encoding. */
   private static String word(Path device, String file) throws IOException {
     try {
       return new String(ReadLimit.DEFAULT.readBytes(device.resolve(file)), StandardCharsets.UTF_8)

@@ -16,7 +16,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 
-/** What nodes can have under a common name, and how each is written. */
+/** The kinds of resource mappings, and the format of each. */
 public enum MappingKind {
   PCI(
       "PCI devices",
@@ -60,12 +60,12 @@ public enum MappingKind {
     return things;
   }
 
-  /** An example of what stands for one node. */
+  /** An example of one node's entry. */
   public String form() {
     return form;
   }
 
-  /** The key under which lists say what a node lacks. */
+  /** The key under which lists report what a node lacks. */
   public String faults() {
     return this == USB ? "error" : "checks";
   }
@@ -75,7 +75,7 @@ public enum MappingKind {
     return flag && Flag.parse(value).isPresent() ? (Object) (Flag.isOn(value) ? 1 : 0) : value;
   }
 
-  /** Refuses what names no node or no device, or in the wrong way. */
+  /** Refuses an entry without a node or device, or with a wrong format. */
   void require(String map) {
     PropertyString given;
     try {

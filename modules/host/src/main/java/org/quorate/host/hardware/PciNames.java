@@ -10,8 +10,9 @@ import java.util.Map;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * What people call PCI devices, by {@code VENDOR} and {@code VENDOR:DEVICE}. Source: the list that
- * Debian's package {@code pci.ids} installs: a line for each vendor, its devices behind a tab.
+ * The display names of PCI devices, by {@code VENDOR} and {@code VENDOR:DEVICE}. Source: the list
+ * in Debian's package {@code pci.ids}, which has a line for each vendor, followed by its
+ * tab-indented devices.
  */
 record PciNames(Map<String, String> names) {
   static PciNames read(Path file) throws IOException {

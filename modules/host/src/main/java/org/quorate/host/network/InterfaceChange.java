@@ -11,7 +11,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.config.Flag;
 
 /**
- * What somebody wants of an interface, in the options of interfaces(5); null takes one away.
+ * A requested change of an interface, as options of interfaces(5); null removes an option.
  *
  * @param four of the stanza {@code inet}
  * @param six of the stanza {@code inet6}
@@ -25,7 +25,7 @@ public record InterfaceChange(
   private static final String ADDRESS = "address";
   private static final String GATEWAY = "gateway";
 
-  /** The API's names, where they are not the file's. */
+  /** The API's option names that differ from the file's. */
   private static final Map<String, String> OPTIONS =
       Map.of(
           "bridge_ports", "bridge-ports",
@@ -91,9 +91,9 @@ public record InterfaceChange(
   }
 
   /**
-   * The text with the wish in it.
+   * The text with this change applied.
    *
-   * @throws Refused when the network could not work so
+   * @throws Refused if the resulting network could not work
    */
   InterfacesText applied(InterfacesText text) {
     Map<String, Map<String, Object>> all = NetworkInterfaces.read(text.text());
@@ -135,7 +135,7 @@ public record InterfaceChange(
     return options.get(ADDRESS) == null ? "manual" : "static";
   }
 
-  /** The mask is written behind the address, so a line of its own goes. */
+  /** The prefix length is written after the address, so a separate netmask line is removed. */
   private static Map<String, @Nullable String> masked(Map<String, @Nullable String> options) {
     Map<String, @Nullable String> out = new LinkedHashMap<>(options);
     if (out.containsKey(ADDRESS)) {
@@ -144,7 +144,7 @@ public record InterfaceChange(
     return out;
   }
 
-  /** What a new one of its type begins with. */
+  /** The default options of a new interface of its type. */
   private Map<String, String> usual() {
     return switch (value("type")) {
       case "bridge" -> {
@@ -180,7 +180,7 @@ public record InterfaceChange(
         });
   }
 
-  /** A card is in one bridge or bond. */
+  /** A NIC can belong to only one bridge or bond. */
   private void refuseShared(
       Map<String, Map<String, Object>> others, Map<String, @Nullable String> options) {
     for (String key : List.of("bridge-ports", "bond-slaves")) {

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text of {@code /etc/network/interfaces} (interfaces(5)), changed one stanza at a time. Lines
- * that nobody asks to change stay as they are, also those that are not understood. Immutable.
+ * The text of {@code /etc/network/interfaces} (interfaces(5)), changed one stanza at a time. All
+ * other lines are preserved, including unknown ones. Immutable.
  */
 public final class InterfacesText {
   /** What an installation without the file starts from. */
@@ -22,7 +22,7 @@ public final class InterfacesText {
   /** The names of guests' interfaces, as a regular expression of Python. */
   private static final String TAPS = "^tap[0-9]+i[0-9]+$";
 
-  /** Lines that end a stanza by beginning something else. */
+  /** The keywords that end a stanza by starting something else. */
   private static final Set<String> HEADS =
       Set.of("iface", "auto", "mapping", "source", "source-directory", "rename", "template");
 
@@ -41,7 +41,7 @@ public final class InterfacesText {
           List.of("bond-primary", "bond_primary"),
           List.of("vlan-raw-device", "vlan_raw_device"));
 
-  /** Each with its continuations: a line that ends in a backslash goes on in the next one. */
+  /** Each with its continuations: a line that ends in a backslash continues in the next one. */
   private final List<String> lines;
 
   private InterfacesText(List<String> lines) {
@@ -103,7 +103,10 @@ public final class InterfacesText {
     return -1;
   }
 
-  /** The line behind a stanza's last one; blank lines and what follows them are the next one's. */
+  /**
+   * The line after a stanza's last one; blank lines and what follows them belong to the next
+   * stanza.
+   */
   private int end(int head) {
     int end = head + 1;
     int last = end;
@@ -127,11 +130,11 @@ public final class InterfacesText {
   }
 
   /**
-   * With a stanza changed, or a new one at the end.
+   * A copy with a stanza changed, or a new one appended.
    *
    * @param family {@code inet} or {@code inet6}
-   * @param method {@code static}, {@code manual}, …; null keeps what is there
-   * @param options null takes one away
+   * @param method {@code static}, {@code manual}, …; null keeps the current one
+   * @param options null removes an option
    */
   InterfacesText with(
       String name, String family, @Nullable String method, Map<String, @Nullable String> options) {
@@ -180,8 +183,8 @@ public final class InterfacesText {
   }
 
   /**
-   * With every bridge told to keep guests' interfaces, which ifupdown2 would take out of it because
-   * {@code bridge-ports} does not name them (ifupdown-addons-interfaces(5)).
+   * A copy in which every bridge keeps guests' interfaces, which ifupdown2 would otherwise remove
+   * because {@code bridge-ports} does not list them (ifupdown-addons-interfaces(5)).
    */
   InterfacesText keepingTaps() {
     List<String> out = new ArrayList<>(lines);
@@ -208,7 +211,7 @@ public final class InterfacesText {
         .orElse(-1);
   }
 
-  /** With these lines as the stanza's comment, in the place of those behind its options. */
+  /** A copy with these lines as the stanza's comment, replacing those after its options. */
   InterfacesText commented(String name, String family, String comment) {
     int head = head(name, family);
     int end = end(head);
@@ -222,7 +225,7 @@ public final class InterfacesText {
     return new InterfacesText(out);
   }
 
-  /** With or without the interface among those that come up when the host starts. */
+  /** A copy in which the interface is, or is not, brought up at boot. */
   InterfacesText automatic(String name, boolean automatic) {
     List<String> out = new ArrayList<>();
     boolean there = false;

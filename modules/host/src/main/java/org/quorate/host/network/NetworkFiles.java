@@ -16,8 +16,8 @@ import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * {@code /etc/network/interfaces}, and beside it {@code interfaces.new} with the changes that are
- * not applied yet. While changes are tried {@code interfaces.before} has the way back.
+ * {@code /etc/network/interfaces}, and {@code interfaces.new} with the pending changes. While
+ * changes are being applied, {@code interfaces.before} holds the version to roll back to.
  */
 public final class NetworkFiles {
   private final Path now;
@@ -41,7 +41,7 @@ public final class NetworkFiles {
     }
   }
 
-  /** What the host goes by. */
+  /** The active configuration. */
   String applied() throws IOException {
     return read(now).orElse(InterfacesText.NONE);
   }
@@ -64,7 +64,7 @@ public final class NetworkFiles {
             .text();
   }
 
-  /** The file that the host will go by. */
+  /** The file with the configuration that is applied next. */
   Path pending() {
     return Files.exists(wanted) ? wanted : now;
   }
@@ -101,7 +101,7 @@ public final class NetworkFiles {
     }
   }
 
-  /** Puts the changes in place, and keeps what was there. */
+  /** Installs the pending changes, and keeps a backup of the previous file. */
   void replace() throws IOException {
     if (Files.exists(wanted)) {
       DurableFile.write(before, applied().getBytes(StandardCharsets.UTF_8));
@@ -110,7 +110,7 @@ public final class NetworkFiles {
     }
   }
 
-  /** Whether changes are being tried, or were when the daemon ended. */
+  /** Whether changes are being applied, or were when the daemon exited. */
   boolean isApplying() {
     return Files.exists(before);
   }
@@ -121,7 +121,7 @@ public final class NetworkFiles {
     }
   }
 
-  /** Puts back what was there before; the changes wait again. */
+  /** Restores the previous file; the changes become pending again. */
   void restore() throws IOException {
     if (Files.exists(before)) {
       // Copied, not renamed: the host must have an interfaces file after a crash at any point.

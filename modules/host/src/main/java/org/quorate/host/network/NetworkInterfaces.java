@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The text of {@code /etc/network/interfaces} (interfaces(5)), as the API tells it. */
+/** Parses {@code /etc/network/interfaces} (interfaces(5)) into the API's representation. */
 public final class NetworkInterfaces {
   private static final Map<String, String> NAMES =
       Map.of(
@@ -37,7 +37,7 @@ public final class NetworkInterfaces {
 
   private NetworkInterfaces() {}
 
-  /** By name; what is not about an interface is passed over. */
+  /** The interfaces by name; unrelated lines are skipped. */
   static Map<String, Map<String, Object>> read(String text) {
     Map<String, Map<String, Object>> all = new TreeMap<>();
     List<String> automatic = new ArrayList<>();

@@ -21,8 +21,8 @@ import org.quorate.operations.journal.Recovery;
 import org.quorate.operations.journal.TrackedOperation;
 
 /**
- * Applies a node's network changes with ifupdown2. A node that no longer sees the others afterwards
- * goes back to what it had, well before a watchdog would take it for lost.
+ * Applies a node's network changes with ifupdown2. A node that loses contact with the others rolls
+ * back, well before a watchdog would fence it.
  */
 public final class NetworkReload {
   /** The state is in {@code interfaces.before}, where released versions keep it too. */
@@ -39,15 +39,15 @@ public final class NetworkReload {
   private final Reconnection guests;
   private final Journal journal;
 
-  /** Plugs in again those interfaces of running guests that a reload has unplugged. */
+  /** Reattaches the interfaces of running guests that a reload has detached. */
   @FunctionalInterface
   public interface Reconnection {
     void run(Progress log) throws IOException, InterruptedException;
   }
 
   /**
-   * @param members the nodes that this one sees, itself among them; empty without quorum
-   * @param rejoinLimit how long Corosync may take to find its way again
+   * @param members the nodes that this one sees, including itself; empty without quorum
+   * @param rejoinLimit how long Corosync may take to reconnect
    */
   public NetworkReload(
       Path root,
@@ -125,7 +125,7 @@ public final class NetworkReload {
     }
   }
 
-  /** It complains as well of interfaces that nobody changed, and sets up all others. */
+  /** It also reports errors for unchanged interfaces, and still sets up all others. */
   private void load(Progress log) throws InterruptedException {
     try {
       host.run(List.of("ifreload", "--all")).lines().forEach(log::line);
@@ -135,8 +135,8 @@ public final class NetworkReload {
   }
 
   /**
-   * Which nodes are missing when the time is over. In its first half nothing counts: a node that is
-   * cut off still sees the others until Corosync has missed them.
+   * The nodes that are missing when the timeout expires. Its first half does not count: a
+   * partitioned node still sees the others until Corosync detects the loss.
    */
   private Set<NodeName> lost(Set<NodeName> seen) throws InterruptedException {
     Thread.sleep(rejoinLimit.dividedBy(2));

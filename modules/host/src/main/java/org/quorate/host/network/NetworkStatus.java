@@ -55,7 +55,7 @@ public final class NetworkStatus {
     Map<String, Map<String, Object>> all = NetworkInterfaces.read(files());
     Path devices = root.resolve("sys/class/net");
     for (String name : names(devices)) {
-      // Those of guests and containers come and go with them.
+      // The interfaces of guests and containers are transient.
       if (!name.matches("(tap|veth|fwbr|fwpr|fwln).*|bonding_masters")) {
         all.computeIfAbsent(name, n -> new LinkedHashMap<>(Map.of("method", "manual")))
             .put("exists", 1);
@@ -94,7 +94,7 @@ public final class NetworkStatus {
     return physical ? "eth" : "unknown";
   }
 
-  /** The file, and those that it takes in by {@code source} (ifupdown's own default). */
+  /** The file, and those that it includes with {@code source} (ifupdown's own default). */
   private String files() throws IOException {
     StringBuilder text = new StringBuilder(changes.text());
     Path more = root.resolve("etc/network/interfaces.d");
@@ -129,7 +129,7 @@ public final class NetworkStatus {
     }
   }
 
-  /** A guest's card is the host's {@code tap100i0}, which receives what the guest sends. */
+  /** A guest's NIC is the host's {@code tap100i0}, which receives what the guest sends. */
   public List<Map<String, Object>> guestCounters() throws IOException {
     List<Map<String, Object>> rows = new ArrayList<>();
     Path devices = root.resolve("sys/class/net");

@@ -17,7 +17,7 @@ import org.quorate.model.config.PropertyString;
 /** Sends the magic packet that wakes a node, as the node's option {@code wakeonlan} says. */
 public final class WakeOnLan {
 
-  /** "Discard", the usual one: the card looks at no port. */
+  /** The conventional "discard" port; the NIC ignores the port. */
   public static final int PORT = 9;
 
   private static final int REPEATS = 16;

@@ -11,7 +11,7 @@ import org.quorate.host.status.ProcFiles.CpuTicks;
 import org.quorate.host.status.ProcFiles.Traffic;
 import org.quorate.model.io.ReadLimit;
 
-/** Looks at this host. CPU figures are averages between the two last {@link #sample}s. */
+/** Samples this host's status. CPU metrics are averages between the last two {@link #sample}s. */
 public final class HostStatus {
   private final Path proc;
   private final Path root;
@@ -24,7 +24,7 @@ public final class HostStatus {
   private volatile Map<String, Long> disk = Map.of();
 
   /**
-   * Looks for the first time.
+   * Takes the first sample.
    *
    * @param proc /proc
    * @param root /
@@ -45,7 +45,7 @@ public final class HostStatus {
     disk = disk();
   }
 
-  /** The few figures of the lists: fractions and bytes. */
+  /** The few metrics that lists show: fractions and bytes. */
   public Map<String, Object> summary() {
     Map<String, Object> out = new LinkedHashMap<>();
     out.put("cpu", CpuTicks.busy(before, latest));
@@ -58,7 +58,7 @@ public final class HostStatus {
     return out;
   }
 
-  /** The last sample as the history of figures keeps it; counters are bytes since boot. */
+  /** The last sample as the metric history stores it; counters are bytes since boot. */
   public Map<String, Object> metrics() {
     Map<String, Object> out = new LinkedHashMap<>();
     out.put("cpu", CpuTicks.busy(before, latest));
@@ -78,7 +78,7 @@ public final class HostStatus {
     return out;
   }
 
-  /** Through the cards; bridges and guests' interfaces would count it twice. */
+  /** The traffic of the physical NICs; bridges and guests' interfaces would count it twice. */
   private Traffic traffic() {
     Map<String, Traffic> all = ProcFiles.traffic(text("net/dev"));
     Path interfaces = root.resolve("sys/class/net");
@@ -87,7 +87,7 @@ public final class HostStatus {
             .filter(one -> Files.exists(interfaces.resolve(one.getKey()).resolve("device")))
             .map(Map.Entry::getValue)
             .toList();
-    // A container's only interface is no card.
+    // A container's only interface is not a physical NIC.
     return (cards.isEmpty() ? all.values() : cards).stream().reduce(Traffic.NONE, Traffic::and);
   }
 

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the texts of proc(5). Damaged or missing figures read as 0. */
+/** Parses the files of proc(5). Damaged or missing values read as 0. */
 final class ProcFiles {
   private ProcFiles() {}
 
@@ -14,7 +14,7 @@ final class ProcFiles {
    * @param idle includes waiting for disks
    */
   record CpuTicks(long total, long idle, long waiting) {
-    /** The share of time between two looks that was not idle, 0 to 1. */
+    /** The non-idle fraction of the time between two samples, 0 to 1. */
     static double busy(CpuTicks before, CpuTicks after) {
       long total = after.total - before.total;
       return total <= 0 ? 0 : Math.clamp(1.0 - (double) (after.idle - before.idle) / total, 0, 1);

@@ -12,7 +12,7 @@ import org.quorate.model.io.ReadLimit;
 /** Reads files and runs commands for a support report. A failure becomes part of the text. */
 public final class Diagnostics {
 
-  /** A host that hangs should still be able to tell so. */
+  /** A timeout, so that the report completes even on a host where commands hang. */
   private static final List<String> LIMITED = List.of("timeout", "10");
 
   private static final int FILE_MAX = 64 * 1024;

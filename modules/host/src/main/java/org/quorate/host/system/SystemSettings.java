@@ -60,7 +60,7 @@ public final class SystemSettings {
     return out;
   }
 
-  /** What else stands in the file, options for example, stays. */
+  /** Other lines of the file, such as options, are preserved. */
   public void setDns(String search, List<String> servers) throws IOException {
     List<String> lines = new ArrayList<>();
     lines.add("search " + search);
@@ -89,7 +89,7 @@ public final class SystemSettings {
     replace("hosts", data.endsWith("\n") ? data : data + "\n");
   }
 
-  /** In place: containers and resolvconf hold these files by links and mounts. */
+  /** Written in place: containers and resolvconf reference these files through links and mounts. */
   private void replace(String name, String text) throws IOException {
     Files.writeString(file(name), text);
   }

@@ -20,7 +20,7 @@ public final class PseudoTerminal implements AutoCloseable {
   private static final int EIO = 5;
   private static final int EAGAIN = 11;
 
-  /** What browsers show; terminfo(5) knows it. */
+  /** The terminal type that browsers emulate; terminfo(5) knows it. */
   private static final String TYPE = "xterm-256color";
 
   private static final int LOOK_MS = 200;
@@ -30,7 +30,7 @@ public final class PseudoTerminal implements AutoCloseable {
   private final int master;
   private final Process getty;
 
-  /** Whether the descriptor is given back, and may mean something else by now. */
+  /** Whether the descriptor is closed; its number may have been reused. */
   private boolean released;
 
   /**
@@ -87,7 +87,7 @@ public final class PseudoTerminal implements AutoCloseable {
       return -1;
     }
     if (count == -EIO) {
-      // Nobody has the terminal open: getty and login let go of it for a moment.
+      // No process has the terminal open: getty and login close it briefly.
       rest();
     }
     return 0;

@@ -8,7 +8,7 @@ import org.quorate.model.InvalidInput;
 /** The parameters that describe a network interface. */
 final class InterfaceParameters {
 
-  /** The kernel takes 15 characters; an alias has a number behind its card's name. */
+  /** The kernel allows 15 characters; an alias has a number after its interface's name. */
   static final Type NAME = Type.matching("[A-Za-z][A-Za-z0-9_.-]{0,14}(:[0-9]{1,4})?");
 
   private static final Type NAMES = Type.matching("([A-Za-z][A-Za-z0-9_.-]{0,14}([ ,;]+|$))*");

@@ -15,7 +15,7 @@ import org.quorate.api.disclosure.InterfacesView;
 import org.quorate.host.network.NetworkEditor;
 import org.quorate.host.network.NetworkReload;
 
-/** {@code /nodes/{node}/network}: changes that wait, are applied, or are forgotten. */
+/** {@code /nodes/{node}/network}: stages, applies and reverts changes. */
 public final class NetworkChangeMethods implements MethodSet {
   private static final String ALL = "/nodes/{node}/network";
   private static final String ONE = ALL + "/{iface}";

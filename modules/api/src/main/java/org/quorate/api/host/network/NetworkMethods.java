@@ -16,8 +16,8 @@ import org.quorate.host.network.NetworkFiles;
 import org.quorate.host.network.NetworkStatus;
 
 /**
- * {@code /nodes/{node}/network}: what interfaces(5) and the kernel know, and the counters of
- * guests' cards.
+ * {@code /nodes/{node}/network}: the interfaces according to interfaces(5) and the kernel, and the
+ * counters of guests' NICs.
  */
 public final class NetworkMethods implements MethodSet {
   private static final String ALL = "/nodes/{node}/network";

@@ -21,7 +21,7 @@ import org.quorate.model.io.ReadLimit;
 public record BackupDefaults(Map<String, String> options, List<String> warnings) {
   public static final BackupDefaults NONE = new BackupDefaults(Map.of(), List.of());
 
-  /** Which guests are saved, and into which directory, is never a default here. */
+  /** The guest selection and the target directory are never taken from the defaults. */
   private static final Set<String> NOT_DEFAULTS =
       Set.of("all", "dumpdir", "exclude", "node", "pool", "stdout", "vmid");
 

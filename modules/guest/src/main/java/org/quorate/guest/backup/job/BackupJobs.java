@@ -43,7 +43,7 @@ public final class BackupJobs {
     this.clock = clock;
   }
 
-  /** Looks after them until interrupted. */
+  /** Runs the scheduler until interrupted. */
   public void schedule(Scheduler scheduler, Tasks tasks) {
     JobSchedule.watch(scheduler, "backup-jobs", now(), seen -> look(seen, tasks));
   }
@@ -53,9 +53,9 @@ public final class BackupJobs {
   }
 
   /**
-   * Starts the jobs that came due since the last look.
+   * Starts the jobs that came due since the last check.
    *
-   * @return from when on the next look goes; jobs that could not be started are tried again
+   * @return the start of the next check's interval; jobs that could not be started are retried
    */
   public LocalDateTime look(LocalDateTime seen, Tasks tasks) {
     LocalDateTime now = now();
@@ -72,7 +72,7 @@ public final class BackupJobs {
     }
   }
 
-  /** The jobs that came due between two looks. */
+  /** The jobs that came due between two checks. */
   public List<Section> due(LocalDateTime seen, LocalDateTime now) throws IOException {
     return JobSchedule.due(BackupJobList.read(file).all(), TYPE, seen, now).stream()
         .filter(this::isHere)
@@ -87,7 +87,7 @@ public final class BackupJobs {
     if (due.isEmpty()) {
       return;
     }
-    // One after the other: they share the node's disks and its way to the storage.
+    // Jobs run sequentially: they share the node's disks and its link to the storage.
     var started =
         tasks.start(
             TYPE,

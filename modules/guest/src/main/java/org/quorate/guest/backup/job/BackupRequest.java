@@ -17,14 +17,14 @@ import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 
 /**
- * What vzdump is told, by a caller or by a job of {@code jobs.cfg} (vzdump(1)).
+ * The vzdump options of a call or of a job in {@code jobs.cfg} (vzdump(1)).
  *
  * @param guests empty for {@code all}, or for those of the pool
- * @param pool whose guests are saved; empty for none
- * @param retention what stays afterwards; empty for the storage's own rules
- * @param notes with {@code {{vmid}}} and others in it
- * @param warnings about settings without effect that somebody may rely on
- * @param remarks about other settings without effect
+ * @param pool the pool to back up; empty for none
+ * @param retention empty for the storage's retention rules
+ * @param notes a template with {@code {{vmid}}} and other variables
+ * @param warnings about ignored settings that a user may rely on
+ * @param remarks about other ignored settings
  */
 public record BackupRequest(
     List<VmId> guests,
@@ -49,7 +49,7 @@ public record BackupRequest(
   /** The default of {@code stopwait} (vzdump(1)). */
   private static final String STOP_WAIT_MINUTES = "10";
 
-  /** A year is as good as forever, and still fits a count of nanoseconds. */
+  /** A year is effectively unlimited, and still fits a count of nanoseconds. */
   private static final long MAX_STOP_WAIT_MINUTES = 365 * 24 * 60;
 
   /** The options that state a retention; {@code maxfiles} is the older one. */
@@ -116,9 +116,9 @@ public record BackupRequest(
   }
 
   /**
-   * The storage that takes the backups.
+   * The target storage.
    *
-   * @throws InvalidInput when no node can write backups to it
+   * @throws InvalidInput if no node can write backups to it
    */
   StorageDefinition target(StorageConfig storages) {
     StorageDefinition target =
@@ -155,11 +155,11 @@ public record BackupRequest(
     return Long.parseLong(text);
   }
 
-  /** Of the disks in the archive, as QEMU names it. */
+  /** The compression type of the disks in the archive, by QEMU's name. */
   private static String compression(String word) {
     return switch (word) {
       case "0" -> "";
-      case "zstd", "lzo" -> "zstd"; // what lzo is asked for is speed
+      case "zstd", "lzo" -> "zstd"; // lzo is chosen for its speed
       default -> "zlib";
     };
   }
@@ -174,7 +174,7 @@ public record BackupRequest(
     return ids;
   }
 
-  /** What is written down about the backup of one guest. */
+  /** The notes of one guest's backup. */
   String notes(Map<String, String> names) {
     String text = notes.replace("\\n", "\n").replace("\\\\", "\\");
     for (Map.Entry<String, String> name : names.entrySet()) {

@@ -26,7 +26,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.node.Storages;
 
-/** Saves guests of this node one after the other, and removes the backups that need not stay. */
+/** Backs up guests of this node sequentially, and prunes old backups. */
 public final class BackupRunner {
   /** Writes the backup archive of one guest of the driver's type. */
   @FunctionalInterface
@@ -35,7 +35,7 @@ public final class BackupRunner {
         throws IOException, InterruptedException;
   }
 
-  /** Tells which guests the HA manager starts and stops. */
+  /** Reports which guests are managed by HA. */
   @FunctionalInterface
   public interface Steered {
     boolean isSteered(VmId vmid) throws IOException;
@@ -65,9 +65,9 @@ public final class BackupRunner {
   }
 
   /**
-   * @param ha has guests run again that were shut down
+   * @param ha restarts guests that were shut down
    * @param pools the guests of a pool
-   * @param cluster its name
+   * @param cluster the cluster's name
    */
   public BackupRunner(
       GuestDriver driver,
@@ -96,9 +96,9 @@ public final class BackupRunner {
   }
 
   /**
-   * The storage of the backups, ready on this node.
+   * The target storage, activated on this node.
    *
-   * @throws InvalidInput when it cannot take them
+   * @throws InvalidInput if it cannot store backups
    */
   public DirectoryFiles target(BackupRequest request) throws IOException {
     return storages.files(request.target(storages.config()).id());
@@ -123,9 +123,9 @@ public final class BackupRunner {
   }
 
   /**
-   * Saves them all; one that fails does not keep the others from it.
+   * Backs up all guests, continuing after a failure.
    *
-   * @throws IOException when one failed
+   * @throws IOException if any backup failed
    */
   public void run(BackupRequest request, List<VmId> chosen, Prunable prunable, Progress log)
       throws IOException, InterruptedException {

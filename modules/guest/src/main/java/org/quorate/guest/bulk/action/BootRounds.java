@@ -21,9 +21,9 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /**
- * Starts the guests of the {@link BootQueue} in their order, each as soon as nothing keeps it from
- * starting. A guest that waits holds back those of a later order for {@link BootStart#HOLD}; never
- * for good, since one of them may be the very storage server that it waits for.
+ * Starts the guests of the {@link BootQueue} in their order, each as soon as nothing prevents its
+ * start. A waiting guest delays those of a later order for {@link BootStart#HOLD}, but never
+ * indefinitely: one of them may be the storage server that it waits for.
  */
 public final class BootRounds {
 
@@ -31,7 +31,7 @@ public final class BootRounds {
 
   private static final Duration RETRY = Duration.ofSeconds(2);
 
-  /** A hook script may provide what is missing, so its guest is tried this often all the same. */
+  /** A hook script may provide what is missing, so its guest is retried at this interval anyway. */
   private static final Duration HOOK_RETRY = Duration.ofMinutes(1);
 
   private final BulkActions node;
@@ -45,7 +45,7 @@ public final class BootRounds {
   /** The guests that could not start in the current round; emptied before each. */
   private final Map<VmId, List<StartObstacle>> blocked = new ConcurrentSkipListMap<>();
 
-  /** What the task log last said of each guest. */
+  /** The last message in the task log for each guest. */
   private final Map<VmId, String> logged = new ConcurrentHashMap<>();
 
   /** When the start of each guest was last attempted. */
@@ -186,7 +186,7 @@ public final class BootRounds {
 
   private void note(VmId vmid, String reason) throws IOException {
     queue.put(vmid, reason);
-    // Figures such as free memory change all the time, and would fill the log.
+    // Numbers such as free memory change constantly, and would flood the log.
     String kind = reason.replaceAll("[0-9]+ MiB", "");
     if (!kind.equals(logged.put(vmid, kind))) {
       log.line("VM " + vmid + ": " + reason);

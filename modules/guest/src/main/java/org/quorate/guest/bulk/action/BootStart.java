@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the guests that have {@code onboot} after a boot of the host, and not when only the daemon
- * was started again: a mark under /run, which a reboot empties, tells the two apart. Guests that
- * cannot start yet wait in the {@link BootQueue}, where a restarted daemon finds them.
+ * Starts the guests that have {@code onboot} after a host boot, but not after a daemon restart; a
+ * marker under /run, which a reboot clears, distinguishes the two. Guests that cannot start yet
+ * wait in the {@link BootQueue}, where a restarted daemon finds them.
  */
 public final class BootStart {
   /** A storage server boots within this; a guest's own storage may be all that is late. */
@@ -43,7 +43,7 @@ public final class BootStart {
 
   private static final Duration RETRY = Duration.ofMillis(500);
 
-  /** Without quorum the configurations do not change, so they are read again only this seldom. */
+  /** Configurations do not change without quorum, so they are reread only at this interval. */
   private static final int WAITS_WITHOUT_QUORUM = 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(BootStart.class);
@@ -60,9 +60,10 @@ public final class BootStart {
    * Call before anything takes a guest's lock.
    *
    * @param run {@code /run/quorate}
-   * @param locks where guests' lock files are: a daemon that knew no marks has left some
+   * @param locks the directory of guests' lock files, which reveal an earlier daemon that wrote no
+   *     marker
    * @param nodeConfig {@code /etc/pve/nodes/NODE/config}
-   * @param clusterLog is told once of each guest that cannot start yet
+   * @param clusterLog receives one message for each guest that cannot start yet
    */
   public BootStart(
       BulkActions guests,
@@ -106,7 +107,7 @@ public final class BootStart {
     }
   }
 
-  /** Does it when it is due, as soon as the node knows its guests. */
+  /** Runs the start at boot if it is due, as soon as the node knows its guests. */
   public void schedule(Scheduler scheduler, Tasks tasks) {
     if (!due) {
       return;
@@ -127,7 +128,7 @@ public final class BootStart {
         });
   }
 
-  /** A node that waits for quorum shows it by its task, if it has guests to start at all. */
+  /** If the node has guests to start, a task shows that it is waiting for quorum. */
   private boolean begun(Tasks tasks) {
     try {
       boolean last = guests.ownership().isPresent();
@@ -151,7 +152,7 @@ public final class BootStart {
       if (!ReadLimit.DEFAULT.readString(mark).equals(QUEUED)) {
         enqueue(); // so that the guests show what they wait for
         new BootRounds(guests, queue, hold, log, clusterLog).awaitQuorum();
-        enqueue(); // only now are the files known to be the cluster's
+        enqueue(); // only now are the files known to be in sync with the cluster
         Duration delay = delay();
         if (delay.isPositive()) {
           log.line("the first guest follows in " + delay.toSeconds() + " s");
@@ -164,7 +165,7 @@ public final class BootStart {
       }
     } finally {
       guests.starting().remove(Thread.currentThread());
-      finish(); // not reached when the daemon ends: the next one goes on
+      finish(); // not reached when the daemon exits: the next one continues
     }
   }
 
@@ -180,7 +181,7 @@ public final class BootStart {
     try {
       return guests.isWanted(vmid, BootOptions.read(guests.driver(), vmid), GuestSelection.ALL);
     } catch (IOException | Refused | InvalidInput unreadable) {
-      return true; // its turn tells what is wrong with it
+      return true; // the error is reported when the guest is started
     }
   }
 

@@ -22,11 +22,11 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
 
 /**
- * All guests of this node in their order. Those that HA steers are HA's: they are left out, and
- * when somebody names one, HA is asked to do it.
+ * Runs an action on all guests of this node in their order. HA-managed guests are skipped; if one
+ * is named explicitly, the request is passed to HA.
  */
 public final class BulkActions {
-  /** {@code max_workers} of datacenter.cfg, when nothing is said. */
+  /** The default of {@code max_workers} in datacenter.cfg. */
   static final int WORKERS_DEFAULT = 4;
 
   private static final long POLL_MS = 50;
@@ -72,7 +72,7 @@ public final class BulkActions {
     ownership.requireQuorumToStart();
   }
 
-  /** Whether all guests were shut down since this daemon began. */
+  /** Whether all guests were shut down since this daemon started. */
   boolean wasShutDown() {
     return shutDown;
   }
@@ -85,7 +85,7 @@ public final class BulkActions {
           return true;
         }
       } catch (IOException | Refused | InvalidInput unreadable) {
-        return true; // the task tells what is wrong with it
+        return true; // the task reports the error
       }
     }
     return false;
@@ -102,7 +102,7 @@ public final class BulkActions {
     return driver.type().service(vmid);
   }
 
-  /** Starts guests by their order; waits for quorum as long as it takes. */
+  /** Starts guests in their order; waits for quorum without a timeout. */
   public void startAll(GuestSelection selection, Progress log)
       throws IOException, InterruptedException {
     starting.add(Thread.currentThread());
@@ -134,7 +134,7 @@ public final class BulkActions {
     try {
       return driver.local().contains(vmid);
     } catch (IOException unreadable) {
-      return true; // what follows says so
+      return true; // the next step reports the error
     }
   }
 
@@ -146,7 +146,7 @@ public final class BulkActions {
     return running;
   }
 
-  /** What is wrong in one guest's option is told, and it goes as if nothing was said. */
+  /** An invalid option is logged, and the guest is treated as if it had none. */
   private static Startup startup(VmId vmid, BootOptions options, Progress log) {
     try {
       return options.order();
@@ -157,9 +157,9 @@ public final class BulkActions {
   }
 
   /**
-   * Moves guests to other nodes.
+   * Migrates guests to other nodes.
    *
-   * @param copies whether running ones take disks along that only this node has
+   * @param copies whether to copy the local disks of running guests
    */
   public void migrateAll(
       GuestSelection selection, Optional<NodeName> target, boolean copies, Progress log)
@@ -209,7 +209,7 @@ public final class BulkActions {
     return starting;
   }
 
-  /** After a power loss nodes come and go: what was refused for that is tried again. */
+  /** Membership is unstable after a power loss, so starts refused for that reason are retried. */
   private void startWithQuorum(VmId vmid, Progress log) throws IOException, InterruptedException {
     while (true) {
       ownership.await(log::line);
@@ -224,7 +224,7 @@ public final class BulkActions {
     }
   }
 
-  /** The chosen guests that run here; of all, without those that HA ends itself. */
+  /** The selected guests that run here; a selection of all excludes those that HA stops itself. */
   private SortedMap<VmId, Startup> running(GuestSelection selection, Progress log)
       throws IOException {
     SortedMap<VmId, Startup> running = new TreeMap<>();
@@ -273,9 +273,9 @@ public final class BulkActions {
   }
 
   /**
-   * Saves the memory of running guests and ends them, or only stops their processors.
+   * Hibernates or pauses running guests.
    *
-   * @param storage for the memory; empty for each guest's own
+   * @param storage for the memory state; empty for each guest's own
    */
   public void suspendAll(
       GuestSelection selection, boolean toDisk, Optional<StorageId> storage, Progress log)
@@ -315,7 +315,7 @@ public final class BulkActions {
     }
   }
 
-  /** Without /etc/pve nobody knows; the host ends, and a power button is better than none. */
+  /** Unknown without /etc/pve; the host is going down, and an ACPI shutdown is better than none. */
   private boolean isLeftToHa(VmId vmid, Progress log) {
     try {
       boolean steered = ha.controls(service(vmid)) && !ha.isAbsent();

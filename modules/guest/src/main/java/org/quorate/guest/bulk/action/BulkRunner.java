@@ -13,13 +13,13 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.ChangeAuthor;
 
-/** Carries out what {@link BulkScheduler} decides: a thread for each guest that is under way. */
+/** Executes the decisions of {@link BulkScheduler}, with one thread for each guest in progress. */
 final class BulkRunner {
   private static final int MILLIS = 1_000_000;
 
   /** Starts or shuts down one guest. */
   interface Work {
-    /** Returns false when it failed, which is in the task's log then. */
+    /** Returns false on failure, which is written to the task log. */
     boolean on(VmId vmid) throws InterruptedException;
   }
 
@@ -31,7 +31,7 @@ final class BulkRunner {
     this.work = work;
   }
 
-  /** Returns when every guest had its turn; an interrupt ends those that are under way too. */
+  /** Returns when all guests are processed; an interrupt also cancels those in progress. */
   static void run(BulkScheduler turns, Work work, Progress log) throws InterruptedException {
     BulkRunner rounds = new BulkRunner(work);
     try {

@@ -3,7 +3,7 @@ package org.quorate.guest.bulk.action;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
-/** One guest's part of a log that many share. */
+/** One guest's messages in a shared task log. */
 record GuestProgress(Progress log, VmId vmid) implements Progress {
   @Override
   public void line(String text) {

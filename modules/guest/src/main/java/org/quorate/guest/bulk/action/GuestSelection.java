@@ -5,11 +5,11 @@ import java.util.TreeSet;
 import org.quorate.model.VmId;
 
 /**
- * Which guests of a node are meant.
+ * A selection of a node's guests.
  *
- * @param named these only; empty for all of the node's
- * @param anyway also those without {@code onboot} are started
- * @param workers guests at a time; 0 for datacenter.cfg's {@code max_workers}
+ * @param named only these; empty for all of the node's
+ * @param anyway also start those without {@code onboot}
+ * @param workers the number of parallel guests; 0 for datacenter.cfg's {@code max_workers}
  */
 public record GuestSelection(SortedSet<VmId> named, boolean anyway, int workers) {
   public static final GuestSelection ALL = new GuestSelection(new TreeSet<>(), false, 0);

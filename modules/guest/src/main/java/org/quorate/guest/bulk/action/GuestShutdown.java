@@ -7,7 +7,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
-/** One guest is shut down because its host ends: what else is done with it has to give way. */
+/** Shuts down one guest for a host shutdown, which takes priority over other operations on it. */
 record GuestShutdown(GuestDriver driver, VmId vmid, int seconds, boolean force, Progress log) {
   private static final Duration RETRY = Duration.ofMillis(200);
 
@@ -21,7 +21,8 @@ record GuestShutdown(GuestDriver driver, VmId vmid, int seconds, boolean force, 
         orderly = driver.shutdown(vmid, left, force, true, new GuestProgress(log, vmid));
         break;
       } catch (Refused busy) {
-        // Another operation is at work on it. That may end in time, or the guest may move away.
+        // Another operation is running on the guest. It may finish in time, or the guest may
+        // migrate.
         left = Duration.ofSeconds(seconds).minusNanos(System.nanoTime() - began);
         if (left.isNegative()) {
           throw busy;

@@ -19,15 +19,15 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 
 /**
- * Moves a node's guests to the others: live those that run, by their file those that do not, and
- * those that HA steers by an order to HA.
+ * Migrates a node's guests to other nodes: running guests live, stopped guests offline, and
+ * HA-managed guests through a request to HA.
  */
 final class NodeEvacuation {
   private final GuestDriver driver;
   private final EvacuationDriver migrations;
   private final HaControl ha;
 
-  /** Whether running guests take disks along that only this node has. */
+  /** Whether to copy the local disks of running guests. */
   private final boolean copies;
 
   /** How many guests each node was given by this task; changed by its threads. */
@@ -42,8 +42,8 @@ final class NodeEvacuation {
   }
 
   /**
-   * @param target for all of them; empty for whichever node can take each
-   * @param workers guests at a time
+   * @param target for all guests; empty to choose a suitable node for each
+   * @param workers the number of parallel migrations
    */
   void run(GuestSelection selection, Optional<NodeName> target, int workers, Progress log)
       throws IOException, InterruptedException {
@@ -80,7 +80,7 @@ final class NodeEvacuation {
     }
   }
 
-  /** Of the nodes that can take the guest the one that was given the fewest. */
+  /** Chooses the suitable node that has received the fewest guests. */
   private NodeName choose(EvacuationDriver.Candidate guest) throws IOException {
     List<NodeName> able = new ArrayList<>();
     List<String> why = new ArrayList<>();

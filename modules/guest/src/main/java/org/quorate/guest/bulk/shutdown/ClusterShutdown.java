@@ -55,7 +55,10 @@ public final class ClusterShutdown {
     this.log = log;
   }
 
-  /** Runs until every node has been told to power off. If it is interrupted before, HA resumes. */
+  /**
+   * Runs until every node has received the power-off request. If it is interrupted before, HA
+   * resumes.
+   */
   public void run() throws IOException, InterruptedException {
     List<Thread> renewals = new ArrayList<>();
     boolean guestsAreDown = false;

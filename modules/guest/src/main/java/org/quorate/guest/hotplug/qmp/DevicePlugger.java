@@ -13,7 +13,7 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
 import tools.jackson.databind.JsonNode;
 
-/** A running QEMU whose devices come and go, on one connection. */
+/** Hot-plugs and unplugs devices of a running QEMU, on one connection. */
 public final class DevicePlugger {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
@@ -24,9 +24,9 @@ public final class DevicePlugger {
   }
 
   /**
-   * Makes the parts; when one fails, those before it are taken away again.
+   * Adds the parts; if one fails, those already added are removed.
    *
-   * @param layout in the legacy one a device whose slot is taken goes to another
+   * @param layout in the legacy layout, a device whose slot is taken gets another
    * @throws IOException with QEMU's reason
    */
   public void plug(List<Part> fresh, Layout layout) throws IOException, InterruptedException {
@@ -49,7 +49,7 @@ public final class DevicePlugger {
     switch (part.kind()) {
       case "blockdev" -> qmp.execute("blockdev-add", BlockNode.of(part.text()), LIMIT);
       case "device" -> device(part, layout);
-      // The monitor reads the very words of the command line.
+      // The human monitor accepts the command-line syntax.
       case "chardev" -> monitor("chardev-add " + part.text());
       default -> monitor(part.kind() + "_add " + part.text());
     }
@@ -81,7 +81,7 @@ public final class DevicePlugger {
     }
   }
 
-  /** A disk that moved while the guest ran has a node with an ending behind its name. */
+  /** The node of a disk that was moved while the guest ran has a suffix. */
   private String present(String node) throws IOException, InterruptedException {
     for (JsonNode one : qmp.execute("query-named-block-nodes", Map.of("flat", true), LIMIT)) {
       String name = one.path("node-name").asString("");
@@ -93,9 +93,9 @@ public final class DevicePlugger {
   }
 
   /**
-   * Takes parts away, the last one first.
+   * Removes parts in reverse order.
    *
-   * @throws IOException when the guest does not let go of a device; then the guest has it still
+   * @throws IOException if the guest does not release a device, which then stays attached
    */
   public void unplug(List<Part> gone) throws IOException, InterruptedException {
     for (Part part : gone.reversed()) {
@@ -114,7 +114,7 @@ public final class DevicePlugger {
       qmp.execute("device_del", Map.of("id", device), LIMIT);
     } catch (QmpException refused) {
       if (String.valueOf(refused.getMessage()).contains("not found")) {
-        return; // the guest let go of it after an earlier request
+        return; // the guest released it after an earlier request
       }
       throw refused;
     }
@@ -130,19 +130,19 @@ public final class DevicePlugger {
     }
   }
 
-  /** What a device used; QEMU forgets it by itself where the device was the last that had it. */
+  /** Removes a device's backend; QEMU removes it automatically if the device was its last user. */
   private void drop(String command, Map<String, ?> part) throws IOException, InterruptedException {
     try {
       qmp.execute(command, part, LIMIT);
     } catch (QmpException inUseOrGone) {
-      // It stays until the guest ends, which harms nobody.
+      // It stays until the guest exits, which is harmless.
     }
   }
 
   /**
-   * Gives the guest so many processors in all.
+   * Sets the total number of vCPUs.
    *
-   * @throws IOException when it has no place for them, or does not let go of one
+   * @throws IOException if there are no free slots, or the guest does not release a vCPU
    */
   public void processors(int wanted) throws IOException, InterruptedException {
     List<JsonNode> slots = new ArrayList<>();
@@ -179,7 +179,7 @@ public final class DevicePlugger {
     return place;
   }
 
-  /** Gives the guest more memory, as one module. */
+  /** Hot-plugs memory as one DIMM. */
   public void memory(long mebibytes) throws IOException, InterruptedException {
     int slot = qmp.execute("query-memory-devices", LIMIT).size();
     String id = "dimm" + slot;

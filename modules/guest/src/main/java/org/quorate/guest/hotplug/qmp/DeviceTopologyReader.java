@@ -12,14 +12,14 @@ import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
 import tools.jackson.databind.JsonNode;
 
-/** How a machine is put together after devices came and went, as its QEMU tells. */
+/** Queries QEMU for a machine's device arrangement after hotplug operations. */
 public final class DeviceTopologyReader {
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final String DEVICES = "/machine/peripheral";
 
   private DeviceTopologyReader() {}
 
-  /** The hardware of a running guest with what came since it was started. */
+  /** The hardware of a running guest, including hot-plugged devices. */
   public static RunningHardware of(List<String> argv, QmpClient qmp)
       throws IOException, InterruptedException {
     RunningHardware started = RunningHardware.of(argv);
@@ -55,7 +55,7 @@ public final class DeviceTopologyReader {
         .withMtus(mtus(qmp));
   }
 
-  /** The command line does not show cards that were plugged in or replaced since the start. */
+  /** The command line does not show NICs that were plugged in or replaced since the start. */
   private static Map<String, Integer> mtus(QmpClient qmp) throws IOException, InterruptedException {
     Map<String, Integer> mtus = new TreeMap<>();
     for (JsonNode device : qmp.execute("qom-list", Map.of("path", DEVICES), LIMIT)) {

@@ -13,15 +13,15 @@ import org.quorate.storage.image.Image;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A running QEMU whose devices are changed, on one connection. Drives and cards are known by their
- * key in the configuration, which is their device's id.
+ * Changes the devices of a running QEMU, on one connection. Drives and NICs are identified by their
+ * configuration key, which is their device ID.
  */
 public final class DeviceUpdater {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   /**
-   * How long a guest that has locked the tray may take to let go of the medium by itself. Linux
-   * does so within a moment when it is asked; the door is opened by force after that.
+   * How long a guest that has locked the tray gets to release the medium. Linux does so almost
+   * immediately on request; after this time the tray is forced open.
    */
   private static final Duration LET_GO = Duration.ofSeconds(2);
 
@@ -31,7 +31,7 @@ public final class DeviceUpdater {
   private static final int CLOSE_ATTEMPTS = 10;
   private static final Duration CLOSE_PAUSE = Duration.ofMillis(50);
 
-  /** As the command line counts them: QEMU wants every place once. */
+  /** The first boot index, as on the command line; QEMU requires unique indexes. */
   private static final int FIRST_BOOT_INDEX = 100;
 
   private final QmpClient qmp;
@@ -48,7 +48,7 @@ public final class DeviceUpdater {
   public void medium(String drive, Optional<Image> image) throws IOException, InterruptedException {
     JsonNode before = block(drive);
     String old = before.path("inserted").path("node-name").asString("");
-    // A name of its own each time: an old node may be in use for a moment longer.
+    // A unique name each time: an old node may stay in use briefly.
     String fresh = "drive-" + drive + "-" + Long.toString(System.nanoTime(), Character.MAX_RADIX);
     if (image.isPresent()) {
       // First, so that a file that cannot be opened leaves the drive as it is.
@@ -67,7 +67,7 @@ public final class DeviceUpdater {
     }
   }
 
-  /** Closes an ejected medium's file; a read that is still under way ends first. */
+  /** Closes an ejected medium's file after in-flight reads have completed. */
   private void close(String node) throws IOException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -75,7 +75,7 @@ public final class DeviceUpdater {
         return;
       } catch (QmpException inUse) {
         if (attempt == CLOSE_ATTEMPTS) {
-          return; // the file stays open until the guest ends, which harms nobody
+          return; // the file stays open until the guest exits, which is harmless
         }
         Thread.sleep(CLOSE_PAUSE);
       }
@@ -100,7 +100,7 @@ public final class DeviceUpdater {
             LET_GO);
   }
 
-  /** Opens the tray and goes on; a guest that looks for a medium closes it again at any time. */
+  /** Runs work with the tray open; a guest that polls for a medium may close it at any time. */
   private void withOpenTray(String drive, String command, Map<String, ?> arguments)
       throws IOException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
@@ -117,33 +117,33 @@ public final class DeviceUpdater {
     }
   }
 
-  /** Limits how fast a drive may be. */
+  /** Sets a drive's I/O limits. */
   public void speed(String drive, Throttle limits) throws IOException, InterruptedException {
     Map<String, Object> arguments = new HashMap<>(limits.values());
     arguments.put("id", block(drive).path("qdev").asString(drive));
     qmp.execute("block_set_io_throttle", arguments, LIMIT);
   }
 
-  /** Makes a drive larger, its file too, and tells the guest. */
+  /** Grows a drive and its file, and notifies the guest. */
   public void size(String drive, long bytes) throws IOException, InterruptedException {
     String node = block(drive).path("inserted").path("node-name").asString("");
     qmp.execute("block_resize", Map.of("node-name", node, "size", bytes), Program.NO_LIMIT);
   }
 
-  /** Pulls the cable out of a card, or plugs it in. */
+  /** Sets the link state of a network device. */
   public void link(int card, boolean up) throws IOException, InterruptedException {
     qmp.execute("set_link", Map.of("name", "net" + card, "up", up), LIMIT);
   }
 
-  /** Asks the guest to make do with so much memory. */
+  /** Sets the balloon target. */
   public void balloon(long bytes) throws IOException, InterruptedException {
     qmp.execute("balloon", Map.of("value", bytes), LIMIT);
   }
 
-  /** Sets what the firmware tries after the next reset. */
+  /** Sets the boot order for the next reset. */
   public void boot(Map<String, Integer> places) throws IOException, InterruptedException {
     for (String device : places.keySet()) {
-      place(device, -1); // no two devices may have one place, not even for a moment
+      place(device, -1); // two devices must never share a boot index, even temporarily
     }
     for (Map.Entry<String, Integer> device : places.entrySet()) {
       if (device.getValue() >= 0) {

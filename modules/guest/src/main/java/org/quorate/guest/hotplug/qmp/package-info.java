@@ -1,3 +1,3 @@
-/** Changes carried out in a running QEMU. */
+/** Applies changes to a running QEMU. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.guest.hotplug.qmp;

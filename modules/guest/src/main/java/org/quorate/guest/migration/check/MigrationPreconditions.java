@@ -42,7 +42,7 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
-/** What must be so that a guest can run on another node: its disks, its devices and the CPU. */
+/** Checks whether a guest can run on another node: its disks, its devices and the CPU. */
 public final class MigrationPreconditions {
   private final GuestSettings settings;
   private final ConfigStore store;
@@ -65,9 +65,9 @@ public final class MigrationPreconditions {
   }
 
   /**
-   * Why the guest's disks keep it from running there; one sentence each, by the disk's key.
+   * Why the guest's disks prevent it from running there; one sentence each, by the disk's key.
    *
-   * @return empty when nothing does
+   * @return empty if nothing does
    */
   public SortedMap<String, String> obstacles(VmId vmid, VmConfig config, NodeName target)
       throws IOException {
@@ -151,7 +151,7 @@ public final class MigrationPreconditions {
         .isEmpty();
   }
 
-  /** A replica shows the disks as they are, and not what is kept inside them. */
+  /** A replica holds only the current state of the disks, without their internal snapshots. */
   public void requireNoSnapshots(VmConfig config) {
     if (!LostSnapshots.without(config).snapshots().isEmpty()) {
       throw new Refused("its disks have snapshots, which are not copied: delete them first");
@@ -175,10 +175,10 @@ public final class MigrationPreconditions {
   }
 
   /**
-   * All that keeps a guest of this node from another one, as far as both nodes know; one sentence
-   * each with the remedy.
+   * All known reasons why a guest of this node cannot migrate to another one; one sentence each,
+   * with the remedy.
    *
-   * @param running what runs must also take its devices along
+   * @param running whether the guest runs, so that its devices must be migratable too
    */
   public List<String> reasons(VmId vmid, VmConfig config, NodeName target, boolean running)
       throws IOException {
@@ -188,7 +188,7 @@ public final class MigrationPreconditions {
   /**
    * As {@link #reasons(VmId, VmConfig, NodeName, boolean)}.
    *
-   * @param copies whether one that runs takes disks along that only this node has
+   * @param copies whether a running guest's local disks are copied
    */
   public List<String> reasons(
       VmId vmid, VmConfig config, NodeName target, boolean running, boolean copies)
@@ -213,7 +213,7 @@ public final class MigrationPreconditions {
     return reasons;
   }
 
-  /** A stopped guest takes disks along that only this node has. */
+  /** An offline migration copies local disks. */
   private VmConfig copyable(VmId vmid, VmConfig config, NodeName target) throws IOException {
     try {
       return withoutCopied(vmid, config, target, TargetStorages.SAME);
@@ -222,7 +222,7 @@ public final class MigrationPreconditions {
     }
   }
 
-  /** Why that node takes no copies of disks. */
+  /** Why that node cannot receive disk copies. */
   private List<String> withoutRoom(VmId vmid, NodeName target) {
     try {
       var unused = cluster.replicas(target).holding(vmid);
@@ -263,7 +263,7 @@ public final class MigrationPreconditions {
     return device + " is a device of this host: delete the option or shut the VM down to move it";
   }
 
-  /** The flags of the CPUs of all nodes that are there; none for a node that does not tell. */
+  /** The CPU flags of all online nodes; none for a node that does not report them. */
   public SortedMap<String, Set<String>> cpuFlags() throws IOException {
     SortedMap<String, Set<String>> nodes = new TreeMap<>();
     nodes.put(
@@ -279,12 +279,12 @@ public final class MigrationPreconditions {
     return nodes;
   }
 
-  /** A disk of this host that is not said to be there on every node. */
+  /** Whether it is a host disk that is not marked as shared. */
   private static boolean isOnlyHere(Drive drive) {
     return drive.device().isPresent() && !drive.properties().flag("shared", false);
   }
 
-  /** The other nodes that are there. */
+  /** The other online nodes. */
   public SortedSet<NodeName> others() {
     SortedSet<NodeName> others = new TreeSet<>(cluster.online());
     others.remove(settings.node());
@@ -318,8 +318,8 @@ public final class MigrationPreconditions {
   }
 
   /**
-   * Refuses with the first sentence that there is: what the guest owns counts also where no drive
-   * shows it, as unused disks and snapshots.
+   * Refuses with the first obstacle. All of the guest's volumes count, including unused disks and
+   * those of snapshots.
    */
   public void requireReachableDisks(VmId vmid, VmConfig config, NodeName target)
       throws IOException {
@@ -347,8 +347,8 @@ public final class MigrationPreconditions {
   }
 
   /**
-   * What ties a running guest to this host, by the option's name: devices, encrypted memory, and
-   * disks that forget what is written.
+   * The options that tie a running guest to this host: devices, encrypted memory, and disks that
+   * discard their writes.
    */
   public List<String> localDevices(VmConfig config) {
     List<String> found = new ArrayList<>();
@@ -370,7 +370,7 @@ public final class MigrationPreconditions {
   }
 
   /**
-   * Refuses what {@link LiveMigration#migrate} would refuse here, without doing anything.
+   * Runs the checks of {@link LiveMigration#migrate} without side effects.
    *
    * @throws Refused one sentence with the remedy
    */
@@ -382,7 +382,7 @@ public final class MigrationPreconditions {
         new MigrationOptions(0, MigrationOptions.DOWNTIME_MS, Optional.empty()));
   }
 
-  /** As {@link #check(VmId, NodeName, boolean)}, for a move on those terms. */
+  /** As {@link #check(VmId, NodeName, boolean)}, for a migration with those options. */
   public void check(VmId vmid, NodeName target, boolean ignoreLock, MigrationOptions options)
       throws IOException {
     checkHere(vmid, target, ignoreLock, options);
@@ -429,7 +429,7 @@ public final class MigrationPreconditions {
     try {
       reasons = lacking(vmid, target, true).stream().filter(counts).toList();
     } catch (TargetNode.Unreachable starting) {
-      return; // the move itself asks again until the node's daemon is up
+      return; // the migration itself retries until the node's daemon is up
     } catch (Refused | IOException silent) {
       reasons = List.of(String.valueOf(silent.getMessage()));
     }
@@ -438,20 +438,20 @@ public final class MigrationPreconditions {
     }
   }
 
-  /** Refuses a guest of which a disk would stay behind when disks are copied to those storages. */
+  /** Refuses a guest with a disk that would not be copied, given those target storages. */
   public void requireCopiedDisks(
       VmId vmid, VmConfig config, NodeName target, TargetStorages storages) throws IOException {
     requireReachableDisks(vmid, withoutCopied(vmid, config, target, storages), target);
   }
 
-  /** Whether the guest has disks that have to be copied, or are wanted elsewhere. */
+  /** Whether the guest has disks that must be copied, or that are mapped to another storage. */
   public boolean needsCopies(VmId vmid, VmConfig config, NodeName target, TargetStorages storages)
       throws IOException {
     return !obstacles(vmid, config, target).isEmpty()
         || new CopiedDisks(nodeStorages, storages).renames(vmid, config);
   }
 
-  /** What is left to be looked at when disks are copied. */
+  /** The configuration that remains to be checked when disks are copied. */
   private VmConfig withoutCopied(
       VmId vmid, VmConfig config, NodeName target, TargetStorages storages) throws IOException {
     CopiedDisks copied = new CopiedDisks(nodeStorages, storages);
@@ -474,7 +474,10 @@ public final class MigrationPreconditions {
     return left;
   }
 
-  /** QEMU does not look: the guest would go on and its programs die of unknown instructions. */
+  /**
+   * QEMU does not check this: the guest would resume and its programs would crash on illegal
+   * instructions.
+   */
   public void requireSameCpu(VmId vmid, NodeName target, Progress progress) throws IOException {
     Set<String> there = Set.of();
     try {

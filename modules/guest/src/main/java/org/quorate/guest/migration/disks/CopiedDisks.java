@@ -23,7 +23,7 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
 
-/** The disks of a guest that are copied when it moves to another node, and where they go. */
+/** The disks that a migration copies, and their target storages. */
 public record CopiedDisks(Storages nodeStorages, TargetStorages storages, Set<String> excluded) {
   public CopiedDisks(Storages nodeStorages, TargetStorages storages) {
     this(nodeStorages, storages, Set.of());
@@ -35,8 +35,8 @@ public record CopiedDisks(Storages nodeStorages, TargetStorages storages, Set<St
   }
 
   /**
-   * The storages for them, by their options. A base stays, for the clones that need it, and so does
-   * what every node sees, unless it is sent elsewhere by name.
+   * The target storages, by option. A base volume stays for its linked clones, and a shared disk
+   * stays unless its storage is mapped explicitly.
    */
   public SortedMap<String, StorageId> of(VmId vmid, VmConfig config) throws IOException {
     SortedMap<String, StorageId> targets = new TreeMap<>();
@@ -56,7 +56,7 @@ public record CopiedDisks(Storages nodeStorages, TargetStorages storages, Set<St
     return volume.own().name().matches("(?:.*/)?vm-" + vmid + "-[^/]+");
   }
 
-  /** Whether some go to a storage that has another name than theirs. */
+  /** Whether any disk goes to a storage with a different name. */
   public boolean renames(VmId vmid, VmConfig config) throws IOException {
     return of(vmid, config).entrySet().stream()
         .anyMatch(
@@ -98,7 +98,7 @@ public record CopiedDisks(Storages nodeStorages, TargetStorages storages, Set<St
         : Optional.of("storage '" + storage + "' does not hold disks: its content lacks 'images'");
   }
 
-  /** How large they are now, with their storages. */
+  /** The current sizes of the disks, with their target storages. */
   public SortedMap<String, DiskRequest> rooms(VmId vmid, VmConfig config) throws IOException {
     SortedMap<String, DiskRequest> rooms = new TreeMap<>();
     for (Map.Entry<String, StorageId> disk : of(vmid, config).entrySet()) {
@@ -114,7 +114,7 @@ public record CopiedDisks(Storages nodeStorages, TargetStorages storages, Set<St
               .orElseThrow(() -> new Refused("'" + volume + "' does not exist"))
               .size()
               .bytes();
-      // A TPM's file is as long as what the TPM has stored yet.
+      // A TPM state file is only as long as the data stored so far.
       boolean tpm = disk.getKey().startsWith(Drive.Bus.TPMSTATE.word());
       Optional<StorageId> other =
           Optional.of(disk.getValue()).filter(to -> !to.equals(volume.storage()));

@@ -39,12 +39,15 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /**
- * Disks that come to this node with a guest. They have names of their own until the guest is this
- * node's by its move: a copy that is not whole can never be taken for its disk.
+ * The disks that an incoming migration copies to this node. They have temporary names until the
+ * migration commits, so that an incomplete copy is never mistaken for the guest's disk.
  */
 public final class IncomingDisks {
 
-  /** So much of a migration's id keeps the volumes of two moves apart on a shared storage. */
+  /**
+   * This many characters of the migration ID distinguish the volumes of two migrations on a shared
+   * storage.
+   */
   private static final int ID_LENGTH = 8;
 
   private final GuestSettings settings;
@@ -75,8 +78,8 @@ public final class IncomingDisks {
   /**
    * Allocates empty disks.
    *
-   * @param config the guest's, as it is on its source
-   * @param rooms what is needed, by the disks' options
+   * @param config the guest's configuration on the source
+   * @param rooms the requested disks, by option
    */
   public void allocateDisks(
       Migration migration, VmConfig config, SortedMap<String, DiskRequest> rooms)
@@ -112,7 +115,7 @@ public final class IncomingDisks {
     }
   }
 
-  /** How the disks are called on their way, and in the end. */
+  /** Chooses the temporary and the final names of the disks. */
   private List<Disk> plan(
       Migration migration, VmConfig config, SortedMap<String, DiskRequest> rooms)
       throws IOException {
@@ -160,7 +163,7 @@ public final class IncomingDisks {
             : name);
   }
 
-  /** The next free name that the configuration does not name either. */
+  /** The next free name that the configuration does not reference. */
   private VolumeId free(StorageId storage, VmId vmid, DiskFormat format, Set<VolumeId> taken)
       throws IOException {
     List<String> names = new ArrayList<>();
@@ -175,7 +178,7 @@ public final class IncomingDisks {
     return volume.name().substring(volume.name().lastIndexOf('/') + 1);
   }
 
-  /** The drives that arrive with a migration, as they are called meanwhile. */
+  /** The incoming drives of a migration, with their temporary names. */
   public List<Drive> in(VmId vmid, MigrationId id, VmConfig config) throws IOException {
     List<Drive> drives = new ArrayList<>();
     Optional<Move> move = moves.read(Side.ARRIVING, vmid).filter(one -> one.id().equals(id));
@@ -190,7 +193,7 @@ public final class IncomingDisks {
   }
 
   /**
-   * Lets the source of a stopped guest write to them.
+   * Exports the disks to the source of an offline migration.
    *
    * @return the port at that address
    */
@@ -222,10 +225,10 @@ public final class IncomingDisks {
     return moves.read(Side.ARRIVING, vmid).filter(move -> move.id().equals(id)).isPresent();
   }
 
-  /** The configuration with them, for the QEMU that waits. */
+  /** The configuration with the incoming disks, for the waiting QEMU. */
   public VmConfig named(VmId vmid, MigrationId id, VmConfig config) throws IOException {
     if (moves.read(Side.ARRIVING, vmid).filter(move -> !move.id().equals(id)).isPresent()) {
-      discard(vmid); // of a move that failed: it must not be taken for this one's
+      discard(vmid); // left by a failed migration: it must not be mistaken for this one's
     }
     VmConfig named = config;
     for (Drive drive : in(vmid, id, config)) {
@@ -240,10 +243,10 @@ public final class IncomingDisks {
   }
 
   /**
-   * The guest is this node's by its move: its disks are whole and get their names. Call {@link
-   * #forget} when the configuration is written.
+   * Gives the complete disks their final names once the migration has committed. Call {@link
+   * #forget} after the configuration is written.
    *
-   * @return the configuration with them; what was a linked clone is none any more
+   * @return the updated configuration; linked clones have become full disks
    */
   public VmConfig settle(VmId vmid, VmConfig config) throws IOException {
     received.close(vmid);
@@ -262,12 +265,12 @@ public final class IncomingDisks {
     return whole;
   }
 
-  /** The guest's configuration names its disks. */
+  /** Removes the record once the guest's configuration references its disks. */
   public void forget(VmId vmid) throws IOException {
     moves.remove(Side.ARRIVING, vmid);
   }
 
-  /** Frees what was to come, unless the guest is this node's. */
+  /** Frees the incoming disks, unless this node owns the guest. */
   public void discard(VmId vmid) throws IOException {
     Optional<Move> move = moves.read(Side.ARRIVING, vmid);
     if (move.isEmpty() || store.read(vmid).isPresent()) {

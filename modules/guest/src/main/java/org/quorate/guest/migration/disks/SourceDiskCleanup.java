@@ -19,7 +19,7 @@ import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
-/** Disks that a guest leaves on this node when it moves away with copies of them. */
+/** Frees the source volumes of the disks that a migration has copied. */
 public final class SourceDiskCleanup {
 
   private final ConfigStore store;
@@ -32,7 +32,7 @@ public final class SourceDiskCleanup {
     this.diskRecords = diskRecords;
   }
 
-  /** Remembers them when their copies are whole, right before the guest is the other node's. */
+  /** Records the volumes once their copies are complete, right before the handover. */
   public void note(Migration migration, NodeName there, VmConfig config, Iterable<String> keys)
       throws IOException {
     List<Disk> disks = new ArrayList<>();
@@ -43,14 +43,14 @@ public final class SourceDiskCleanup {
     diskRecords.write(Side.LEAVING, migration.vmid(), new Move(there, migration.id(), disks));
   }
 
-  /** The guest stays, with its disks. */
+  /** Keeps the volumes, because the guest stays on this node. */
   public void keep(VmId vmid) throws IOException {
     diskRecords.remove(Side.LEAVING, vmid);
   }
 
   /**
-   * The guest has copies on the other node: frees them. One that resists is remembered, and tried
-   * again later.
+   * Frees the volumes once the target has their copies. One that cannot be freed stays recorded and
+   * is retried later.
    */
   public void free(VmId vmid, Progress progress) throws IOException {
     Optional<Move> move = diskRecords.read(Side.LEAVING, vmid);

@@ -20,7 +20,7 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
-/** Tells the source of a {@link MigrationToDisks} what this node has under a volume's name. */
+/** Reports to the source of a {@link MigrationToDisks} what this node has under a volume's name. */
 public final class VolumeLookup {
 
   private final GuestSettings settings;

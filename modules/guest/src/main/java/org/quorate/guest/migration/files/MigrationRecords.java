@@ -32,14 +32,14 @@ public final class MigrationRecords {
       OperationKind.untilReboot("migration-incoming", "waiting", "tried", "returned")
           .retriedEvery(CHECK_INTERVAL);
 
-  /** The subject is the VM ID. QEMU and the configuration's location tell how far it came. */
+  /** The subject is the VM ID. QEMU's state and the configuration's location show its progress. */
   public static final OperationKind OUTGOING =
       OperationKind.untilReboot("migration-outgoing", "waiting").retriedEvery(CHECK_INTERVAL);
 
   private final Journal journal;
   private final RunFiles files;
 
-  /** How far an incoming migration came. */
+  /** The progress of an incoming migration. */
   public enum Phase {
     /** The guest has certainly not run on the target. */
     WAITING,

@@ -1,3 +1,3 @@
-/** What a node remembers of migrations in files, for a daemon that comes later. */
+/** The files in which a node records migrations for a restarted daemon. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.guest.migration.files;

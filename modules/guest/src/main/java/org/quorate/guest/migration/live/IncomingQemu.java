@@ -33,14 +33,16 @@ import org.quorate.operations.journal.OperationKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A QEMU on this node that waits for a guest of another one, or has just got it. */
+/** A QEMU on this node that waits for an incoming migration, or has just received it. */
 public final class IncomingQemu {
   private static final Logger log = LoggerFactory.getLogger(IncomingQemu.class);
 
-  /** The source asks when its guest stands still: no more than the last part is to come. */
+  /**
+   * The source asks once its guest is paused, so only the last part of the state is outstanding.
+   */
   private static final Duration LOADED_WITHIN = Duration.ofSeconds(5);
 
-  /** QEMU tells of its stream's end; this is for a word that was missed. */
+  /** QEMU signals the end of the stream with an event; polling covers a missed event. */
   private static final Duration POLL = Duration.ofMillis(20);
 
   /** The subject is the VM ID. The state is the configuration's lock. */
@@ -56,11 +58,11 @@ public final class IncomingQemu {
   private final IncomingDisks disks;
   private final BiConsumer<VmId, QemuProcess> arrived;
 
-  /** Those that come with post-copy; from their QEMU's start until they run. */
+  /** The guests that arrive with post-copy, from their QEMU's start until they run. */
   private final Set<VmId> followed = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param arrived told of each guest that runs now
+   * @param arrived notified of each guest that has resumed
    */
   public IncomingQemu(
       ConfigStore store,
@@ -84,7 +86,7 @@ public final class IncomingQemu {
     this.arrived = arrived;
   }
 
-  /** Its QEMU waits for such a stream. */
+  /** Records the options of the stream that the guest's QEMU waits for. */
   void expect(VmId vmid, StreamOptions options) {
     if (options.postCopy()) {
       followed.add(vmid);
@@ -93,7 +95,7 @@ public final class IncomingQemu {
     }
   }
 
-  /** A QEMU that waits for an earlier migration is in the way of the next one. */
+  /** Stops a QEMU that still waits for an earlier migration and blocks the next one. */
   void endFormer(VmId vmid) throws IOException, InterruptedException {
     if (processes.find(vmid).isPresent()) {
       if (migrationRecords.incoming(vmid).isEmpty()) {
@@ -104,10 +106,9 @@ public final class IncomingQemu {
   }
 
   /**
-   * What a QEMU says, on a connection that is still open: its guest stands still, and may be let
-   * run the sooner.
+   * QEMU's state, with the connection still open so that the paused guest can be resumed sooner.
    *
-   * @param qmp null where it does not answer
+   * @param qmp null if QEMU does not respond
    */
   record Asked(IncomingState.Qemu state, @Nullable QmpClient qmp) implements AutoCloseable {
     @Override
@@ -118,7 +119,7 @@ public final class IncomingQemu {
     }
   }
 
-  /** As {@link #state}, after the last part of the guest, which is on its way. */
+  /** As {@link #state}, after waiting for the last part of the stream. */
   Asked loaded(VmId vmid) throws IOException, InterruptedException {
     if (processes.find(vmid).isEmpty()) {
       return new Asked(IncomingState.Qemu.GONE, null);
@@ -144,7 +145,7 @@ public final class IncomingQemu {
       log.info("VM {}: {}", vmid, ended.getMessage());
     } finally {
       if (!answers) {
-        qmp.close(); // QEMU has one at a time
+        qmp.close(); // QEMU serves one connection at a time
       }
     }
     return new Asked(state(vmid), null);
@@ -162,9 +163,9 @@ public final class IncomingQemu {
   }
 
   /**
-   * Lets a complete guest run.
+   * Resumes a completely loaded guest.
    *
-   * @param sourceAsks whether its source is there to take it back
+   * @param sourceAsks whether the source is available to take it back
    */
   Resumption run(VmId vmid, Entry mark, boolean sourceAsks)
       throws IOException, InterruptedException {
@@ -181,7 +182,7 @@ public final class IncomingQemu {
             .find(vmid)
             .orElseThrow(() -> new IOException("the QEMU of VM " + vmid + " ended"));
     ReceivingQemu qemu = new ReceivingQemu(qmp);
-    replicas.takeOver(vmid); // its changes are marked from the first one on
+    replicas.takeOver(vmid); // its writes are tracked from the first one
     migrationRecords.writeIncoming(vmid, mark.in(Phase.TRIED));
     qemu.closeDisks();
     try {
@@ -210,7 +211,7 @@ public final class IncomingQemu {
     arrived.accept(vmid, process);
     try {
       qemu.announce();
-    } catch (IOException quiet) { // refused, or no answer in time: the guest runs all the same
+    } catch (IOException quiet) { // refused or timed out: the guest runs regardless
       log.info("VM {} is not announced: {}", vmid, quiet.getMessage());
     }
     Thread.ofVirtual()
@@ -224,7 +225,7 @@ public final class IncomingQemu {
             });
   }
 
-  /** The guest is this node's: its disks get their names, and its configuration is unlocked. */
+  /** This node owns the guest: renames its disks and unlocks its configuration. */
   void unlockNow(VmId vmid) throws IOException {
     Optional<VmConfig> here = store.read(vmid);
     if (migrationRecords.outgoing(vmid).isEmpty()
@@ -235,7 +236,7 @@ public final class IncomingQemu {
     }
   }
 
-  /** The lock that came with the configuration has done its work. */
+  /** Removes the migration's lock, which is no longer needed. */
   void unlock(VmId vmid) {
     try (GuestLocks.Held held = locker.lock(vmid)) {
       unlockNow(vmid);
@@ -247,10 +248,10 @@ public final class IncomingQemu {
     }
   }
 
-  /** What never ran here is its source's again, once nothing of it is left here. */
+  /** Returns a guest that never ran here to its source, after removing its local state. */
   Resumption release(VmId vmid, Entry mark) throws IOException, InterruptedException {
     kill(vmid);
-    // It stays until the source says that it heard of this, or falls silent.
+    // The record stays until the source acknowledges this or times out.
     migrationRecords.writeIncoming(vmid, mark.in(Phase.RETURNED));
     store.handOver(vmid, mark.other());
     log.warn("VM {} is given back to {}", vmid, mark.other());
@@ -269,7 +270,7 @@ public final class IncomingQemu {
     Thread.ofVirtual().name("unlock-" + vmid).start(() -> unlock(vmid));
   }
 
-  /** It is this node's, and it does not run: it is to be started anew. */
+  /** This node owns the guest, but it is not running and has to be restarted. */
   void drop(VmId vmid) throws IOException, InterruptedException {
     end(vmid);
     Thread.ofVirtual().name("unlock-" + vmid).start(() -> unlock(vmid));
@@ -280,7 +281,7 @@ public final class IncomingQemu {
     cleanup.afterExit(vmid);
   }
 
-  /** Ends the waiting QEMU, with proof. */
+  /** Stops the waiting QEMU and verifies that it has exited. */
   void kill(VmId vmid) throws IOException, InterruptedException {
     Optional<QemuProcess> left = processes.kill(vmid);
     if (left.isPresent()) {

@@ -95,12 +95,12 @@ public final class LiveMigration {
   }
 
   /**
-   * Moves a running guest. An interrupt asks for its end, which counts until everything is there.
-   * What the target lacks is told when its QEMU is to start, unless {@link
-   * MigrationPreconditions#check(VmId, NodeName, boolean, MigrationOptions)} was asked before.
+   * Migrates a running guest. An interrupt requests cancellation, which is effective until the
+   * transfer is complete. What the target lacks is reported when its QEMU is started, unless {@link
+   * MigrationPreconditions#check(VmId, NodeName, boolean, MigrationOptions)} was called before.
    *
-   * @throws Refused nothing was done
-   * @throws IOException it did not move, or it is not known to run; the message says which
+   * @throws Refused nothing was changed
+   * @throws IOException the guest was not migrated, or is not known to run; the message says which
    */
   public void migrate(
       VmId vmid, NodeName target, MigrationOptions wanted, boolean ignoreLock, Progress progress)
@@ -140,7 +140,7 @@ public final class LiveMigration {
             seconds / 3600, seconds / 60 % 60, seconds % 60));
   }
 
-  /** What runs, after everything was looked at that would keep it from running there. */
+  /** The running guest's hardware, after all preconditions were checked. */
   private RunningHardware running(VmId vmid, NodeName target, Progress progress)
       throws IOException, InterruptedException {
     QemuProcess process =
@@ -190,7 +190,7 @@ public final class LiveMigration {
     }
   }
 
-  /** What moving a running guest would take; measured for a second. */
+  /** Estimates the migration of a running guest; the measurement takes one second. */
   public MigrationForecast forecast(VmId vmid) throws IOException, InterruptedException {
     processes.requireRunning(vmid);
     long memory =
@@ -230,7 +230,7 @@ public final class LiveMigration {
   /**
    * As {@link org.quorate.guest.migration.nodes.TargetNode#resume}, on the target.
    *
-   * @param mayRun whether somebody answers for the guest here; else it is given back
+   * @param mayRun whether the guest is permitted to run here; otherwise it is returned
    */
   public Resumption resume(VmId vmid, MigrationId id, boolean mayRun)
       throws IOException, InterruptedException {

@@ -53,7 +53,7 @@ public record MigrationRecovery(
   public Outcome recoverOutgoing(Operation operation, Progress progress)
       throws IOException, InterruptedException {
     VmId vmid = VmId.parse(operation.subject());
-    // Without both, nothing can come up here and nothing can be changed.
+    // Without both, no instance can start here and nothing can be changed.
     if (!cluster.quorate() && processes.find(vmid).isEmpty()) {
       return Outcome.RETRY;
     }

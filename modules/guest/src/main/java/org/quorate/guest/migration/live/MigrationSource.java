@@ -34,7 +34,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /**
- * One guest on its way to another node: carries out what {@link OutgoingState} decides, with the
+ * The source side of one live migration: executes the decisions of {@link OutgoingState}, with the
  * guest's lock held.
  */
 public final class MigrationSource {
@@ -62,10 +62,10 @@ public final class MigrationSource {
   private final OutgoingDisks disks;
   private final OutgoingMemory memory;
 
-  /** Where the target's QEMU listens, once it said so. */
+  /** The address of the target's QEMU, once the target has reported it. */
   private @Nullable StreamAddress streamAddress;
 
-  /** What the target answers that waits for the file; set when the guest stands still. */
+  /** The pending response of the target, which waits for the file; set when the guest is paused. */
   private @Nullable FutureTask<Resumption> asked;
 
   /**
@@ -114,9 +114,9 @@ public final class MigrationSource {
   }
 
   /**
-   * Goes on until it is over. An interrupt asks for its end, which may come too late.
+   * Runs to completion. An interrupt requests cancellation, which may come too late.
    *
-   * @return where it ended
+   * @return the final state
    */
   OutgoingState run(OutgoingState from) {
     OutgoingState machine = from;
@@ -203,8 +203,8 @@ public final class MigrationSource {
   }
 
   /**
-   * Asks the target to let the guest run, which it does when it has all of it and the file: so that
-   * it waits by then, and the guest stands still for no longer than both take.
+   * Sends the resume request early. The target resumes the guest as soon as it has both the state
+   * and the file, so the request adds no downtime.
    */
   private void askToRun() {
     if (asked == null || asked.isDone()) {
@@ -241,8 +241,8 @@ public final class MigrationSource {
   }
 
   /**
-   * Where the file is, for good: a file that is still here is written once more, and what this node
-   * began before is ordered before that.
+   * Determines the file's final location. A file that is still here is rewritten, which is ordered
+   * after all earlier requests of this node.
    */
   private StageResult settle() throws InterruptedException {
     try {
@@ -301,7 +301,7 @@ public final class MigrationSource {
     }
   }
 
-  /** The guest stands still: what was asked while its file was on its way is answered first. */
+  /** The guest is paused, so the response to the early request is used first. */
   private Resumption resumption() throws IOException, InterruptedException {
     FutureTask<Resumption> first = asked;
     asked = null;
@@ -312,14 +312,15 @@ public final class MigrationSource {
           return early;
         }
       } catch (ExecutionException tooEarly) {
-        // The file took its time: the target did not see it as soon as that.
+        // The handover was slow: the target did not see the file in time.
       }
     }
     return target.resume(migration);
   }
 
   /**
-   * Who moves a guest may do the next thing with it at once; its lock goes while QEMU ends here.
+   * Waits for the unlock, so that the caller can use the guest immediately; it overlaps with QEMU's
+   * exit here.
    */
   private void awaitUnlocked() throws IOException, InterruptedException {
     long end = TargetHeartbeat.now() + UNLOCKED_WITHIN.toMillis();

@@ -28,13 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Guests on their way to this node: what their sources ask for, and what {@link IncomingState}
- * says.
+ * The target side of live migrations: serves the sources' requests and executes the decisions of
+ * {@link IncomingState}.
  */
 public final class MigrationTarget {
   private static final Logger log = LoggerFactory.getLogger(MigrationTarget.class);
 
-  /** The file was given by an acknowledged write; this node may see it a little later. */
+  /** The handover is an acknowledged write, but this node may see it slightly later. */
   private static final Duration SEEN_WITHIN = Duration.ofSeconds(3);
 
   private static final Duration POLL = Duration.ofMillis(2);
@@ -70,7 +70,7 @@ public final class MigrationTarget {
     return System.nanoTime() / 1_000_000;
   }
 
-  /** A migration begins, whose source is heard from now on. */
+  /** Registers a new migration and starts tracking its source's heartbeats. */
   public void expect(MigrationId id) throws IOException {
     contacts
         .keySet()
@@ -78,7 +78,7 @@ public final class MigrationTarget {
     contacts.put(id, new SourceLiveness(true, now()));
   }
 
-  /** The source goes on. */
+  /** Records a heartbeat of the source. */
   void tell(VmId vmid, MigrationId id) throws IOException {
     Entry mark = mine(vmid, id).orElseThrow(() -> new Refused("no such migration"));
     if (!contact(mark).hears(now())) {
@@ -95,23 +95,23 @@ public final class MigrationTarget {
   }
 
   /**
-   * Lets the guest run, whose file its source gave to this node.
+   * Resumes a guest whose configuration the source has handed over.
    *
-   * @param mayRun whether somebody answers for it here; else it is given back if it never ran
-   * @throws IOException when it cannot be said yet; ask again
+   * @param mayRun whether it is permitted to run here; otherwise it is returned if it never ran
+   * @throws IOException if the result is not known yet; retry
    */
   Resumption resume(VmId vmid, MigrationId id, boolean mayRun)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
       Optional<Entry> mark = mine(vmid, id);
       if (mark.isEmpty() && disks.has(vmid, id) && processes.find(vmid).isEmpty()) {
-        // It is stopped, and only its disks came.
+        // The guest is stopped; only its disks were migrated.
         if (given(vmid, SEEN_WITHIN)) {
           awaited.unlockNow(vmid);
         }
         return Resumption.NOTHING;
       }
-      // First what can be known before the file is here: the guest stands still.
+      // The guest is paused, so first check what does not depend on the file's arrival.
       if (mark.isEmpty()) {
         return resume(vmid, mark, awaited.state(vmid), null, mayRun);
       }
@@ -185,9 +185,9 @@ public final class MigrationTarget {
   }
 
   /**
-   * Ends the waiting QEMU.
+   * Stops the waiting QEMU.
    *
-   * @return true when it is proven gone; false when the guest is this node's
+   * @return true if it has provably exited; false if this node owns the guest
    */
   boolean drop(VmId vmid, MigrationId id) throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
@@ -222,7 +222,7 @@ public final class MigrationTarget {
     }
   }
 
-  /** Looks after one; called every second. */
+  /** Supervises one incoming migration; called every second. */
   void look(VmId vmid, Entry mark) throws IOException, InterruptedException {
     IncomingState.File file = file(vmid, mark);
     boolean here = file.isHere();
@@ -245,7 +245,7 @@ public final class MigrationTarget {
         }
         case KILL -> {
           if (in(still, Phase.WAITING)) {
-            awaited.kill(vmid); // the mark stays: its source may come to take it back
+            awaited.kill(vmid); // the record stays: the source may still reclaim the guest
           } else {
             awaited.end(vmid);
           }

@@ -30,11 +30,12 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /**
- * Disks of moves that nobody ends any more: carries out what {@link OrphanedDiskAction} decides.
+ * Cleans up the disks of abandoned migrations by executing the decisions of {@link
+ * OrphanedDiskAction}.
  */
 public final class OrphanedMigrationDisks {
 
-  /** Whoever works on the guest goes first. */
+  /** Any other operation on the guest has priority. */
   private static final Duration NO_WAIT = Duration.ZERO;
 
   private final GuestSettings settings;
@@ -126,7 +127,10 @@ public final class OrphanedMigrationDisks {
     return moving ? GuestLocation.AWAY_MOVING : GuestLocation.AWAY;
   }
 
-  /** Whether the guest is where it went, lacks nothing there, and uses none of what it left. */
+  /**
+   * Whether the guest is on the target, has all its disks there, and uses none of the source
+   * volumes.
+   */
   private boolean hasCopies(VmId vmid, Move move) throws IOException {
     Optional<VmConfig> there = store.read(move.other(), vmid);
     if (there.isEmpty()) {

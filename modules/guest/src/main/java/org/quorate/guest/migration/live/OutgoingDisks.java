@@ -28,7 +28,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
 
-/** Disks that are copied with a running guest that moves to another node. */
+/** The disks that a live migration copies, on the source. */
 public final class OutgoingDisks {
   private final GuestSettings settings;
   private final ConfigStore store;
@@ -51,7 +51,7 @@ public final class OutgoingDisks {
   /** The options of those that are freed here in the end; set by {@link #rooms}. */
   private Set<String> leaving = Set.of();
 
-  /** Set once, when the stream was told to go on. */
+  /** Set once, when the stream was continued. */
   private boolean finished;
 
   private OutgoingDisks(
@@ -75,7 +75,7 @@ public final class OutgoingDisks {
     blocks = processes.blocks(vmid);
   }
 
-  /** What those need that the target makes room for, by their option. */
+  /** The disks that the target has to allocate, by option. */
   SortedMap<String, DiskRequest> rooms() throws IOException {
     VmConfig config = store.require(vmid);
     ReplicatedDisks synced = ReplicatedDisks.forMigration(store, nodeStorages, vmid, config, there);
@@ -107,10 +107,10 @@ public final class OutgoingDisks {
   }
 
   /**
-   * Copies them; they stay equal then. A TPM's state comes with the guest's memory, and
-   * cloud-init's drive is written by the target itself.
+   * Copies the disks and keeps them in sync. The TPM state is part of the memory stream, and the
+   * target writes the cloud-init drive itself.
    *
-   * @param alive whether the target still answers
+   * @param alive whether the target still responds
    */
   void copy(Mirrors.Peer peer, long bytesPerSecond, BooleanSupplier alive)
       throws IOException, InterruptedException {
@@ -126,12 +126,12 @@ public final class OutgoingDisks {
   }
 
   /**
-   * Gives them their last blocks while the guest stands still, and lets its stream go on.
+   * Sends the last blocks while the guest is paused, and continues the stream.
    *
-   * @return false when the target fell silent before
+   * @return false if the target stopped responding first
    */
   boolean finish(BooleanSupplier alive) throws IOException, InterruptedException {
-    if (finished) { // QEMU needs a moment to go on, and says until then that it waits
+    if (finished) { // QEMU needs a moment to continue, and reports that it is waiting until then
       return true;
     }
     if (needsMirrors() && !new Mirrors(blocks).finish(alive)) {
@@ -145,14 +145,14 @@ public final class OutgoingDisks {
     return true;
   }
 
-  /** Their copies are whole, and the guest is about to be given away. */
+  /** Records that the copies are complete, right before the handover. */
   void note(Migration migration) throws IOException {
     if (!leaving.isEmpty()) {
       sourceDiskCleanup.note(migration, there, store.require(vmid), leaving);
     }
   }
 
-  /** The guest runs on the target: the replicated ones here become its replica. */
+  /** The guest runs on the target: its replicated disks here become its replica. */
   void keepReplica() throws IOException {
     if (replica.keepAsReplica()) {
       progress.line("the VM's replicated disks on this node are its replica now");
@@ -164,7 +164,7 @@ public final class OutgoingDisks {
     sourceDiskCleanup.free(vmid, progress);
   }
 
-  /** Ends the copies: the guest stays. */
+  /** Cancels the copies, because the guest stays. */
   void release() throws InterruptedException {
     try {
       sourceDiskCleanup.keep(vmid);

@@ -23,19 +23,19 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
-/** The memory of a running guest that moves to another node: what its QEMU here is told. */
+/** The memory transfer of a live migration: the commands to the source's QEMU. */
 final class OutgoingMemory {
   private static final Duration POLL = Duration.ofMillis(20);
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration LINE_EVERY = Duration.ofSeconds(1);
 
-  /** QEMU serves one connection at a time: others get their turn after so many looks. */
+  /** QEMU serves one connection at a time, so it is released after this many polls. */
   private static final int LOOKS = 40;
 
-  /** In which a guest that changes little of its memory has sent nearly all of it. */
+  /** The rounds in which a guest with a low dirty rate sends nearly all of its memory. */
   private static final int FIRST_ROUNDS = 3;
 
-  /** After a stream that broke QEMU needs a moment to let the guest run on. */
+  /** After a failed stream QEMU needs a moment to resume the guest. */
   private static final int RECOVERY_LOOKS = 100;
 
   private final GuestSettings settings;
@@ -53,14 +53,15 @@ final class OutgoingMemory {
   /** When the last line about the stream was written. */
   private long lineNanos;
 
-  /** How long the guest may stand still by now. */
+  /** The current downtime limit. */
   private int downtimeMs;
 
-  /** Set once, when post-copy was asked for: QEMU cannot take that back. */
+  /** Set once, when post-copy was requested: QEMU cannot undo that. */
   private boolean goesOver;
 
   /**
-   * @param standsStill told when the guest does and only the last of its memory is on its way
+   * @param standsStill called when the guest is paused and only the last of its memory is in
+   *     transit
    */
   OutgoingMemory(
       GuestSettings settings,
@@ -88,7 +89,7 @@ final class OutgoingMemory {
     this.downtimeMs = options.firstDowntimeMs();
   }
 
-  /** What the target is asked for. */
+  /** The stream options to request from the target. */
   StreamOptions streamOptions() throws InterruptedException {
     try (QmpClient qmp = processes.qmp(vmid)) {
       return options.stream().offeringMultifd(new SendingQemu(qmp).canUseMultifd());
@@ -97,7 +98,7 @@ final class OutgoingMemory {
     }
   }
 
-  /** Tells QEMU all but where to: that takes its time too, which the target needs anyway. */
+  /** Configures everything but the destination, while the target is still preparing. */
   StageResult prepare() throws InterruptedException {
     return prepare(options.encrypted());
   }
@@ -118,7 +119,7 @@ final class OutgoingMemory {
     }
   }
 
-  /** Begins to send it, after the disks that only this node has were copied. */
+  /** Starts the memory transfer, after the local disks were copied. */
   StageResult send(StreamAddress to) throws InterruptedException {
     String how = to.encrypted() ? " (TLS)" : " (not encrypted)";
     progress.line("starting online/live migration on " + to.uri() + how);
@@ -171,7 +172,7 @@ final class OutgoingMemory {
     }
   }
 
-  /** The guest stands still: its disks get their last blocks, then it may go. */
+  /** The guest is paused: sends the last disk blocks, then continues the switchover. */
   private StageResult finishDisks() throws InterruptedException {
     try {
       return disks.finish(() -> !contact.isSilent(true))
@@ -187,7 +188,7 @@ final class OutgoingMemory {
     return reply.answer() == StageOutcome.ENDED ? reply : new StageResult(answer, reply.why());
   }
 
-  /** Looks at the stream for a moment, and finishes the disks when it waits for them. */
+  /** Polls the stream briefly, and finishes the disks when it waits for them. */
   StageResult watch() throws InterruptedException {
     StageResult reply = watchStream();
     return reply.answer() == StageOutcome.HERE ? finishDisks() : reply;
@@ -225,7 +226,7 @@ final class OutgoingMemory {
             return new StageResult(StageOutcome.NOT_DONE, "the stream ended: " + why);
           }
         }
-        // With disks to finish it stands still for longer than its target is to wait.
+        // With disks to finish, the guest is paused for longer than the target would wait.
         if (qemu.awaitChange(POLL) && !options.localDisks()) {
           standsStill.run();
         }
@@ -238,7 +239,7 @@ final class OutgoingMemory {
   }
 
   private boolean silent(SendingQemu qemu) throws IOException, InterruptedException {
-    // A word that is young enough for the commit is young enough for the stream.
+    // A heartbeat that is recent enough for the commit is also recent enough for the stream.
     if (!contact.isSilent(true)) {
       return false;
     }
@@ -265,7 +266,7 @@ final class OutgoingMemory {
     }
   }
 
-  /** Ends the stream, unless everything has arrived. */
+  /** Cancels the stream, unless it has completed. */
   StageResult cancel() throws InterruptedException {
     try (QmpClient qmp = processes.qmp(vmid)) {
       SendingQemu qemu = new SendingQemu(qmp);
@@ -296,7 +297,7 @@ final class OutgoingMemory {
     }
   }
 
-  /** Whether the guest runs on after its stream ended. */
+  /** Checks whether the guest is running after its stream ended. */
   StageResult check() throws InterruptedException {
     try (QmpClient qmp = processes.qmp(vmid)) {
       SendingQemu qemu = new SendingQemu(qmp);
@@ -313,7 +314,7 @@ final class OutgoingMemory {
     }
   }
 
-  /** Lets the guest run on here. */
+  /** Resumes the guest on this node. */
   StageResult goOn() throws InterruptedException {
     progress.line("VM " + vmid + " goes on on this node");
     try (QmpClient qmp = processes.qmp(vmid)) {
@@ -332,7 +333,7 @@ final class OutgoingMemory {
     }
   }
 
-  /** What it means that somebody did not answer: the guest may have ended meanwhile. */
+  /** Interprets a missing response: the guest may have exited meanwhile. */
   StageResult silent(IOException why) {
     try {
       if (processes.find(vmid).isEmpty()) {

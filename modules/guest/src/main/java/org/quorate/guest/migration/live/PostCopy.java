@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Post-copy: the memory that follows a guest which has gone over. Until all of it is there each
- * QEMU has a part of the guest; when their connection ends neither can go on, and both are ended.
+ * The post-copy phase, in which memory is transferred after the switchover. Until it completes each
+ * QEMU has only part of the guest; if their connection fails, neither can continue and both are
+ * stopped.
  */
 record PostCopy(QemuProcesses processes, VmId vmid) {
   private static final Logger log = LoggerFactory.getLogger(PostCopy.class);
@@ -23,7 +24,7 @@ record PostCopy(QemuProcesses processes, VmId vmid) {
   private static final String LOST =
       "the connection ended during post-copy and the VM's memory is lost: start it again";
 
-  /** On the source: why neither QEMU may be ended as usual; empty when nothing follows any more. */
+  /** On the source: why neither QEMU may be stopped yet; empty once post-copy has ended. */
   Optional<StageResult> pending() throws InterruptedException {
     try {
       if (processes.find(vmid).isEmpty()) {
@@ -44,7 +45,7 @@ record PostCopy(QemuProcesses processes, VmId vmid) {
     return Optional.of(StageResult.of(StageOutcome.GOING_ON));
   }
 
-  /** On the target: returns when all of it is here, or the guest has ended. */
+  /** On the target: waits until all memory has arrived or the guest has exited. */
   void awaitArrival(QemuProcess process) {
     try {
       while (!process.awaitEnd(POLL)) {

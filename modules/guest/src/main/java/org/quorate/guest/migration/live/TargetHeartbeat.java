@@ -9,7 +9,7 @@ import org.quorate.model.Refused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the target of a migration again and again that its source goes on. */
+/** Sends heartbeats from the source to the target of a migration. */
 final class TargetHeartbeat {
   private static final Duration TELL_EVERY = Duration.ofSeconds(3);
   private static final Logger log = LoggerFactory.getLogger(TargetHeartbeat.class);
@@ -17,10 +17,10 @@ final class TargetHeartbeat {
   private final TargetNode target;
   private final Migration migration;
 
-  /** Whether it is told; from the target's first answer to the end of its part. */
+  /** Whether heartbeats are sent: from the target's first response until its part is finished. */
   private volatile boolean telling;
 
-  /** When the last word was sent that the target answered. */
+  /** When the last acknowledged heartbeat was sent. */
   private volatile long toldMs;
 
   TargetHeartbeat(TargetNode target, Migration migration) {
@@ -33,7 +33,7 @@ final class TargetHeartbeat {
   }
 
   /**
-   * @param askedMs when the target was asked what it has answered now
+   * @param askedMs when the request was sent that the target has just answered
    */
   void begin(long askedMs) {
     toldMs = askedMs;
@@ -67,15 +67,15 @@ final class TargetHeartbeat {
   }
 
   /**
-   * Whether the target has been silent for too long.
+   * Whether the target has timed out.
    *
-   * @param standsStill whether the guest waits for it
+   * @param standsStill whether the guest is paused and waiting for it
    */
   boolean isSilent(boolean standsStill) {
     return OutgoingState.silent(toldMs, now(), standsStill);
   }
 
-  /** Makes sure that it is there for the commit. */
+  /** Verifies that the target is alive for the commit. */
   void requireFresh() throws IOException {
     if (!OutgoingState.mayCommit(toldMs, now())) {
       tellOnce();

@@ -34,11 +34,11 @@ import org.quorate.model.VmId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes this node ready for a guest that still runs on another one: its disks and its QEMU. */
+/** Prepares this node for an incoming migration: the guest's disks and its QEMU. */
 public final class TargetPreparation {
   private static final Logger log = LoggerFactory.getLogger(TargetPreparation.class);
 
-  /** Who hears the source from now on. */
+  /** Starts tracking the source's heartbeats. */
   public interface Expected {
     void hear(MigrationId id) throws IOException;
   }
@@ -56,7 +56,7 @@ public final class TargetPreparation {
   private final Expected expected;
 
   /**
-   * @param expected told of each migration whose QEMU waits, before its source hears of it
+   * @param expected notified of each migration whose QEMU is waiting, before the source is
    */
   public TargetPreparation(
       GuestSettings settings,
@@ -99,7 +99,7 @@ public final class TargetPreparation {
     return config;
   }
 
-  /** Makes empty disks for those that only the source has. */
+  /** Allocates empty disks for the source's local disks. */
   void allocateDisks(Migration migration, SortedMap<String, DiskRequest> rooms)
       throws IOException, InterruptedException {
     VmId vmid = migration.vmid();
@@ -113,7 +113,7 @@ public final class TargetPreparation {
     }
   }
 
-  /** Lets the source write to them; the port. */
+  /** Exports the disks to the source and returns the port. */
   int openDisks(Migration migration) throws IOException, InterruptedException {
     VmId vmid = migration.vmid();
     VmConfig config = leaving(migration);

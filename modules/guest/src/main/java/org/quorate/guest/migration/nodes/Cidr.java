@@ -59,7 +59,7 @@ public record Cidr(InetAddress base, int bits) {
     return base.getHostAddress() + "/" + bits;
   }
 
-  /** This node's in the network that is wanted, or in the cluster's. */
+  /** This node's address in the requested network, or in the cluster network. */
   public static String localAddress(NodeName node, Cluster cluster, Optional<String> network)
       throws IOException {
     if (network.isEmpty()) {

@@ -8,7 +8,7 @@ import org.quorate.model.NodeName;
 
 /** What a migration needs to know of the cluster. */
 public interface Cluster {
-  /** A node for itself: nothing can move. */
+  /** A standalone node, which cannot migrate guests. */
   Cluster ALONE =
       new Cluster() {
         @Override
@@ -32,7 +32,7 @@ public interface Cluster {
         }
       };
 
-  /** Whether this node may change what is shared; false also when nobody can tell. */
+  /** Whether this node has quorum; false also if that is unknown. */
   boolean quorate();
 
   /** The members. */
@@ -41,10 +41,10 @@ public interface Cluster {
   /** A node's address in the cluster's network; empty for unknown nodes. */
   Optional<String> address(NodeName node);
 
-  /** The way to a node. */
+  /** The client for a target node. */
   TargetNode target(NodeName node);
 
-  /** The way to a node that keeps replicas. */
+  /** The client for a node that stores replicas. */
   default ReplicaHost replicas(NodeName node) {
     throw new InvalidInput("node '" + node + "' keeps no replicas");
   }

@@ -4,8 +4,8 @@ import java.util.Optional;
 import org.quorate.model.StorageId;
 
 /**
- * What a disk needs on the node to which it is copied.
+ * A request to allocate a disk on the migration target.
  *
- * @param storage empty for the one that has the name of the disk's own
+ * @param storage empty for the storage with the same name as on the source
  */
 public record DiskRequest(long bytes, Optional<StorageId> storage) {}

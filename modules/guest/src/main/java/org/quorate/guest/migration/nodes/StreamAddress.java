@@ -5,14 +5,14 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
 /**
- * Where the target's QEMU listens.
+ * The address on which the target's QEMU listens.
  *
  * @param address a literal IPv4 or IPv6 address
- * @param encrypted whether it speaks TLS only
+ * @param encrypted whether it requires TLS
  * @param multifd whether it accepted the offer of several connections
  */
 public record StreamAddress(String address, int port, boolean encrypted, boolean multifd) {
-  /** The ports that administrators know from firewalls: 60000 to 60050. */
+  /** The port range that administrators know from their firewall rules: 60000 to 60050. */
   public static final int FIRST_PORT = 60_000;
 
   public static final int LAST_PORT = 60_050;
@@ -28,7 +28,7 @@ public record StreamAddress(String address, int port, boolean encrypted, boolean
     }
   }
 
-  /** Where TLS is spoken. */
+  /** An address that requires TLS. */
   public StreamAddress(String address, int port) {
     this(address, port, true, false);
   }

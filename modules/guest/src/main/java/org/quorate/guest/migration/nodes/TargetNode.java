@@ -14,11 +14,11 @@ import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 
 /**
- * The source's way to the target. Every method throws {@link Refused} when the target said no
- * (surely not done) and {@link IOException} when it is not known what came of the call.
+ * The source's client for the target. Every method throws {@link Refused} if the target rejected
+ * the call (certainly not done) and {@link IOException} if the outcome is unknown.
  */
 public interface TargetNode {
-  /** The call did not get there, or the target is not ready yet: nothing was begun, ask again. */
+  /** The call did not arrive, or the target is not ready yet: nothing was started, so retry. */
   final class Unreachable extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -27,29 +27,29 @@ public interface TargetNode {
     }
   }
 
-  /** What the target says of a guest that it was told to let run. */
+  /** The target's response to a resume request. */
   enum Resumption {
     /** It runs there. */
     RUNNING,
     /** It could not run, its QEMU is gone, and the configuration file is the source's again. */
     RETURNED,
-    /** The target has nothing of it any more. */
+    /** The target no longer has any state for the guest. */
     NOTHING
   }
 
   /**
-   * The flags of its CPU, as {@code /proc/cpuinfo} shows them.
+   * The target's CPU flags, as {@code /proc/cpuinfo} shows them.
    *
-   * @return empty when it does not tell
+   * @return empty if it does not report them
    */
   default Set<String> cpuFlags() throws IOException {
     return Set.of();
   }
 
   /**
-   * Makes empty disks for those that are copied. Call before {@link #prepare}.
+   * Allocates empty disks for those that are copied. Call before {@link #prepare}.
    *
-   * @param rooms what they need, by their option
+   * @param rooms the requested disks, by option
    */
   default void allocateDisks(Migration migration, SortedMap<String, DiskRequest> rooms)
       throws IOException {
@@ -57,7 +57,7 @@ public interface TargetNode {
   }
 
   /**
-   * Lets the source write to them. Call after {@link #prepare}, for a guest that runs.
+   * Exports those disks to the source. For a running guest, call after {@link #prepare}.
    *
    * @return the port, at the stream's address or the node's
    */
@@ -74,10 +74,10 @@ public interface TargetNode {
   }
 
   /**
-   * What the node lacks to run a guest of the cluster, a sentence each.
+   * What the node lacks to run a guest of the cluster, one sentence each.
    *
-   * @param running whether it needs its memory there at once
-   * @return empty also when it cannot tell
+   * @param running whether the guest's memory must be available immediately
+   * @return empty also if that is unknown
    */
   default List<String> obstacles(VmId vmid, boolean running) throws IOException {
     return List.of();
@@ -103,16 +103,16 @@ public interface TargetNode {
   StreamAddress prepare(Migration migration, RunningHardware hardware, StreamOptions options)
       throws IOException;
 
-  /** Tells that the source goes on. */
+  /** Sends a heartbeat. */
   void tell(Migration migration) throws IOException;
 
-  /** Lets the guest run, whose configuration file was given to the target before. */
+  /** Resumes the guest, after its configuration file was handed over to the target. */
   Resumption resume(Migration migration) throws IOException;
 
   /**
-   * Ends the waiting QEMU.
+   * Stops the waiting QEMU.
    *
-   * @return true when it is proven gone; false when the guest is the target's by its file
+   * @return true if it has provably exited; false if the target owns the configuration file
    */
   boolean drop(Migration migration) throws IOException;
 }

@@ -1,3 +1,3 @@
-/** What a migration needs of the other nodes: the way to them, and where their QEMU listens. */
+/** The interfaces through which a migration reaches other nodes and their QEMU. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.guest.migration.nodes;

@@ -46,7 +46,7 @@ import org.quorate.storage.node.VolumeProbe;
  * other is described in the task, for an administrator to judge.
  */
 public final class MigrationToDisks {
-  /** A person waits, and a local storage that takes longer counts as having the disk. */
+  /** A user is waiting, so a local storage that takes longer counts as having the disk. */
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   /** Block storages round a volume up, at most to an extent of LVM's default size. */
@@ -233,7 +233,7 @@ public final class MigrationToDisks {
                 .orElse("not recorded by its storage"));
   }
 
-  /** An empty mount point cannot be told from a storage without the disk. */
+  /** An empty mount point is indistinguishable from a storage without the disk. */
   private void warnOfMounts(List<Drive> disks, Progress progress) throws IOException {
     Set<String> unsure = new TreeSet<>();
     for (Drive disk : disks) {
@@ -245,7 +245,7 @@ public final class MigrationToDisks {
       }
     }
     for (String storage : unsure) {
-      // A line and no warning of the task: clients take a task with warnings for one that failed.
+      // A plain line, not a warning: clients treat a task with warnings as failed.
       progress.line(
           ("WARN: storage '%s' has no 'is_mountpoint'. If it is only unmounted on node '%s', the"
                   + " VM's current data is there: check the last change before you start the VM")

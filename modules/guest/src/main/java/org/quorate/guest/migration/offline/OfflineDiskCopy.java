@@ -30,8 +30,8 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /**
- * A stopped guest that moves with copies of its disks, whatever they lie on here and there. Until
- * all of them are on the other node's disks the guest is this node's as it was.
+ * Migrates a stopped guest by copying its disks, between any types of storage. Until all copies are
+ * durable on the target, the guest stays unchanged on this node.
  */
 public final class OfflineDiskCopy {
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -98,7 +98,7 @@ public final class OfflineDiskCopy {
     left.free(vmid, progress);
   }
 
-  /** A write of which nobody knows whether it was done is done when the file is not here. */
+  /** A handover with an unknown outcome has succeeded if the file is no longer here. */
   private boolean give(VmId vmid, NodeName there) throws IOException {
     try {
       store.handOver(vmid, there);

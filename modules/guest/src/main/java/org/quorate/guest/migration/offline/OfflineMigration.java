@@ -24,7 +24,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
 
-/** Gives stopped guests to other nodes. */
+/** Migrates stopped guests. */
 public final class OfflineMigration {
 
   private static final MigrationOptions WITHOUT_COPIES =
@@ -107,7 +107,7 @@ public final class OfflineMigration {
       if (processes.find(vmid).isPresent()) {
         throw new Refused("VM " + vmid + " is running: shut it down before moving it");
       }
-      if (replicas.has(vmid)) { // taking the lock could not make it the guest's disks
+      if (replicas.has(vmid)) { // taking the lock could not promote the replica
         incompleteFailover.handOver(vmid, target, progress);
         return;
       }

@@ -15,12 +15,12 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
 import tools.jackson.databind.JsonNode;
 
-/** The QEMU that a guest comes to, on one connection. */
+/** The QEMU on the migration target, on one connection. */
 public final class ReceivingQemu {
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final String TLS = "migrate-tls";
 
-  /** So many guests may bring disks at once. */
+  /** The maximum number of concurrent incoming migrations with disks. */
   private static final int DISK_PORTS = 50;
 
   private static final String LATE_LOCKS = "late-block-activate";
@@ -38,8 +38,9 @@ public final class ReceivingQemu {
   /**
    * Listens on the first free port.
    *
-   * @param identity this node's key and certificate, for a peer with one of the cluster; QEMU has
-   *     read them when this returns. Empty for whoever comes first, and plain text
+   * @param identity this node's key and certificate, to accept only peers with a cluster
+   *     certificate; QEMU has read them when this returns. Empty to accept any peer without
+   *     encryption
    */
   public StreamAddress listen(
       String address, Optional<TlsDirectory> identity, StreamOptions options)
@@ -56,7 +57,7 @@ public final class ReceivingQemu {
         "migrate-set-parameters", Map.of("tls-creds", identity.isPresent() ? TLS : ""), LIMIT);
     StreamAddress first = new StreamAddress(address, StreamAddress.FIRST_PORT);
     try {
-      // QEMU looks for the port: since 10.0 it takes this command only once.
+      // QEMU searches for the port: since 10.0 it accepts this command only once.
       qmp.execute(
           "migrate-incoming", Map.of("uri", first.uri() + ",to=" + StreamAddress.LAST_PORT), LIMIT);
     } catch (QmpException refused) {
@@ -76,9 +77,9 @@ public final class ReceivingQemu {
   }
 
   /**
-   * The return path makes the source's "completed" mean that all is loaded here. The images' locks
-   * are taken when the guest shall run, not when it is loaded: until the source gives it away, it
-   * must be able to run on. Later QEMUs always do so and may drop the word.
+   * With the return path, the source's "completed" means that everything is loaded here. Image
+   * locks are taken at resume, not at load: the source must be able to continue until the handover.
+   * Later QEMUs always behave so and may drop the capability.
    */
   private List<Map<String, Object>> capabilities(StreamOptions options)
       throws IOException, InterruptedException {
@@ -95,11 +96,11 @@ public final class ReceivingQemu {
   }
 
   /**
-   * Lets the source write to the guest's disks.
+   * Exports the guest's disks to the source.
    *
    * @param tls the credentials that were offered
    * @param drives by their device's id
-   * @return the port, at the address where the stream is awaited
+   * @return the port, at the stream's listening address
    */
   public int openDisks(String tls, List<String> drives) throws IOException, InterruptedException {
     String address =
@@ -148,7 +149,7 @@ public final class ReceivingQemu {
     }
   }
 
-  /** Nobody else writes to the disks any more. */
+  /** Closes the exports, so that the source can no longer write to the disks. */
   public void closeDisks() throws IOException, InterruptedException {
     try {
       qmp.execute("nbd-server-stop", LIMIT);
@@ -166,18 +167,18 @@ public final class ReceivingQemu {
     return Integer.parseInt(port);
   }
 
-  /** Waits until the stream's state changes, at most for so long. */
+  /** Waits until the stream's state changes or the timeout expires. */
   public void awaitChange(Duration limit) throws InterruptedException {
     var unused = qmp.await(event -> event.name().equals("MIGRATION"), limit);
   }
 
-  /** What it is doing. */
+  /** Queries QEMU's state. */
   public IncomingState.Qemu look() throws IOException, InterruptedException {
     String state = qmp.execute("query-status", LIMIT).path("status").asString("");
     return seen(state, stream());
   }
 
-  /** QEMU's word for how far the stream is. */
+  /** QEMU's migration status. */
   public String stream() throws IOException, InterruptedException {
     return qmp.execute("query-migrate", LIMIT).path("status").asString("");
   }
@@ -196,12 +197,12 @@ public final class ReceivingQemu {
     return loaded ? IncomingState.Qemu.COMPLETE : IncomingState.Qemu.LOADING;
   }
 
-  /** Lets the guest run. */
+  /** Resumes the guest. */
   public void run() throws IOException, InterruptedException {
     qmp.execute("cont", LIMIT);
   }
 
-  /** Tells the network's switches where the guest's cards are now. */
+  /** Announces the guest's MAC addresses to the network switches. */
   public void announce() throws IOException, InterruptedException {
     qmp.execute("announce-self", ANNOUNCE, LIMIT);
   }

@@ -16,14 +16,14 @@ import org.quorate.model.NodeName;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The QEMU that a guest leaves, on one connection. Every method throws {@link QmpException} when
- * QEMU refused (not done), else an IOException (unknown).
+ * The QEMU on the migration source, on one connection. Every method throws {@link QmpException} if
+ * QEMU refused (not done), and otherwise an IOException (unknown).
  */
 public final class SendingQemu {
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final String TLS = "migrate-tls";
 
-  /** QEMU counts in bytes a second and needs a number; this one is no limit. */
+  /** QEMU requires a limit in bytes per second; this one is effectively unlimited. */
   private static final long UNLIMITED = 1L << 45;
 
   static final String POST_COPY = "postcopy-ram";
@@ -38,10 +38,10 @@ public final class SendingQemu {
   }
 
   /**
-   * Makes ready to send.
+   * Prepares the transfer.
    *
-   * @param identity this node's key and certificate, to send over TLS to who shows the certificate
-   *     of that node; QEMU has read them when this returns. Empty to send plain text
+   * @param identity this node's key and certificate, to send over TLS to a peer that presents the
+   *     target's certificate; QEMU has read them when this returns. Empty to send unencrypted
    */
   public void prepare(NodeName target, Optional<TlsDirectory> identity, MigrationOptions options)
       throws IOException, InterruptedException {
@@ -57,7 +57,7 @@ public final class SendingQemu {
                 with("auto-converge", options.converges()),
                 on("return-path"),
                 on("events"),
-                // The guest stands still then, and its disks can be finished.
+                // The guest is paused at that point, so its disks can be finished.
                 with("pause-before-switchover", options.localDisks()),
                 with(POST_COPY, options.postCopy()),
                 with(Multifd.CAPABILITY, false))),
@@ -87,8 +87,8 @@ public final class SendingQemu {
   }
 
   /**
-   * Makes ready to write the memory to a local stream. QEMU keeps the settings of an earlier
-   * migration, incoming or outgoing, and would expect TLS and a peer that answers.
+   * Prepares to save the memory to a local stream. QEMU keeps the settings of an earlier migration,
+   * incoming or outgoing, and would expect TLS and a responding peer.
    */
   public void prepareToSave() throws IOException, InterruptedException {
     List<Map<String, Object>> off =
@@ -114,9 +114,9 @@ public final class SendingQemu {
   }
 
   /**
-   * Waits until the stream's state changes or the guest stands still, at most for so long.
+   * Waits until the stream's state changes, the guest is paused or the timeout expires.
    *
-   * @return whether it stands still now: only the last part is left to be sent
+   * @return whether the guest is paused: only the last part remains to be sent
    */
   public boolean awaitChange(Duration limit) throws InterruptedException {
     return qmp.await(event -> event.name().matches("MIGRATION|STOP"), limit)
@@ -133,9 +133,9 @@ public final class SendingQemu {
   }
 
   /**
-   * Measures for a second how much of its memory the guest changes.
+   * Measures the guest's dirty rate for one second.
    *
-   * @return bytes a second
+   * @return bytes per second
    */
   public long dirtiedBytes() throws IOException, InterruptedException {
     qmp.execute("calc-dirty-rate", Map.of("calc-time", 1), LIMIT);
@@ -149,14 +149,12 @@ public final class SendingQemu {
     throw new IOException("QEMU does not say how much of its memory the VM changes");
   }
 
-  /**
-   * Stops the guest for good and sends its devices; what the target lacks of its memory follows.
-   */
+  /** Stops the guest permanently and sends its device state; the remaining memory follows. */
   public void startPostCopy() throws IOException, InterruptedException {
     qmp.execute("migrate-start-postcopy", LIMIT);
   }
 
-  /** Permits a longer stand-still. */
+  /** Raises the downtime limit. */
   public void downtime(int milliseconds) throws IOException, InterruptedException {
     qmp.execute("migrate-set-parameters", Map.of("downtime-limit", milliseconds), LIMIT);
   }
@@ -165,7 +163,7 @@ public final class SendingQemu {
     return transfer(LIMIT);
   }
 
-  /** The same with another limit: QEMU does not answer while it flushes disks at the end. */
+  /** The same with another timeout: QEMU does not respond while it flushes disks at the end. */
   public TransferStats transfer(Duration limit) throws IOException, InterruptedException {
     return transfer(qmp.execute("query-migrate", limit));
   }
@@ -202,12 +200,12 @@ public final class SendingQemu {
     }
   }
 
-  /** QEMU's word for what the guest does: {@code running}, {@code postmigrate}, … */
+  /** QEMU's run state: {@code running}, {@code postmigrate}, … */
   public String state() throws IOException, InterruptedException {
     return qmp.execute("query-status", LIMIT).path("status").asString("unknown");
   }
 
-  /** Lets the guest run. */
+  /** Resumes the guest. */
   public void run() throws IOException, InterruptedException {
     qmp.execute("cont", LIMIT);
   }

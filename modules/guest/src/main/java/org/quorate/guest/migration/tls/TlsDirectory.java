@@ -20,16 +20,16 @@ import org.quorate.model.NodeName;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * The node's certificate, its key and the cluster's authority under the names that QEMU's {@code
- * tls-creds-x509} looks for, in a directory only root can read. QEMU reads them when its object is
- * made, so they live for one call.
+ * The node's certificate and key and the cluster CA, under the names that QEMU's {@code
+ * tls-creds-x509} expects, in a directory only root can read. QEMU reads them when the object is
+ * created, so they exist for one call.
  */
 public final class TlsDirectory implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   /**
-   * The group ffdhe2048 of RFC 7919. Without such a file QEMU 7.2 looks for a new prime number each
-   * time it makes a server's credentials: a second, or many.
+   * The group ffdhe2048 of RFC 7919. Without such a file QEMU 7.2 generates a new prime for each
+   * set of server credentials, which takes a second or much longer.
    */
   private static final String GROUP =
       """
@@ -106,7 +106,7 @@ public final class TlsDirectory implements AutoCloseable {
   }
 
   /**
-   * Has QEMU make its credentials anew from these files.
+   * Recreates QEMU's credentials object from these files.
    *
    * @param endpoint {@code server} or {@code client}
    */
@@ -115,7 +115,7 @@ public final class TlsDirectory implements AutoCloseable {
     try {
       qmp.execute("object-del", Map.of("id", id), LIMIT);
     } catch (QmpException none) {
-      // An earlier migration of this QEMU left them only if it was broken off.
+      // The object exists only if an earlier migration of this QEMU was aborted.
     }
     qmp.execute(
         "object-add",
@@ -154,7 +154,7 @@ public final class TlsDirectory implements AutoCloseable {
     Files.deleteIfExists(directory);
   }
 
-  /** This node's certificate as QEMU reads it; close it when QEMU has. */
+  /** This node's certificate in QEMU's layout; close it once QEMU has read it. */
   public static TlsDirectory of(GuestSettings settings) throws IOException {
     return of(settings.run(), settings.nodes(), settings.node());
   }

@@ -27,8 +27,8 @@ import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
 
 /**
- * Replicas on storages of files. What arrives of a disk lies beside it under a hidden name: a file
- * of its own, or a qcow2 file with only what is new on top of the replica.
+ * Replicas on file-based storages. Incoming data is stored beside the disk under a hidden name:
+ * either as a full image, or as a qcow2 overlay on the replica with only the changes.
  */
 final class ReplicaFiles implements ReplicaStore {
   private static final String WHOLE = ".arriving";
@@ -50,18 +50,18 @@ final class ReplicaFiles implements ReplicaStore {
     this.node = node;
   }
 
-  /** Whether a volume there is a file that only its node has. */
+  /** Whether volumes on this storage are node-local files. */
   static boolean supports(StorageDefinition storage) {
     return storage.isDirectory() && !storage.shared();
   }
 
-  /** All of a disk, as it arrives. */
+  /** The file that receives a full copy of a disk. */
   private Path whole(VolumeId volume) throws IOException {
     String name = volume.name().substring(volume.name().lastIndexOf('/') + 1);
     return directory(storages, volume).resolve("." + name + WHOLE);
   }
 
-  /** What is new of a disk, as qcow2 on top of its replica. */
+  /** The qcow2 overlay that receives a disk's changes. */
   private Path changes(VolumeId volume) throws IOException {
     Path path = storages.path(volume);
     return path.resolveSibling("." + path.getFileName() + CHANGES);
@@ -166,7 +166,7 @@ final class ReplicaFiles implements ReplicaStore {
     DurableFile.sync(directory(storages, volume));
   }
 
-  /** A copy writes zeros where the disk was empty: raw files give that room back. */
+  /** A copy writes zeros where the disk was empty; this deallocates them in raw files. */
   private static void dig(Path file) throws IOException {
     StringBuilder commands = new StringBuilder();
     run(List.of("qemu-img", "map", "--output=json", "-f", "raw", file.toString()), "")
@@ -213,7 +213,7 @@ final class ReplicaFiles implements ReplicaStore {
     }
   }
 
-  /** Raw files cannot do that. */
+  /** Raw files cannot store bitmaps. */
   @Override
   public void mark(ReplicaDisk disk, String bitmap) throws IOException {
     if (disk.format() == DiskFormat.QCOW2) {

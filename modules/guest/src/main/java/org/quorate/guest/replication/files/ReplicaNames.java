@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 import org.quorate.storage.VolumeId;
 
-/** Names for volumes that stand beside a disk. They never equal the disk's own name. */
+/** Names for the auxiliary volumes of a disk. They never equal the disk's own name. */
 public final class ReplicaNames {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);

@@ -20,7 +20,7 @@ import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * What this node has of other nodes' guests, a file for each, which a crash leaves whole:
+ * The records of the replicas on this node, one crash-safe file per guest:
  *
  * <pre>
  * job 0
@@ -36,7 +36,7 @@ public final class ReplicaRecords {
   private final Path directory;
 
   /**
-   * @param directory is made with the first file
+   * @param directory created with the first file
    */
   public ReplicaRecords(Path directory) {
     this.directory = directory;
@@ -46,7 +46,7 @@ public final class ReplicaRecords {
     return directory.resolve(guest.toString());
   }
 
-  /** Whether there is anything of the guest. */
+  /** Whether the guest has a record. */
   public boolean has(VmId guest) {
     return Files.exists(file(guest));
   }
@@ -66,7 +66,7 @@ public final class ReplicaRecords {
     return guests;
   }
 
-  /** Nothing when there is no file, or one that says nothing: everything is copied anew then. */
+  /** Reads the record. A missing or unusable file gives an empty one, which causes a full sync. */
   public ReplicaInventory read(VmId guest) throws IOException {
     Path file = file(guest);
     try {
@@ -109,7 +109,7 @@ public final class ReplicaRecords {
     return new SyncPoint(parts[0], Long.parseLong(parts[1]));
   }
 
-  /** It is on the disk when this returns. */
+  /** Writes the record durably. */
   public void write(VmId guest, ReplicaInventory holding) throws IOException {
     StringBuilder text = new StringBuilder("job " + holding.job() + "\n");
     Replica replica = holding.replica();

@@ -7,7 +7,10 @@ import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 
-/** One kind of places for replicas. Whatever arrives, the last whole moment stays until then. */
+/**
+ * Stores replicas on one kind of storage. The last complete recovery point is kept until the next
+ * one is complete.
+ */
 public interface ReplicaStore {
   /**
    * What receives a disk's data.
@@ -19,28 +22,28 @@ public interface ReplicaStore {
   record Destination(Path path, Map<String, Object> options, boolean zeroed) {}
 
   /**
-   * Makes room for what is new of a disk, unless it is there from an earlier round.
+   * Allocates space for a disk's incoming data, unless it exists from an earlier round.
    *
-   * @throws InvalidInput when this node cannot have it
+   * @throws InvalidInput if this node cannot store the disk
    */
   Destination make(ReplicaDisk disk) throws IOException, InterruptedException;
 
   /** Whether a full copy has arrived that is to replace the volume of the disk's name. */
   boolean replaces(ReplicaDisk disk) throws IOException;
 
-  /** Makes what arrived the replica. It can be repeated after an interruption. */
+  /** Applies the received data to the replica. It can be repeated after an interruption. */
   void apply(VmId guest, ReplicaDisk disk) throws IOException, InterruptedException;
 
-  /** Removes what was arriving: the replica shows its last whole moment. */
+  /** Discards the incoming data; the replica stays at its last complete recovery point. */
   void drop(ReplicaDisk disk) throws IOException, InterruptedException;
 
   /**
-   * Checks that what arrived can be applied.
+   * Checks that the received data can be applied.
    *
-   * @throws IOException if there is no room to write it into the replica
+   * @throws IOException if there is not enough free space to write it into the replica
    */
   void requireRoom(ReplicaDisk disk) throws IOException, InterruptedException;
 
-  /** Marks from now on what changes in a disk that was a replica, where its file can do that. */
+  /** Starts tracking changes in a promoted replica, if its file supports that. */
   void mark(ReplicaDisk disk, String bitmap) throws IOException;
 }

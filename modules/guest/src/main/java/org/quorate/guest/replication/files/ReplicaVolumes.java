@@ -17,14 +17,14 @@ import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.node.Storages;
 
 /**
- * Replicas on storages that cut devices and keep snapshots of them. All of a disk arrives in a
- * volume of its own; what is new is written into the replica, of which a snapshot keeps the last
- * whole moment until everything is there.
+ * Replicas on block storages with snapshots. A full copy is received into a separate volume.
+ * Changes are written into the replica, while a snapshot preserves the last complete recovery point
+ * until the sync is complete.
  */
 final class ReplicaVolumes implements ReplicaStore {
   private static final Set<String> TYPES = Set.of("lvmthin", "zfspool");
 
-  /** The snapshot that shows the last whole moment. */
+  /** The snapshot of the last complete recovery point. */
   private static final String WHOLE = "replica";
 
   private final Storages storages;
@@ -72,7 +72,7 @@ final class ReplicaVolumes implements ReplicaStore {
       throw new InvalidInput("'" + volume + "' does not arrive any more: begin again");
     }
     storages.activate(open);
-    // A device can be larger than the disk, which the source's QEMU would not take.
+    // A device can be larger than the disk, which the source's QEMU would reject.
     return new Destination(
         storages.path(open),
         Map.of(
@@ -124,7 +124,7 @@ final class ReplicaVolumes implements ReplicaStore {
   @Override
   public void requireRoom(ReplicaDisk disk) {}
 
-  /** Of thin LVM only the guest's QEMU marks them. */
+  /** On thin LVM only the guest's QEMU tracks changes. */
   @Override
   public void mark(ReplicaDisk disk, String bitmap) throws IOException {
     Optional<VolumeChanges> changes = storages.changes(disk.volume());

@@ -15,7 +15,7 @@ import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The replicas that this node keeps, each disk where its storage is. */
+/** The replicas on this node, each disk on its own storage. */
 public final class Replicas {
   private static final Logger log = LoggerFactory.getLogger(Replicas.class);
 
@@ -31,7 +31,7 @@ public final class Replicas {
     this.volumes = new ReplicaVolumes(storages);
   }
 
-  /** Whether only its node has a volume there, and another one can have a replica of it. */
+  /** Whether volumes on this storage are node-local and can be replicated. */
   public static boolean supports(StorageDefinition storage) {
     return ReplicaFiles.supports(storage) || ReplicaVolumes.supports(storage);
   }
@@ -90,7 +90,7 @@ public final class Replicas {
         .isPresent();
   }
 
-  /** Those that are {@link #isAvailable}; a list of the caller's own. */
+  /** Those that are {@link #isAvailable}, in a new list. */
   public List<ReplicaDisk> available(List<ReplicaDisk> disks) throws IOException {
     List<ReplicaDisk> available = new ArrayList<>();
     for (ReplicaDisk disk : disks) {
@@ -112,7 +112,7 @@ public final class Replicas {
     }
   }
 
-  /** Those of a recovery point that is being applied which have their own names already. */
+  /** The disks of a recovery point being applied that already have their final names. */
   public List<ReplicaDisk> placed(List<ReplicaDisk> arrived) throws IOException {
     List<ReplicaDisk> placed = new ArrayList<>();
     for (ReplicaDisk disk : arrived) {
@@ -150,7 +150,7 @@ public final class Replicas {
     log.warn("'{}' is kept as '{}' because {}; remove it with 'pvesm free'", volume, kept, why);
   }
 
-  /** Removes what was arriving, but for these disks. */
+  /** Discards the incoming data, except for these disks. */
   public void drop(List<ReplicaDisk> arriving, List<ReplicaDisk> but)
       throws IOException, InterruptedException {
     for (ReplicaDisk disk : available(sent(arriving))) {

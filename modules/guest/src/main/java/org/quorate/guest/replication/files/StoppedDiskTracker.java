@@ -15,25 +15,25 @@ import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.VolumeId;
 
 /**
- * Raw disks of stopped guests, which cannot mark by themselves what changes: how their files were
- * when they were last copied. Whoever writes to one changes its time.
+ * Records the file state of stopped guests' raw disks at their last sync. Raw disks cannot track
+ * changes, but any write updates the modification time.
  */
 public final class StoppedDiskTracker {
   private static final String ENDING = ".still";
 
-  /** A guest has some disks and some replicas; only the last moments count. */
+  /** A guest has few disks and replicas, and only the latest recovery points matter. */
   private static final int MAX_LINES = 200;
 
   private final Path directory;
 
   /**
-   * @param directory is made with the first file
+   * @param directory created with the first file
    */
   public StoppedDiskTracker(Path directory) {
     this.directory = directory;
   }
 
-  /** Whether writing changes the disk's time, which it does not do to a device's. */
+  /** Whether writes update the disk's modification time, which is not the case for a device. */
   public static boolean supports(Path disk) {
     return Files.isRegularFile(disk);
   }
@@ -48,7 +48,7 @@ public final class StoppedDiskTracker {
     return point.id() + " " + volume + " " + now.size() + " " + nanos;
   }
 
-  /** Remembers a disk as it is at that moment. Nobody may have it open to write to it. */
+  /** Records a disk's state at that recovery point. It must not be open for writing. */
   public void note(VmId guest, SyncPoint point, VolumeId volume, Path disk) throws IOException {
     List<String> lines = new ArrayList<>(lines(guest));
     lines.add(line(point, volume, disk));
@@ -58,7 +58,7 @@ public final class StoppedDiskTracker {
     DurableFile.write(directory, guest + ENDING, String.join("\n", lines) + "\n");
   }
 
-  /** Whether the disk is as it was then. */
+  /** Whether the disk is unchanged since that point. */
   public boolean isSame(VmId guest, SyncPoint point, VolumeId volume, Path disk)
       throws IOException {
     return lines(guest).contains(line(point, volume, disk));
@@ -72,7 +72,7 @@ public final class StoppedDiskTracker {
         && !isSame(guest, point, volume, disk);
   }
 
-  /** Forgets all of a guest's disks. */
+  /** Removes the records of all of a guest's disks. */
   public void forget(VmId guest) throws IOException {
     Files.deleteIfExists(file(guest));
   }

@@ -1,3 +1,3 @@
-/** What a node remembers of the replicas that it keeps. */
+/** The storage and records of the replicas on this node. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.guest.replication.files;

@@ -9,7 +9,7 @@ import org.quorate.guest.replication.source.Replication;
 import org.quorate.model.Progress;
 import org.quorate.model.replication.ReplicationJob;
 
-/** Copies guests' disks by QEMU. */
+/** Replicates guests' disks with QEMU. */
 public final class GuestReplicator implements Replicator {
   private final Replication replication;
   private final Supplier<String> datacenter;

@@ -12,8 +12,8 @@ final class JobReversal {
   private JobReversal() {}
 
   /**
-   * The job as it has to be with its guest on this node. The target stays this node only if nothing
-   * tells where the guest came from.
+   * The job as it has to be with its guest on this node. The target stays this node only if the
+   * guest's former node is unknown.
    */
   static Section on(NodeName node, Section job, Optional<ReplicaCatalog> catalog) {
     Section here = job.with("source", node.value());

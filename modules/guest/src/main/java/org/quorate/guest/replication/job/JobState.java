@@ -4,15 +4,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a job did on this node; times in seconds since 1970.
+ * The state of a job on this node; times in seconds since 1970.
  *
- * @param lastSync the moment that its last whole copy shows; 0 for none
+ * @param lastSync the recovery point of its last complete sync; 0 for none
  * @param lastTry when it last began
- * @param duration of the last whole copy, in seconds
- * @param failures in a row since then
- * @param error the last one; empty when there was none
- * @param wanted whether somebody asked for a copy now
- * @param subject the identity of the guest and the target that all this is about; null in the
+ * @param duration of the last complete sync, in seconds
+ * @param failures consecutive failures since then
+ * @param error the last error; empty if there was none
+ * @param wanted whether an immediate sync was requested
+ * @param subject the identity of the guest and the target that this state refers to; null in the
  *     states of earlier releases
  */
 public record JobState(
@@ -25,10 +25,10 @@ public record JobState(
     @Nullable String subject) {
   static final JobState NEW = new JobState(0, 0, 0, 0, "", false, "");
 
-  /** After that many failures in a row the pause grows no more. */
+  /** The retry delay stops growing after this many consecutive failures. */
   private static final int SHORT_PAUSES = 3;
 
-  /** What is done with a guest takes seconds or hours. */
+  /** The retry delay for a busy guest, whose operation may take seconds or hours. */
   public static final int PASSED_SECONDS = 20;
 
   private static final int PAUSE_SECONDS = 5 * 60;
@@ -46,7 +46,7 @@ public record JobState(
     return new JobState(moment, lastTry, seconds, 0, "", wanted, subject);
   }
 
-  /** Something else was done with the guest: it is tried again soon. */
+  /** The guest was busy with another operation: the job is retried soon. */
   JobState passed() {
     return new JobState(lastSync, lastTry, duration, failures, error, true, subject);
   }
@@ -55,22 +55,25 @@ public record JobState(
     return new JobState(lastSync, lastTry, duration, failures + 1, why, wanted, subject);
   }
 
-  /** The target is away: the copy goes there soon after it is back, however often it was tried. */
+  /**
+   * The target is offline: the sync runs soon after it returns, regardless of the number of
+   * attempts.
+   */
   JobState away(String why) {
     return new JobState(lastSync, lastTry, duration, Math.max(1, failures), why, true, subject);
   }
 
-  /** Somebody wants it now. */
+  /** An immediate sync was requested. */
   JobState now() {
     return new JobState(lastSync, 0, duration, failures, error, true, subject);
   }
 
-  /** When a job that failed is tried again: later each time, but not for ever later. */
+  /** When a failed job is retried; the delay grows up to a limit. */
   long retry() {
     return lastTry + (failures > SHORT_PAUSES ? LONG_PAUSE_SECONDS : failures * PAUSE_SECONDS);
   }
 
-  /** As clients know it. */
+  /** Adds the state to a row of the API. */
   void into(Map<String, Object> row) {
     row.put("last_sync", lastSync);
     row.put("last_try", lastTry);

@@ -14,7 +14,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What this node remembers of its jobs, in a file that outlives the daemon. */
+/** The persistent state of this node's jobs, in one file. */
 final class JobStates {
   private static final Logger LOG = LoggerFactory.getLogger(JobStates.class);
   private static final JsonMapper JSON = JsonMapper.shared();
@@ -32,7 +32,7 @@ final class JobStates {
               ReadLimit.DEFAULT.readBytes(file),
               new TypeReference<SortedMap<String, JobState>>() {}));
     } catch (NoSuchFileException none) {
-      // The first job of this node comes later.
+      // No job has run on this node yet.
     } catch (IOException | JacksonException unreadable) {
       LOG.warn("{}: {}; the jobs' states begin anew", file, unreadable.getMessage());
     }
@@ -47,7 +47,7 @@ final class JobStates {
     write();
   }
 
-  /** Forgets those of all other jobs. */
+  /** Removes the states of all other jobs. */
   synchronized void retain(Set<String> ids) throws IOException {
     if (states.keySet().retainAll(ids)) {
       write();

@@ -82,7 +82,7 @@ public final class ReplicationConfig {
   /**
    * Sets and removes options of a job.
    *
-   * @param digest that the file must have; empty for any
+   * @param digest the expected digest of the file; empty to skip the check
    */
   public void update(
       String id, Map<String, String> options, List<String> removed, Optional<String> digest) {
@@ -112,7 +112,7 @@ public final class ReplicationConfig {
         });
   }
 
-  /** A job as clients read it, also one that cannot be used as it stands in the file. */
+  /** A job as a row of the API, even if its definition is invalid. */
   public static Map<String, Object> row(Section job) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("id", job.id());

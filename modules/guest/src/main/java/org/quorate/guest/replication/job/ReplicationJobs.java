@@ -46,14 +46,12 @@ import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs the jobs of {@code replication.cfg} when their time has come, for the guests of this node.
- */
+/** Runs the due jobs of {@code replication.cfg} for the guests of this node. */
 public final class ReplicationJobs {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicationJobs.class);
   private static final Duration EVERY = Duration.ofSeconds(5);
 
-  /** They share the node's disks and its network. */
+  /** Concurrent jobs share the node's disks and network. */
   private static final int AT_ONCE = 3;
 
   private static final DateTimeFormatter TIME =
@@ -77,7 +75,7 @@ public final class ReplicationJobs {
   private final Map<VmId, String> running = new ConcurrentHashMap<>();
 
   /**
-   * @param state where the node keeps what it remembers of its jobs
+   * @param state the location of the jobs' persistent state
    */
   public ReplicationJobs(
       Tree tree,
@@ -168,7 +166,7 @@ public final class ReplicationJobs {
     }
   }
 
-  /** Those whose time has come, the one that waited longest first. */
+  /** The due jobs, the longest waiting first. */
   public List<Section> due() throws IOException {
     long now = clock.instant().getEpochSecond();
     List<JobStatus> due = new ArrayList<>();
@@ -247,7 +245,7 @@ public final class ReplicationJobs {
     change(job, identify(job), JobState::now);
   }
 
-  /** What it said when it last ran. */
+  /** The log of the job's last run. */
   public List<String> log(String id) throws IOException {
     try {
       return ReadLimit.DEFAULT.readLines(logs.resolve(id));
@@ -256,7 +254,7 @@ public final class ReplicationJobs {
     }
   }
 
-  /** Runs one, whatever comes of it is in its state. */
+  /** Runs one job and records the outcome in its state. */
   public void run(Section section) {
     String id = section.id();
     long began = clock.millis();
@@ -290,7 +288,7 @@ public final class ReplicationJobs {
     }
   }
 
-  /** The job as it has to be on this node; {@code replication.cfg} says so afterwards. */
+  /** Adapts the job to its guest being on this node, and updates {@code replication.cfg}. */
   private Section follow(Section section) throws IOException {
     VmId guest = ReplicationJob.guest(section.id());
     Section stored = file.read().section(section.id()).orElse(section);
@@ -363,7 +361,7 @@ public final class ReplicationJobs {
     }
   }
 
-  /** A job's log, a line for each thing with its time, no longer than makes sense. */
+  /** A job's log: timestamped lines, with a size limit. */
   private static final class Lines implements Progress {
     private final PrintWriter log;
     private final InstantSource clock;

@@ -5,17 +5,18 @@ import java.util.Optional;
 import org.quorate.model.Progress;
 import org.quorate.model.replication.ReplicationJob;
 
-/** Does what a job asks for. */
+/** Performs the work of replication jobs. */
 public interface Replicator {
   /**
-   * Brings the guest's copies on the job's target up to this moment.
+   * Syncs the guest's replica on the job's target.
    *
-   * @return the moment, in seconds since 1970; empty when something else is done with the guest
-   * @throws IOException when the copies there are still of an earlier one
+   * @return the recovery point, in seconds since 1970; empty if the guest is busy with another
+   *     operation
+   * @throws IOException if the replica is still at an earlier point
    */
   Optional<Long> copy(ReplicationJob job, Progress progress)
       throws IOException, InterruptedException;
 
-  /** Removes the copies. */
+  /** Removes the replica. */
   void remove(ReplicationJob job, Progress progress) throws IOException, InterruptedException;
 }

@@ -8,8 +8,8 @@ import org.quorate.storage.VolumeId;
 /**
  * One disk of a replica; it has the same name on both nodes.
  *
- * @param bytes what the guest sees
- * @param basis what its copy begins with
+ * @param bytes the virtual size
+ * @param basis the base of its sync
  */
 public record ReplicaDisk(VolumeId volume, DiskFormat format, long bytes, SyncBase basis) {
   private static final int PARTS = 4;

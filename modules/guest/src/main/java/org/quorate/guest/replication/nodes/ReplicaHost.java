@@ -8,30 +8,31 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /**
- * The way to the node that keeps a guest's replica. Every method throws {@link Refused} when that
- * node said no (surely not done) and {@link IOException} when it is not known what came of it.
+ * The client for the node that stores a guest's replica. Every method throws {@link Refused} if
+ * that node rejected the call (certainly not done) and {@link IOException} if the outcome is
+ * unknown.
  */
 public interface ReplicaHost {
-  /** What it has. */
+  /** Queries the state of the replica. */
   ReplicaInventory holding(VmId guest) throws IOException;
 
   /**
-   * Has it make room and listen; what was arriving before is given up.
+   * Has the node allocate space and listen; an earlier incoming sync is abandoned.
    *
    * @param network the CIDR of the network to use; empty for the cluster's
    */
   Mirrors.Peer open(SyncRequest arrival, Optional<String> network) throws IOException;
 
-  /** Has it keep what has arrived, for a source that will go on from there. */
+  /** Has the node keep the received data, so that the source can resume. */
   void keep(VmId guest, SyncPoint point) throws IOException;
 
   /**
-   * Says that everything has arrived. It takes a while until that is on its disks: ask again.
+   * Reports that all data was sent. It takes a while to become durable, so repeat the call.
    *
-   * @return what it has now
+   * @return the replica's current state
    */
   ReplicaInventory complete(VmId guest, SyncPoint point) throws IOException;
 
-  /** Has it remove the replica. */
+  /** Has the node remove the replica. */
   void remove(VmId guest) throws IOException;
 }

@@ -4,11 +4,11 @@ import java.util.List;
 import org.quorate.guest.replication.Replica;
 
 /**
- * What a node has of a guest's replica.
+ * The state of a guest's replica on a node.
  *
- * @param job tells the replicas of a guest apart
- * @param disks those of the whole moment
- * @param arriving those of the moment that is being copied there
+ * @param job distinguishes the replicas of a guest
+ * @param disks those of the complete recovery point
+ * @param arriving those of the incoming recovery point
  */
 public record ReplicaInventory(
     int job, Replica replica, List<ReplicaDisk> disks, List<ReplicaDisk> arriving) {
@@ -20,7 +20,7 @@ public record ReplicaInventory(
     arriving = List.copyOf(arriving);
   }
 
-  /** The same after a step. */
+  /** A copy with the state after a step. */
   public ReplicaInventory with(Replica next) {
     boolean nothing = next.phase() == Replica.Phase.NOTHING;
     return new ReplicaInventory(job, next, disks, nothing ? List.of() : arriving);

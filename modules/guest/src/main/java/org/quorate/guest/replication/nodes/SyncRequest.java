@@ -8,7 +8,7 @@ import org.quorate.model.VmId;
 /**
  * What a source is about to send.
  *
- * @param job tells the replicas of a guest apart
+ * @param job distinguishes the replicas of a guest
  */
 public record SyncRequest(
     VmId guest, NodeName source, int job, SyncPoint point, List<ReplicaDisk> disks) {

@@ -1,3 +1,3 @@
-/** What a replica's source asks of the node that keeps it. */
+/** The requests of a replica's source to the node that stores it. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.guest.replication.nodes;

@@ -35,7 +35,7 @@ public final class IncompleteFailover {
         + " or back to its former node, or remove that disk with 'qm set --delete'";
   }
 
-  /** Gives the guest to a node that has its disks. Call with its lock held. */
+  /** Hands the guest over to a node that has its disks. Call with its lock held. */
   public void handOver(VmId vmid, NodeName target, Progress progress)
       throws IOException, InterruptedException {
     ReplicaCatalogs catalogs = store.catalogs();

@@ -45,8 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicas of other nodes' guests on this node: carries out what their sources ask for, and makes
- * them this node's disks when their guest comes here.
+ * The replicas of other nodes' guests on this node. Serves the requests of their sources, and
+ * promotes a replica when its guest comes here.
  */
 public final class LocalReplicas {
   private static final Logger log = LoggerFactory.getLogger(LocalReplicas.class);
@@ -66,13 +66,13 @@ public final class LocalReplicas {
   private final ReplicaIntegrity integrity;
   private final CleanupNotes notes;
 
-  /** What sources write to at the moment. */
+  /** The receivers that sources are currently writing to. */
   private final Map<VmId, ReplicaReceiver> open = new ConcurrentHashMap<>();
 
-  /** Those whose last moment is being written into the replica. */
+  /** The guests whose latest recovery point is being applied to the replica. */
   private final Set<VmId> completing = ConcurrentHashMap.newKeySet();
 
-  /** Why what had arrived was lost, until its source asks. */
+  /** Why received data was lost; kept until the source asks. */
   private final Map<VmId, String> losses = new ConcurrentHashMap<>();
 
   private final Map<VmId, ReentrantLock> turns = new ConcurrentHashMap<>();
@@ -90,7 +90,7 @@ public final class LocalReplicas {
     this.notes = store.catalogs().notes();
   }
 
-  /** One thing at a time for each guest. */
+  /** Serializes the operations on each guest's replica. */
   private ReentrantLock turn(VmId guest) {
     ReentrantLock turn = turns.computeIfAbsent(guest, id -> new ReentrantLock());
     turn.lock();
@@ -219,7 +219,7 @@ public final class LocalReplicas {
   }
 
   /**
-   * Makes room and listens.
+   * Allocates space and listens.
    *
    * @param address this node's
    */
@@ -239,7 +239,7 @@ public final class LocalReplicas {
       endWriting(guest);
       Replica replica = before.replica().step(Input.OPEN, Optional.of(arrival.point()));
       List<ReplicaDisk> known = before.disks();
-      // Before anything is written: what rested is nothing any more should this node crash.
+      // Before any write: a crash from here on invalidates the data kept from the earlier round.
       replicaRecords.write(
           guest, new ReplicaInventory(arrival.job(), replica, known, arrival.disks()));
       files.drop(before.arriving(), arrival.disks());
@@ -285,7 +285,7 @@ public final class LocalReplicas {
     }
   }
 
-  /** Ends what a source writes to, without a care for what is in it. */
+  /** Closes a source's receiver without confirming its writes. */
   private void endWriting(VmId guest) throws IOException {
     ReplicaReceiver receiver = open.remove(guest);
     if (receiver != null) {
@@ -293,7 +293,7 @@ public final class LocalReplicas {
     }
   }
 
-  /** Ends it, with proof that all that was written is durable. */
+  /** Closes the receiver and confirms that all writes are durable. */
   private boolean close(VmId guest, List<ReplicaDisk> arriving)
       throws IOException, InterruptedException {
     ReplicaReceiver receiver = open.get(guest);
@@ -328,7 +328,7 @@ public final class LocalReplicas {
     return replica.phase() == Phase.WRITING && replica.arriving().equals(Optional.of(point));
   }
 
-  /** Keeps what arrived for a source that broke off. */
+  /** Keeps the received data of an interrupted sync. */
   public void keep(VmId guest, SyncPoint point) throws IOException, InterruptedException {
     ReentrantLock turn = turn(guest);
     try {
@@ -351,7 +351,7 @@ public final class LocalReplicas {
     }
   }
 
-  /** Everything has arrived: writes it into the replica, in the background. */
+  /** Applies a completely received recovery point to the replica, in the background. */
   public ReplicaInventory complete(VmId guest, SyncPoint point) throws IOException {
     ReplicaInventory kept = applying(guest);
     if (isWriting(kept, point)) {
@@ -387,7 +387,7 @@ public final class LocalReplicas {
   }
 
   /**
-   * @param sent the point of which its source said that all is sent; another may be arriving by now
+   * @param sent the point that the source reported as complete; another may be arriving by now
    */
   private void applyNow(VmId guest, Optional<SyncPoint> sent)
       throws IOException, InterruptedException {
@@ -490,7 +490,7 @@ public final class LocalReplicas {
     }
   }
 
-  /** What is remembered of raw disks while their guest does not run. */
+  /** The recorded state of stopped guests' raw disks. */
   public StoppedDiskTracker still() {
     return still;
   }
@@ -514,7 +514,7 @@ public final class LocalReplicas {
     }
   }
 
-  /** Whether this node has a replica of the guest, or what arrives of it. */
+  /** Whether this node has a replica of the guest, or incoming data for one. */
   public boolean has(VmId guest) {
     return replicaRecords.has(guest);
   }

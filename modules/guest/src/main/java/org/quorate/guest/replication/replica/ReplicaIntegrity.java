@@ -19,7 +19,7 @@ import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
-/** Notices replicas on this node that were removed or modified by something else. */
+/** Detects replicas on this node that were removed or modified externally. */
 record ReplicaIntegrity(
     GuestSettings settings,
     ConfigStore store,
@@ -59,7 +59,7 @@ record ReplicaIntegrity(
             .isPresent();
   }
 
-  /** Remembers the files' modification times, by which later writes to them are noticed. */
+  /** Records the files' modification times, to detect later writes. */
   void noteFiles(VmId guest, SyncPoint point, List<ReplicaDisk> disks) throws IOException {
     for (ReplicaDisk disk : disks) {
       VolumeId volume = disk.volume();

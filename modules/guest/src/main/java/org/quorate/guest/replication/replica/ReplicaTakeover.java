@@ -42,8 +42,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides what becomes of a replica, or of a guest's former disks, when the guest changes nodes.
- * {@link LocalReplicas} calls it with the guest's turn taken.
+ * Decides what happens to a replica, or to a guest's former disks, when the guest changes nodes.
+ * {@link LocalReplicas} calls it while holding its lock for the guest.
  */
 record ReplicaTakeover(
     NodeName node,
@@ -67,7 +67,7 @@ record ReplicaTakeover(
     ReplicaCatalog catalog = catalogs.change(guest, UnaryOperator.identity()).orElseThrow();
     Optional<RecoveryPoint> listed =
         catalog.point(node, catalog.listedId(node, whole.id(), whole.seconds()));
-    // A node of an earlier release lists no points; the guest's age tells whose replica it made.
+    // A node of an earlier release lists no points; the guest's age shows whose replica it made.
     boolean migrated = ConfigLock.isMigrating(config);
     boolean sameGuest = listed.isPresent() || migrated || whole.seconds() >= disks.createdSeconds();
     // After a cancelled migration the guest never left, and has written since the point.
@@ -281,7 +281,8 @@ record ReplicaTakeover(
   }
 
   /**
-   * This node's volumes of the guest that it names no more, as after a line was deleted by hand.
+   * This node's volumes of the guest that it no longer references, as after a line was deleted by
+   * hand.
    */
   private List<String> unnamed(VmId guest) throws IOException {
     VolumeUsage usage = storages.usage();
@@ -296,7 +297,7 @@ record ReplicaTakeover(
     return names;
   }
 
-  /** A replica that is newer than the point from which its guest went on is never overwritten. */
+  /** A replica that is newer than the point from which its guest continued is never overwritten. */
   void keepIfDiverged(VmId guest, ReplicaInventory kept) throws IOException {
     Optional<ReplicaCatalog> catalog = store.catalogs().read(guest);
     Optional<SyncPoint> whole = kept.replica().whole();

@@ -166,7 +166,7 @@ final class DiskSync {
     return storages.path(disk.volume().id());
   }
 
-  /** Whether only its file's modification time tells that it has not changed. */
+  /** Whether only its file's modification time shows that it has not changed. */
   private boolean isStill() throws IOException {
     return disk.seen() && idle && !persistent && StoppedDiskTracker.supports(path());
   }

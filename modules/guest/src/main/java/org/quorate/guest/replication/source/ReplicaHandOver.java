@@ -24,8 +24,8 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /**
- * A guest that goes to the node that keeps its replica: only what changed is sent, and its disks
- * here become the replica. Call with the guest's lock held.
+ * Migrates a guest to the node of its replica: only the changes are sent, and its disks here become
+ * the replica. Call with the guest's lock held.
  */
 public final class ReplicaHandOver {
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -88,7 +88,7 @@ public final class ReplicaHandOver {
     last.prepare();
   }
 
-  /** The guest stays: what was prepared is of no use. */
+  /** Discards the prepared round, because the guest stays. */
   public void release() throws IOException {
     if (left != null) {
       left = null;
@@ -107,7 +107,7 @@ public final class ReplicaHandOver {
   }
 
   /**
-   * Sends the last changes of a guest that stands still, or is stopped.
+   * Sends the last changes of a paused or stopped guest.
    *
    * @param open whether the other node has the replica's files open already
    */
@@ -129,8 +129,8 @@ public final class ReplicaHandOver {
   }
 
   /**
-   * Records the disks here as the replica. Call only when the guest is the other node's for good: a
-   * guest that resumes here writes to them again.
+   * Records the disks here as the replica. Call only once the handover is final: a guest that
+   * resumes here writes to them again.
    *
    * @return false if there was no last sync
    */

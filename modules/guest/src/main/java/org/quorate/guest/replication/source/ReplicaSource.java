@@ -54,8 +54,8 @@ import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
 
 /**
- * One round of a guest's replication, its source: carries out what {@link SyncRound} decides. The
- * guest's lock is held while its disks are open here; whoever waits for it gets it soon.
+ * The source side of one replication round: executes the decisions of {@link SyncRound}. It holds
+ * the guest's lock while the disks are open, and yields it to waiters quickly.
  */
 public final class ReplicaSource {
   private static final Duration PAUSE = Duration.ofMillis(300);
@@ -75,7 +75,7 @@ public final class ReplicaSource {
   private final ReplicaHost host;
   private final Progress progress;
 
-  /** Given back when the disks are not needed any more. */
+  /** Released when the disks are no longer needed. */
   private GuestLocks.@Nullable Held lock;
 
   /** The guest's drives, then the disks that its QEMU does not have open; empty when closed. */
@@ -116,19 +116,19 @@ public final class ReplicaSource {
     this.progress = progress;
   }
 
-  /** The moment that the replica shows now. */
+  /** The replica's current recovery point. */
   SyncPoint point() {
     return point;
   }
 
-  /** The disks that it has. */
+  /** The disks in the replica. */
   List<ReplicaDisk> copied() {
     return disks.stream().map(DiskSync::copy).toList();
   }
 
   /**
-   * Does what needs not wait for the moment that is to be sent, so that a guest stands still for
-   * less. Close this if it is not run then.
+   * Does the work that can precede the recovery point, to shorten the guest's pause. Close this
+   * object if it is not run afterwards.
    */
   void prepare() throws IOException, InterruptedException {
     while (ask() != Answer.DONE) {
@@ -137,7 +137,7 @@ public final class ReplicaSource {
     open();
   }
 
-  /** Goes on until it is over. */
+  /** Runs to completion. */
   SyncRound run() throws IOException, InterruptedException {
     SyncRound round = SyncRound.begin(now());
     try {
@@ -241,7 +241,7 @@ public final class ReplicaSource {
     return disks.stream().map(disk -> disk.volume().toString()).collect(Collectors.toSet());
   }
 
-  /** Opens the disks, and has the other node make room and listen. */
+  /** Opens the disks, and has the other node allocate space and listen. */
   private void open() throws IOException, InterruptedException {
     if (replicas.has(vmid)) {
       throw new Refused(IncompleteFailover.advice(vmid));
@@ -339,7 +339,7 @@ public final class ReplicaSource {
         for (PointInTimeDisks group : open) {
           group.prepare();
         }
-      } finally { // what the other node is told next must not overtake this
+      } finally { // the next request to the other node must not overtake this one
         peer = Uninterruptible.resultOf(listening);
       }
     }
@@ -359,7 +359,7 @@ public final class ReplicaSource {
       first.take(this::mark, bitmaps);
     }
     if (disks.stream().anyMatch(disk -> Drive.isFirmwareKey(disk.key()))) {
-      first.identify(); // the program that has only just opened them
+      first.identify(); // the process that has only just opened them
     }
     for (DiskSync disk : disks) {
       disk.prepareTransfer();
@@ -425,7 +425,7 @@ public final class ReplicaSource {
         disk.keep(point);
       }
     } finally {
-      close(); // whoever waits for the guest need not wait for the other node
+      close(); // waiters for the guest's lock need not wait for the other node
     }
     host.keep(vmid, point);
     return Answer.DONE;

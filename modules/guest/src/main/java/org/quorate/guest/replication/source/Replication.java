@@ -32,11 +32,11 @@ import org.quorate.model.replication.GuestReplicas;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.storage.node.Storages;
 
-/** Guests' disks that are copied to other nodes again and again, and those that come from there. */
+/** Replicates guests' disks to other nodes periodically, and receives replicas from them. */
 public final class Replication {
   static final String PASSED = "another operation on the VM goes first: the copy goes on later";
 
-  /** What is at work on the guest will be so for longer. */
+  /** An operation that holds the lock longer than this is likely to run much longer. */
   private static final Duration LOCK_WAIT = Duration.ofMillis(100);
 
   private final GuestSettings settings;
@@ -69,16 +69,17 @@ public final class Replication {
   }
 
   /**
-   * What is to be copied.
+   * The options of a sync.
    *
-   * @param job tells the replicas of a guest apart
-   * @param bytesPerSecond at most; 0 for no limit
+   * @param job distinguishes the replicas of a guest
+   * @param bytesPerSecond the bandwidth limit; 0 for none
    * @param network the CIDR of the network to use; empty for the cluster's
-   * @param there whether the other node still answers
+   * @param there whether the other node still responds
    * @param migrating whether it is part of a migration, which yields to no other operation and
-   *     copies the disks that cannot be replicated by itself
-   * @param still whether the guest does nothing until the copy is made
-   * @param inPlace whether the other node has the replica's files open, so that they must stay
+   *     itself copies the disks that cannot be replicated
+   * @param still whether the guest is paused or stopped throughout the sync
+   * @param inPlace whether the other node has the replica's files open, so that they must not be
+   *     replaced
    */
   record Request(
       VmId guest,
@@ -92,14 +93,14 @@ public final class Replication {
       boolean inPlace) {}
 
   /**
-   * Brings the guest's replica on another node up to this moment.
+   * Syncs the guest's replica on another node.
    *
-   * @param job tells the replicas of a guest apart
-   * @param bytesPerSecond at most; 0 for no limit
+   * @param job distinguishes the replicas of a guest
+   * @param bytesPerSecond the bandwidth limit; 0 for none
    * @param network the CIDR of the network to use; empty for the cluster's
-   * @return the moment that it shows; empty when something else is done with the guest, and the
-   *     copy will go on later
-   * @throws IOException when it still shows an earlier one
+   * @return the new recovery point; empty if the guest is busy with another operation, and the sync
+   *     will resume later
+   * @throws IOException if the replica is still at an earlier point
    */
   public Optional<SyncPoint> copy(
       VmId vmid,
@@ -109,7 +110,7 @@ public final class Replication {
       Optional<String> network,
       Progress progress)
       throws IOException, InterruptedException {
-    // A node that does not answer must not keep others from the guest.
+    // An unresponsive node must not block other operations on the guest.
     var there = cluster.replicas(target).holding(vmid);
     GuestLocks.Held held = locks.take(vmid, LOCK_WAIT);
     if (held == null) {
@@ -228,7 +229,7 @@ public final class Replication {
     localReplicas.remove(guest);
   }
 
-  /** Ends a copy of a running guest's disks that a daemon began which died. */
+  /** Cancels the sync of a running guest's disks that a previous daemon left. */
   public static void releaseInterruptedSync(QemuProcesses processes, VmId vmid)
       throws IOException, InterruptedException {
     BlockLayer blocks = processes.blocks(vmid);

@@ -20,8 +20,8 @@ import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.node.Storages;
 
 /**
- * A replicated disk's changes as its storage keeps them (ZFS), under the names of the bitmaps that
- * they stand in for. They outlive QEMU and the host. When they fail the disk is sent whole.
+ * A replicated disk's changes as its storage tracks them (ZFS), under the names of the bitmaps that
+ * they replace. They outlive QEMU and the host. If they fail, the whole disk is sent.
  */
 record StoredChanges(
     GuestSettings settings,
@@ -30,7 +30,7 @@ record StoredChanges(
     Volume volume,
     int job,
     Progress progress) {
-  /** Call before the moment is taken: what changes in between is only sent twice. */
+  /** Call before the recovery point is taken: changes in between are merely sent twice. */
   void mark(SyncPoint point) throws IOException {
     Optional<VolumeChanges> changes = storages.changes(volume.id());
     if (changes.isPresent()) {
@@ -43,7 +43,8 @@ record StoredChanges(
   }
 
   /**
-   * Gives the node the bitmap of the replica's moment if it lacks it, and forgets older moments.
+   * Restores the node's bitmap for the replica's recovery point if it is missing, and drops older
+   * points.
    */
   void recall(Replica there, BlockLayer blocks, String node)
       throws IOException, InterruptedException {
