@@ -168,7 +168,7 @@ public final class Call {
 
   private static String present(String name, @Nullable String value) {
     if (value == null) {
-      throw new NoSuchElementException("the schema promises no '" + name + "'");
+      throw new NoSuchElementException("parameter '" + name + "' is not guaranteed by the schema");
     }
     return value;
   }

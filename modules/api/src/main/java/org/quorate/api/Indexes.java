@@ -51,7 +51,7 @@ final class Indexes {
     return new Method(
         Verb.GET,
         path,
-        "What lies below this path.",
+        "Directory index.",
         Parameters.none(),
         Permission.anyUser(),
         Target.ANY_NODE,

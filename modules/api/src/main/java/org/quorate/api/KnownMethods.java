@@ -16,25 +16,29 @@ public final class KnownMethods {
   /** The areas outside Quorate's scope, and what covers them instead. */
   private static final Map<String, String> ELSEWHERE =
       Map.ofEntries(
-          Map.entry("acme", "Quorate orders no certificates; the cluster signs its own"),
-          Map.entry("apt", "Quorate installs no packages; use apt on the host"),
+          Map.entry(
+              "acme", "Quorate does not support ACME; the cluster CA signs the node certificates"),
+          Map.entry("apt", "Quorate does not manage packages; use apt on the host"),
           Map.entry(
               "backup-server",
-              "Quorate knows no backup server; it keeps whole backups on storages"),
+              "Quorate does not support Proxmox Backup Server; it writes full backups to storages"),
           Map.entry("firewall", "Quorate has no firewall; use the host's, such as nftables"),
-          Map.entry("lxc", "Quorate runs virtual machines and no containers"),
-          Map.entry("notifications", "Quorate sends no notifications; watch its log or its API"),
+          Map.entry("lxc", "Quorate does not support containers, only virtual machines"),
+          Map.entry(
+              "notifications", "Quorate does not send notifications; monitor its log or its API"),
           Map.entry(
               "other-clusters",
-              "Quorate moves VMs within their cluster; take a backup to another one"),
+              "Quorate migrates VMs only within a cluster; use backup and restore between clusters"),
           Map.entry(
               "pictures",
-              "Quorate draws no pictures; 'rrddata' has the figures, its console charts"),
-          Map.entry("screens", "a node's shell is a terminal and no screen; use termproxy"),
-          Map.entry("sdn", "Quorate makes no virtual networks; set up bridges on the hosts"),
-          Map.entry("spice", "Quorate shows screens by VNC, not by SPICE"),
-          Map.entry("subscription", "Quorate needs no subscription"),
-          Map.entry("templates", "Quorate runs no containers, so it fetches no templates of them"));
+              "Quorate does not render graph images; use 'rrddata' for the metrics, or the web"
+                  + " console for charts"),
+          Map.entry("screens", "the node shell is not available over VNC; use termproxy"),
+          Map.entry("sdn", "Quorate does not support SDN; configure bridges on the hosts"),
+          Map.entry("spice", "Quorate provides consoles over VNC, not SPICE"),
+          Map.entry("subscription", "Quorate does not use subscriptions"),
+          Map.entry(
+              "templates", "Quorate does not support containers or container template downloads"));
 
   private static final List<Known> ALL = read();
 
@@ -64,7 +68,7 @@ public final class KnownMethods {
         .filter(known -> known.verb() == verb)
         .filter(known -> PathTemplate.of(known.path()).match(path).isPresent())
         .findFirst()
-        .map(known -> elsewhere(known.area()).orElse("Quorate does not have it yet"));
+        .map(known -> elsewhere(known.area()).orElse("Quorate does not support this yet"));
   }
 
   private static List<Known> read() {

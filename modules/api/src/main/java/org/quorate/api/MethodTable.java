@@ -58,7 +58,7 @@ public final class MethodTable {
         String shape = method.verb() + " " + PathTemplate.shape(method.path());
         if (seen.put(shape, method) != null) {
           throw new IllegalStateException(
-              "two methods claim " + method.verb() + " " + method.path());
+              "duplicate method " + method.verb() + " " + method.path());
         }
         all.add(new Row(PathTemplate.of(method.path()), method));
       }

@@ -42,7 +42,7 @@ final class PermissionEnforcer {
     UserId user = caller.user();
     if (permission instanceof Permission.NodesOnly) {
       if (!caller.fromNode()) {
-        throw ApiException.denied("only another node of the cluster may ask this");
+        throw ApiException.denied("only another cluster node may call this method");
       }
       return EVERYTHING;
     }
@@ -97,7 +97,7 @@ final class PermissionEnforcer {
   private static List<Object> rows(Permission.RowFilter filter, Call call, @Nullable Object answer)
       throws IOException {
     if (!(answer instanceof List<?> rows)) {
-      throw new IllegalStateException("a filtered method must answer with a list");
+      throw new IllegalStateException("a filtered method must return a list");
     }
     List<Object> shown = new ArrayList<>();
     for (Object row : rows) {
@@ -153,7 +153,8 @@ final class PermissionEnforcer {
       switch (permission) {
         case Permission.World _, Permission.AnyUser _ -> {}
         case Permission.Filtered _, Permission.Partial _ -> {}
-        case Permission.NodesOnly() -> throw ApiException.denied("only another node may ask this");
+        case Permission.NodesOnly() ->
+            throw ApiException.denied("only another cluster node may call this method");
         case Permission.RootOnly() -> throw ApiException.denied("user != root@pam");
         case Permission.NoToken() -> {
           if (user.isToken()) {

@@ -39,7 +39,7 @@ final class UploadForm {
   static UploadForm of(Upload upload) {
     Matcher type = BOUNDARY.matcher(upload.contentType());
     if (!type.matches()) {
-      throw refused("its content type names no boundary");
+      throw refused("the content type has no boundary");
     }
     byte[] end = ("\r\n--" + type.group(1)).getBytes(StandardCharsets.ISO_8859_1);
     Map<String, String> fields = new LinkedHashMap<>();
@@ -74,7 +74,7 @@ final class UploadForm {
     } catch (IOException broken) {
       throw refused(String.valueOf(broken.getMessage()));
     }
-    throw refused("it holds no file");
+    throw refused("it contains no file");
   }
 
   private static int limited(int headBytes) {
@@ -85,14 +85,14 @@ final class UploadForm {
   }
 
   private static ApiException refused(String why) {
-    return new ApiException(400, "The form cannot be read: " + why);
+    return new ApiException(400, "Cannot parse the multipart form: " + why);
   }
 
   private static String line(InputStream in) throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int c = in.read(); c != '\n'; c = in.read()) {
       if (c < 0 || line.size() > MAX_LINE) {
-        throw new IOException(c < 0 ? "it ends too early" : "a line is too long");
+        throw new IOException(c < 0 ? "it is truncated" : "a line is too long");
       }
       line.write(c);
     }

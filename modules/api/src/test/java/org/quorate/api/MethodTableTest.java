@@ -135,7 +135,7 @@ class MethodTableTest {
   void whatNodesAskEachOtherNeedsANodesCertificate() {
     MethodTable.Found between = table.find(Verb.GET, "/between/nodes");
     assertThatThrownBy(() -> table.answer(between, Caller.LOCAL_ROOT, Map.of(), NO_TASKS))
-        .hasMessageContaining("only another node of the cluster may ask this");
+        .hasMessageContaining("only another cluster node may call this method");
     Caller node = new Caller(UserId.ROOT, "10.0.0.2", null, null, true, true);
     assertThat(table.answer(between, node, Map.of(), NO_TASKS)).isEqualTo("/between/nodes{}");
   }

@@ -47,7 +47,7 @@ public final class PoolStorages {
     }
     if (storage) {
       define(disks.with("content", "images,rootdir"));
-      log.line("defined storage '" + name + "'");
+      log.line("added storage '" + name + "'");
     }
   }
 
@@ -71,7 +71,7 @@ public final class PoolStorages {
       String key = place.ceph("auth", "print-key", "client.admin");
       storages.cephKey(new StorageId(name), ".secret", key);
       define(Section.of("cephfs", name).with("fs-name", name).with("content", "iso,backup,vztmpl"));
-      log.line("defined storage '" + name + "'");
+      log.line("added storage '" + name + "'");
     }
   }
 

@@ -61,7 +61,8 @@ public final class ConfigLock {
 
   /** The message for a rollback that did not finish. */
   public static String rollbackMessage(VmId vmid, String name) {
-    return "VM %s is locked (rollback): the rollback to snapshot '%s' has not ended, and its disks may be a mix of two states. Finish it with 'qm rollback %s %s'"
+    return ("VM %s is locked (rollback): the rollback to snapshot '%s' did not finish, and its"
+            + " disks may be a mix of two states. Finish it with 'qm rollback %s %s'")
         .formatted(vmid, name, vmid, name);
   }
 }

@@ -46,7 +46,7 @@ public final class GuestLocker {
               + vmid
               + " is busy with "
               + locks.holder(vmid).flatMap(GuestLocker::task).orElse("another operation")
-              + ": try again when it has ended (waited "
+              + ": try again when it has finished (waited "
               + settings.lockWait().toSeconds()
               + " s)");
     }

@@ -97,7 +97,7 @@ public final class GuestLocks {
     try {
       channel.close();
     } catch (IOException closed) {
-      throw new UncheckedIOException("releasing a guest's lock failed", closed);
+      throw new UncheckedIOException("cannot release a guest's lock", closed);
     } finally {
       turn.unlock();
     }

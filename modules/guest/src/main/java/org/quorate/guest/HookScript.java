@@ -57,7 +57,9 @@ public final class HookScript {
       throw new IOException(
           "hookscript: '"
               + script
-              + (Files.exists(script) ? "' is not executable: chmod +x it" : "' does not exist"));
+              + (Files.exists(script)
+                  ? "' is not executable: run chmod +x on it"
+                  : "' does not exist"));
     }
     Program.Result result =
         Program.run(List.of(script.toString(), vmid.toString(), turn.word()), LIMIT);
@@ -65,7 +67,7 @@ public final class HookScript {
     if (result.exitCode() != 0) {
       String errors = result.errors().strip().replaceAll("\\s*\\R\\s*", "; ");
       throw new IOException(
-          "hookscript '%s' ended with %d at %s%s"
+          "hookscript '%s' exited with code %d in phase %s%s"
               .formatted(
                   volume.get(),
                   result.exitCode(),

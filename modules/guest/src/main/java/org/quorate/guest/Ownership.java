@@ -40,7 +40,7 @@ public final class Ownership {
     long end = System.nanoTime() + SETTLED_WITHIN.toNanos();
     Quorum.View view = quorum.look();
     if (view.state() == Quorum.State.SETTLING) {
-      progress.line("waiting for the cluster's files: " + view.because());
+      progress.line("waiting for the cluster file system: " + view.because());
     }
     while (view.state() != Quorum.State.PRESENT) {
       boolean wait = patient || view.state() == Quorum.State.SETTLING;
@@ -66,9 +66,9 @@ public final class Ownership {
       if (System.nanoTime() >= end) {
         throw new Refused(
             undone
-                + ": it still runs on node '"
+                + ": it is still running on node '"
                 + other.get()
-                + "', although its configuration is here; end it there with 'qm shutdown "
+                + "', although its configuration is on this node; shut it down there with 'qm shutdown "
                 + vmid
                 + "'");
       }
@@ -93,7 +93,7 @@ public final class Ownership {
 
   /** The beginning of the message that refuses a start. */
   public static String notStarted(VmId vmid) {
-    return "VM " + vmid + " is not started";
+    return "cannot start VM " + vmid;
   }
 
   /** Refuses the start of this guest at once if the node has no quorum. */
@@ -103,7 +103,7 @@ public final class Ownership {
 
   /** Refuses the start of any guest at once if the node has no quorum. */
   public void requireQuorumToStart() {
-    requireQuorum("guests are not started");
+    requireQuorum("cannot start guests");
   }
 
   private void requireQuorum(String undone) {

@@ -112,7 +112,7 @@ class OwnershipTest {
     says(State.MISSING);
     assertThatThrownBy(this::start)
         .isInstanceOf(Refused.class)
-        .hasMessage("VM 210 is not started: the nodes are apart");
+        .hasMessage("cannot start VM 210: the nodes are apart");
     assertThatThrownBy(() -> guests.ownership().requireQuorumToStart(VM))
         .isInstanceOf(Refused.class);
     assertThat(guests.driver().running(VM)).isFalse();
@@ -123,7 +123,7 @@ class OwnershipTest {
     says(State.MISSING);
     assertThatThrownBy(() -> guests.driver().destroy(VM, false, false, Progress.SILENT))
         .isInstanceOf(Refused.class)
-        .hasMessage("VM 210 is not destroyed: the nodes are apart");
+        .hasMessage("cannot destroy VM 210: the nodes are apart");
     assertThat(guests.config(VM).get("memory")).contains("16");
   }
 
@@ -132,7 +132,8 @@ class OwnershipTest {
     elsewhere = NODE2;
     assertThatThrownBy(this::start)
         .isInstanceOf(Refused.class)
-        .hasMessageContaining("it still runs on node 'node2', although its configuration is here");
+        .hasMessageContaining(
+            "it is still running on node 'node2', although its configuration is on this node");
     assertThat(guests.driver().running(VM)).isFalse();
   }
 
@@ -162,7 +163,7 @@ class OwnershipTest {
     says(State.PRESENT, State.PRESENT, State.MISSING);
     assertThatThrownBy(this::start)
         .isInstanceOf(Refused.class)
-        .hasMessageContaining("was ended again: while it was being started this node lost quorum");
+        .hasMessageContaining("was stopped again: while it was starting, this node lost quorum");
     assertThat(guests.driver().running(VM)).isFalse();
   }
 

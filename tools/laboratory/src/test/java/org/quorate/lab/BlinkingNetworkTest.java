@@ -119,13 +119,14 @@ class BlinkingNetworkTest {
 
   /** 211 runs on that node, and its file was moved manually while no node could see it. */
   private static void aGuestThatWasMovedMeanwhileIsTold(LabNode host, LabNode owner) {
-    String told = "VM 211 runs on node '" + host.name() + "', but its configuration is on node";
+    String told =
+        "VM 211 is running on node '" + host.name() + "', but its configuration is on node";
     LAB.waitFor(
         "the word of a guest that two nodes may run",
         owner,
         () -> LAB.run(owner, "pvesh", "get", "/cluster/log").contains(told));
     assertThat(LAB.shell.command(owner, "qm", "start", "211").within(LIMIT).run().err())
-        .contains("it still runs on node '" + host.name() + "'");
+        .contains("it is still running on node '" + host.name() + "'");
     LAB.run(host, "qm", "stop", "211");
     LAB.run(owner, "qm", "start", "211");
   }

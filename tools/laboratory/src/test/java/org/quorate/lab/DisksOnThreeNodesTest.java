@@ -91,7 +91,7 @@ class DisksOnThreeNodesTest {
         () -> type(NODE2, "pvesr status").matches("(?s).*100-0 +Yes +local/node1 +[0-9].*"));
     String moved = type(NODE2, "qm migrate 100 node1 --online");
     moved.lines().forEach(System.out::println);
-    assertThat(moved).contains("bringing the VM's replica on node 'node1' up to date");
+    assertThat(moved).contains("syncing the VM's replica on node 'node1'");
     type(NODE1, "pvesr delete 100-0");
     type(NODE1, "qm move-disk 100 virtio0 shared --delete 1 --format raw");
     type(

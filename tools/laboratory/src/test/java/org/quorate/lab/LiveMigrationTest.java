@@ -179,9 +179,9 @@ class LiveMigrationTest {
           .contains("(TLS)", "migration downtime limit: 100 ms")
           .containsSubsequence(
               "migration status: completed",
-              "its configuration is on node '" + to.name() + "'",
+              "moved the VM configuration to node '" + to.name() + "'",
               "migration finished successfully")
-          .doesNotContain("has not let the VM run yet", "does not answer");
+          .doesNotContain("has not resumed the VM yet", "unreachable");
       assertThat(host()).isEqualTo(to);
       assertThat(run(to, "qm", "status", "100", "--verbose")).contains("qmpstatus: running");
       awaitDatagram();

@@ -106,9 +106,9 @@ class ShutdownPolicyTest {
     GUEST.awaitStartedOn(host);
     assertThat(LAB.run(host, "cat", GUESTS_LOG))
         .contains(
-            "VM 100 is left to HA",
-            "VM 206: power button pressed, it has 2 s",
-            "VM 206 did not shut down within 2 s: ended by force");
+            "skipping VM 100: the HA shutdown policy applies to it",
+            "VM 206: ACPI shutdown requested, timeout 2 s",
+            "VM 206 did not shut down within 2 s: stopped by force");
     LAB.waitFor(
         "the guest outside HA after the boot",
         host,

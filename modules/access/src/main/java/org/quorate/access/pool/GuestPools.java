@@ -53,7 +53,8 @@ public final class GuestPools {
         UserFile.PATH,
         () -> {
           UserFile file = users();
-          UserEntry.Pool pool = find(file, name).orElseThrow(() -> new Refused("the pool is gone"));
+          UserEntry.Pool pool =
+              find(file, name).orElseThrow(() -> new Refused("the pool no longer exists"));
           // One that replaces another guest may have its place in another pool.
           for (UserEntry.Pool one : file.all(UserEntry.Pool.class)) {
             Set<String> guests = new TreeSet<>(one.guests());

@@ -28,19 +28,22 @@ final class AccessMethods implements MethodSet {
   private static final Parameters LOGIN =
       Parameters.builder()
           .required(
-              "username", Type.text(MAX_USER_ID), "NAME@REALM, or NAME with the parameter realm")
+              "username",
+              Type.text(MAX_USER_ID),
+              "User ID: NAME@REALM, or NAME together with the 'realm' parameter")
           .required("password", Type.text(4096), "The password, or a valid ticket to renew it")
-          .optional("realm", Type.text(32), "Added to a user name that has none")
-          .optional("otp", Type.text(512), "A code of the second factor, where there is one")
+          .optional("realm", Type.text(32), "Realm to use if the user name does not include one")
+          .optional(
+              "otp", Type.text(512), "One-time code, if the user has two-factor authentication")
           .optional(
               "tfa-challenge",
               Type.text(Tickets.HALF_MAX),
-              "The ticket of the first answer; the password is the second factor then")
-          .optional("path", Type.text(256), "Only check the privileges on this path")
-          .optional("privs", Type.LIST, "The privileges to be checked")
+              "Challenge ticket from the first login step; 'password' then carries the second factor")
+          .optional("path", Type.text(256), "Only verify the privileges on this path")
+          .optional("privs", Type.LIST, "Privileges to verify")
           .requires("path", "privs")
           .requires("privs", "path")
-          .optional("new-format", Type.BOOLEAN, "Always taken as 1")
+          .optional("new-format", Type.BOOLEAN, "Ignored; always treated as 1")
           .build();
 
   private static final Parameters PASSWORD =
@@ -50,7 +53,7 @@ final class AccessMethods implements MethodSet {
           .optional(
               "confirmation-password",
               Type.text(4096),
-              "The caller's own password; root@pam needs none")
+              "The caller's current password; not required for root@pam")
           .build();
 
   private final AccessStore users;
@@ -85,14 +88,14 @@ final class AccessMethods implements MethodSet {
         new Method(
             Verb.GET,
             "/access/ticket",
-            "Answers nothing; for clients that ask before they log in.",
+            "Return nothing. Provided for clients that call it before logging in.",
             Parameters.none(),
             Permission.world(),
             call -> null),
         new Method(
             Verb.GET,
             "/access",
-            "What there is about access.",
+            "Directory index.",
             Parameters.none(),
             Permission.anyUser(),
             call ->

@@ -39,32 +39,34 @@ final class AclMethods implements MethodSet {
         new Method(
             Verb.GET,
             "/access/acl",
-            "The permissions that the caller may change.",
+            "List the ACL entries that the caller may modify.",
             Parameters.none(),
             AclRights.LIST,
             this::list),
         new Method(
             Verb.PUT,
             "/access/acl",
-            "Give roles on a path, or take them away.",
+            "Grant or revoke roles on a path.",
             Parameters.builder()
                 .required("path", Type.text(1, 512), "Where: /, /vms/100, /storage/NAME")
-                .required("roles", Type.LIST, "The roles")
-                .optional("users", Type.LIST, "To these users")
-                .optional("groups", Type.LIST, "To these groups")
-                .optional("tokens", Type.LIST, "To these API tokens, USER@REALM!NAME")
-                .optional("propagate", Type.BOOLEAN, "Also on all below (default: 1)")
-                .optional("delete", Type.BOOLEAN, "Take them away")
+                .required("roles", Type.LIST, "List of roles")
+                .optional("users", Type.LIST, "List of users")
+                .optional("groups", Type.LIST, "List of groups")
+                .optional("tokens", Type.LIST, "List of API tokens (USER@REALM!NAME)")
+                .optional(
+                    "propagate", Type.BOOLEAN, "Propagate the permissions to subpaths (default: 1)")
+                .optional("delete", Type.BOOLEAN, "Revoke the roles instead of granting them")
                 .build(),
             new AclRights(users).change(),
             this::change),
         new Method(
             Verb.GET,
             "/access/permissions",
-            "What a user or token may, path by path; 1: also on all below.",
+            "Get the effective privileges of a user or API token by path; 1 means that the"
+                + " privilege propagates.",
             Parameters.builder()
-                .optional("userid", Type.text(3, 130), "Who; the caller without it")
-                .optional("path", Type.text(1, 512), "Only there")
+                .optional("userid", Type.text(3, 130), "User or API token ID (default: the caller)")
+                .optional("path", Type.text(1, 512), "Only show this path")
                 .build(),
             AclRights.EFFECTIVE,
             this::permissions));

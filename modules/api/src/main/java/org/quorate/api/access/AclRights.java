@@ -35,8 +35,8 @@ record AclRights(AccessStore users) {
 
   Permission change() {
     return Permission.guarded(
-        "Permissions.Modify on `path`, or VM.Allocate on a guest, Datastore.Allocate on a storage"
-            + " or Pool.Allocate on a pool, to pass on privileges that the caller holds there",
+        "Permissions.Modify on `path`, or VM.Allocate on a guest, Datastore.Allocate on a"
+            + " storage or Pool.Allocate on a pool, to delegate privileges that the caller has there",
         this::requireChange);
   }
 

@@ -41,20 +41,20 @@ final class DomainMethods implements MethodSet {
   public List<Method> methods() {
     Parameters.Builder add =
         Parameters.builder()
-            .required("realm", Type.matching("[A-Za-z][A-Za-z0-9._-]{1,31}"), "Its name")
+            .required("realm", Type.matching("[A-Za-z][A-Za-z0-9._-]{1,31}"), "Realm ID")
             .required(
                 "type",
                 Type.oneOf("ad", "ldap", "openid", "pam", "pve"),
-                "ad for Active Directory, ldap, or openid")
+                "Realm type: ad (Active Directory), ldap or openid")
             .optional(
                 "username-claim",
                 Type.matching("[A-Za-z0-9][A-Za-z0-9:/._-]{0,127}"),
-                "For openid: what names a user: subject (default), username, email, …");
+                "OpenID claim to use as the user name: subject (default), username, email, …");
     return List.of(
         new Method(
             Verb.GET,
             ALL,
-            "The realms users can log in to.",
+            "List the authentication realms.",
             Parameters.none(),
             Permission.world(),
             call -> list()),
@@ -77,8 +77,11 @@ final class DomainMethods implements MethodSet {
             ONE,
             "Change a realm.",
             RealmParameters.declare(Parameters.builder())
-                .optional("digest", Type.text(64), "Only change what the caller has seen")
-                .optional("delete", Type.LIST, "Settings to go back to their defaults")
+                .optional(
+                    "digest",
+                    Type.text(64),
+                    "Reject the change if the configuration no longer has this digest")
+                .optional("delete", Type.LIST, "Settings to reset to their defaults")
                 .build(),
             MAY_CHANGE,
             this::change),

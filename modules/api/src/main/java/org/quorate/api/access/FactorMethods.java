@@ -54,50 +54,68 @@ final class FactorMethods implements MethodSet {
   public List<Method> methods() {
     Parameters password =
         Parameters.builder()
-            .optional("password", PASSWORD, "The caller's own; root@pam needs none")
+            .optional(
+                "password", PASSWORD, "The caller's current password; not required for root@pam")
             .build();
     return List.of(
-        get(ALL, "The users' second factors.", rights.visibleFactors(), this::list),
-        get(USER, "A user's second factors.", rights.read(), call -> rows(factors.of(user(call)))),
-        get(ONE, "A second factor.", rights.read(), this::read),
+        get(
+            ALL,
+            "List the two-factor authentication entries of all users.",
+            rights.visibleFactors(),
+            this::list),
+        get(
+            USER,
+            "List a user's two-factor authentication entries.",
+            rights.read(),
+            call -> rows(factors.of(user(call)))),
+        get(ONE, "Get a two-factor authentication entry.", rights.read(), this::read),
         change(
             Verb.POST,
             USER,
-            "Add a second factor; codes on paper are shown this once.",
+            "Add a two-factor authentication entry. Recovery keys are shown only once.",
             Parameters.builder()
                 .required(
                     "type",
                     Type.oneOf("totp", "recovery", "webauthn", "u2f", "yubico"),
-                    "totp for an authenticator app, webauthn for a key, recovery for codes on paper")
-                .optional("totp", Type.text(1024), "What the app was shown: otpauth://totp/…")
+                    "Type: totp (authenticator app), webauthn (security key) or recovery (recovery keys)")
+                .optional("totp", Type.text(1024), "TOTP URI: otpauth://totp/…")
                 .optional(
                     "value",
                     Type.text(16_384),
-                    "The code that the app shows now, or what the browser made of the challenge")
-                .optional("description", TEXT, "Which device it is")
+                    "Current TOTP code, or the browser's response to the WebAuthn challenge")
+                .optional("description", TEXT, "Description of the entry, such as the device name")
                 .optional(
                     "challenge",
                     Type.text(4096),
-                    "Of a key: the first answer's, which has to come back")
-                .optional("password", PASSWORD, "The caller's own; root@pam needs none")
+                    "WebAuthn: the challenge returned by the first call")
+                .optional(
+                    "password",
+                    PASSWORD,
+                    "The caller's current password; not required for root@pam")
                 .build(),
             this::add),
         change(
             Verb.PUT,
             ONE,
-            "Change a second factor.",
+            "Update a two-factor authentication entry.",
             Parameters.builder()
-                .optional("description", TEXT, "Which device it is")
-                .optional("enable", Type.BOOLEAN, "Whether it counts")
-                .optional("password", PASSWORD, "The caller's own; root@pam needs none")
+                .optional("description", TEXT, "Description of the entry, such as the device name")
+                .optional("enable", Type.BOOLEAN, "Enable the entry for login")
+                .optional(
+                    "password",
+                    PASSWORD,
+                    "The caller's current password; not required for root@pam")
                 .build(),
             this::change),
-        change(Verb.DELETE, ONE, "Delete a second factor.", password, this::delete),
+        change(
+            Verb.DELETE, ONE, "Delete a two-factor authentication entry.", password, this::delete),
         new Method(
             Verb.GET,
             "/access/users/{userid}/tfa",
-            "The kinds of second factors that a user has.",
-            Parameters.builder().optional("multiple", Type.BOOLEAN, "Always taken as 1").build(),
+            "List the two-factor authentication types that a user has set up.",
+            Parameters.builder()
+                .optional("multiple", Type.BOOLEAN, "Ignored; always treated as 1")
+                .build(),
             rights.read(),
             call ->
                 Map.of(
@@ -109,7 +127,7 @@ final class FactorMethods implements MethodSet {
         new Method(
             Verb.PUT,
             "/access/users/{userid}/unlock-tfa",
-            "Let a user try again who gave too many wrong codes to this node.",
+            "Unlock a user who is locked out on this node after too many failed two-factor attempts.",
             Parameters.none(),
             rights.administer(),
             call -> {
@@ -184,13 +202,13 @@ final class FactorMethods implements MethodSet {
       case "webauthn" -> addKey(call, user);
       case "totp" -> addTotp(call, user);
       default ->
-          throw ApiException.parameter("type", "this kind is not supported: use totp or webauthn");
+          throw ApiException.parameter("type", "this type is not supported: use totp or webauthn");
     };
   }
 
   private Object addTotp(Call call, UserId user) {
     if (call.optional("totp").isEmpty()) {
-      throw ApiException.parameter("totp", "what the app was shown is missing: otpauth://totp/…");
+      throw ApiException.parameter("totp", "the TOTP URI is missing: otpauth://totp/…");
     }
     String description = call.optional("description").orElse("");
     return Map.of(

@@ -31,14 +31,12 @@ final class GroupMethods implements MethodSet {
   @Override
   public List<Method> methods() {
     Parameters comment =
-        Parameters.builder()
-            .optional("comment", AccessParameters.COMMENT, "What the group is for")
-            .build();
+        Parameters.builder().optional("comment", AccessParameters.COMMENT, "Comment").build();
     return List.of(
         new Method(
             Verb.GET,
             GROUPS,
-            "The groups that the caller looks after.",
+            "List the groups that the caller manages.",
             Parameters.none(),
             Permission.rows(GROUPS + "/{groupid}", "User.Modify", "Sys.Audit", "Group.Allocate"),
             this::list),
@@ -47,15 +45,15 @@ final class GroupMethods implements MethodSet {
             GROUPS,
             "Create a group.",
             Parameters.builder()
-                .required("groupid", AccessParameters.NAME, "Its name")
-                .optional("comment", AccessParameters.COMMENT, "What the group is for")
+                .required("groupid", AccessParameters.NAME, "Group ID")
+                .optional("comment", AccessParameters.COMMENT, "Comment")
                 .build(),
             MAY_CHANGE,
             this::create),
         new Method(
             Verb.GET,
             GROUP,
-            "A group and its members.",
+            "Get a group and its members.",
             Parameters.none(),
             Permission.anyOn(GROUPS, "Sys.Audit", "Group.Allocate"),
             this::read),
@@ -63,7 +61,7 @@ final class GroupMethods implements MethodSet {
         new Method(
             Verb.DELETE,
             GROUP,
-            "Delete a group and all it was given.",
+            "Delete a group and its permissions.",
             Parameters.none(),
             MAY_CHANGE,
             this::delete));

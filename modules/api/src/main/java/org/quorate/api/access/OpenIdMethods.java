@@ -29,21 +29,25 @@ final class OpenIdMethods implements MethodSet {
         new Method(
             Verb.POST,
             PATH + "/auth-url",
-            "Where a user of an OpenID realm logs in.",
+            "Get the authorization URL of an OpenID realm.",
             Parameters.builder()
-                .required("realm", Type.matching("[A-Za-z][A-Za-z0-9._-]{1,31}"), "The realm")
-                .required("redirect-url", ADDRESS, "Where the provider sends the user back to")
+                .required("realm", Type.matching("[A-Za-z][A-Za-z0-9._-]{1,31}"), "Realm ID")
+                .required(
+                    "redirect-url",
+                    ADDRESS,
+                    "URL to which the provider redirects the user after login")
                 .build(),
             Permission.world(),
             this::address),
         new Method(
             Verb.POST,
             PATH + "/login",
-            "Create a ticket for a user who comes back from the provider.",
+            "Complete an OpenID login and create a ticket.",
             Parameters.builder()
-                .required("code", Type.text(1, 4096), "What the provider gave him")
-                .required("state", Type.text(1, 1024), "The same, from the login's address")
-                .required("redirect-url", ADDRESS, "The one that auth-url was asked with")
+                .required("code", Type.text(1, 4096), "Authorization code from the provider")
+                .required(
+                    "state", Type.text(1, 1024), "State parameter from the provider's redirect")
+                .required("redirect-url", ADDRESS, "The redirect URL that was passed to auth-url")
                 .build(),
             Permission.world(),
             this::login));

@@ -13,50 +13,68 @@ final class RealmParameters {
   private RealmParameters() {}
 
   static Parameters.Builder declare(Parameters.Builder to) {
-    to.optional("comment", LINE, "Shown at the login")
-        .optional("default", Type.BOOLEAN, "Chosen at the login")
-        .optional("server1", HOST, "For ad and ldap: the server")
-        .optional("server2", HOST, "Asked when it is away")
-        .optional("port", Type.integer(1, 65_535), "Where it listens (default: 389 or 636)")
-        .optional("mode", Type.oneOf("ldap", "ldaps", "ldap+starttls"), "How it is reached")
-        .optional("secure", Type.BOOLEAN, "An older name of mode=ldaps")
-        .optional("verify", Type.BOOLEAN, "Whether the server's certificate has to be trusted")
-        .optional("capath", Type.matching("/[!-~]{1,255}"), "By whom (default: /etc/ssl/certs)")
-        .optional("cert", FILE, "The cluster's own certificate, for a server that asks for one")
-        .optional("certkey", FILE, "Its key, which only root may read")
+    to.optional("comment", LINE, "Comment, shown in the login dialog")
+        .optional("default", Type.BOOLEAN, "Preselect this realm in the login dialog")
+        .optional("server1", HOST, "Server address (AD and LDAP)")
+        .optional("server2", HOST, "Fallback server address")
+        .optional("port", Type.integer(1, 65_535), "Server port (default: 389 or 636)")
+        .optional("mode", Type.oneOf("ldap", "ldaps", "ldap+starttls"), "LDAP connection mode")
+        .optional("secure", Type.BOOLEAN, "Deprecated alias of mode=ldaps")
+        .optional("verify", Type.BOOLEAN, "Verify the server's TLS certificate")
+        .optional(
+            "capath",
+            Type.matching("/[!-~]{1,255}"),
+            "Path of the trusted CA certificates (default: /etc/ssl/certs)")
+        .optional("cert", FILE, "Path of the TLS client certificate")
+        .optional(
+            "certkey", FILE, "Path of the client certificate's key; must be readable only by root")
         .optional(
             "sslversion",
             Type.oneOf("tlsv1", "tlsv1_1", "tlsv1_2", "tlsv1_3"),
-            "Kept; the newest version that both have is used, 1.2 at least")
+            "Stored but ignored: the highest common TLS version is used, at least 1.2")
         .notHere(
             "to require a second factor, enroll the realm's users and then add 'tfa type=oath' to its section in /etc/pve/domains.cfg",
             "tfa")
-        .optional("check-connection", Type.BOOLEAN, "Refuse it when the server does not answer")
-        .optional("domain", Type.matching("[A-Za-z0-9.-]{1,255}"), "For ad: its domain")
-        .optional("base_dn", LINE, "Where users are looked for")
-        .optional("user_attr", ATTRIBUTE, "What has a user's name, as uid")
-        .optional("bind_dn", LINE, "Who looks for them (default: nobody)")
-        .optional("password", LINE, "Of bind_dn")
-        .optional("case-sensitive", Type.BOOLEAN, "0: Anna may log in as anna")
-        .optional("filter", LINE, "Which users are copied (an LDAP filter)")
-        .optional("user_classes", LINE, "Classes of the entries that are users")
-        .optional("group_classes", LINE, "Classes of the entries that are groups")
-        .optional("group_dn", LINE, "Where groups are looked for (default: base_dn)")
-        .optional("group_filter", LINE, "Which groups are copied (an LDAP filter)")
-        .optional("group_name_attr", ATTRIBUTE, "What has a group's name (default: cn)")
-        .optional("sync_attributes", LINE, "As email=mail,firstname=givenName")
-        .optional("sync-defaults-options", LINE, "As scope=both,remove-vanished=entry;acl");
-    return to.optional("issuer-url", Type.matching("https?://[!-~]{1,1000}"), "For openid: who")
-        .optional("client-id", LINE, "How the provider calls this cluster")
-        .optional("client-key", LINE, "The secret that it gave it")
-        .optional("autocreate", Type.BOOLEAN, "Whether who comes from there becomes a user")
-        .optional("scopes", LINE, "What is asked for (default: email profile)")
-        .optional("prompt", LINE, "As login: the provider asks for the password again")
-        .optional("acr-values", LINE, "How the provider shall make sure")
-        .optional("audiences", LINE, "For whom its tokens may be as well")
-        .optional("query-userinfo", Type.BOOLEAN, "Whether it is asked for more (default: 1)")
-        .optional("groups-claim", LINE, "What has a user's groups")
-        .optional("groups-autocreate", Type.BOOLEAN, "Whether groups are made that are not there")
-        .optional("groups-overwrite", Type.BOOLEAN, "Whether a user leaves all others");
+        .optional(
+            "check-connection",
+            Type.BOOLEAN,
+            "Test the connection and reject the configuration if the server is unreachable")
+        .optional("domain", Type.matching("[A-Za-z0-9.-]{1,255}"), "Active Directory domain")
+        .optional("base_dn", LINE, "Base DN for user searches")
+        .optional("user_attr", ATTRIBUTE, "LDAP attribute that holds the user name, such as uid")
+        .optional("bind_dn", LINE, "Bind DN for searches (default: anonymous bind)")
+        .optional("password", LINE, "Password for bind_dn")
+        .optional("case-sensitive", Type.BOOLEAN, "Treat user names as case-sensitive")
+        .optional("filter", LINE, "LDAP filter that selects the users to sync")
+        .optional("user_classes", LINE, "LDAP object classes of users")
+        .optional("group_classes", LINE, "LDAP object classes of groups")
+        .optional("group_dn", LINE, "Base DN for group searches (default: base_dn)")
+        .optional("group_filter", LINE, "LDAP filter that selects the groups to sync")
+        .optional(
+            "group_name_attr", ATTRIBUTE, "LDAP attribute that holds the group name (default: cn)")
+        .optional(
+            "sync_attributes",
+            LINE,
+            "Mapping of user properties to LDAP attributes, such as email=mail,firstname=givenName")
+        .optional(
+            "sync-defaults-options",
+            LINE,
+            "Default sync options, such as scope=both,remove-vanished=entry;acl");
+    return to.optional("issuer-url", Type.matching("https?://[!-~]{1,1000}"), "OpenID issuer URL")
+        .optional("client-id", LINE, "OpenID client ID")
+        .optional("client-key", LINE, "OpenID client secret")
+        .optional("autocreate", Type.BOOLEAN, "Create users automatically at their first login")
+        .optional("scopes", LINE, "OpenID scopes to request (default: email profile)")
+        .optional("prompt", LINE, "OpenID prompt parameter; 'login' forces reauthentication")
+        .optional("acr-values", LINE, "Authentication context class (ACR) values to request")
+        .optional("audiences", LINE, "Additional audiences to accept in ID tokens")
+        .optional(
+            "query-userinfo",
+            Type.BOOLEAN,
+            "Query the userinfo endpoint for additional claims (default: 1)")
+        .optional("groups-claim", LINE, "OpenID claim that lists the user's groups")
+        .optional("groups-autocreate", Type.BOOLEAN, "Create missing groups automatically")
+        .optional(
+            "groups-overwrite", Type.BOOLEAN, "Replace the user's group memberships at each login");
   }
 }

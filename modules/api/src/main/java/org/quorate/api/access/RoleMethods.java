@@ -38,14 +38,19 @@ final class RoleMethods implements MethodSet {
   public List<Method> methods() {
     return List.of(
         new Method(
-            Verb.GET, ROLES, "All roles.", Parameters.none(), Permission.anyUser(), call -> list()),
+            Verb.GET,
+            ROLES,
+            "List the roles.",
+            Parameters.none(),
+            Permission.anyUser(),
+            call -> list()),
         new Method(
             Verb.POST,
             ROLES,
             "Create a role.",
             Parameters.builder()
-                .required("roleid", AccessParameters.NAME, "Its name")
-                .optional("privs", Type.LIST, "Its privileges")
+                .required("roleid", AccessParameters.NAME, "Role ID")
+                .optional("privs", Type.LIST, "List of privileges")
                 .build(),
             MAY_CHANGE,
             this::create),
@@ -61,8 +66,8 @@ final class RoleMethods implements MethodSet {
             ROLE,
             "Change a role.",
             Parameters.builder()
-                .optional("privs", Type.LIST, "Its privileges")
-                .optional("append", Type.BOOLEAN, "Keep those it has")
+                .optional("privs", Type.LIST, "List of privileges")
+                .optional("append", Type.BOOLEAN, "Add the privileges to the existing ones")
                 .requires("append", "privs")
                 .build(),
             MAY_CHANGE,
@@ -70,7 +75,7 @@ final class RoleMethods implements MethodSet {
         new Method(
             Verb.DELETE,
             ROLE,
-            "Delete a role wherever it was given.",
+            "Delete a role and remove it from all ACL entries.",
             Parameters.none(),
             MAY_CHANGE,
             this::delete));

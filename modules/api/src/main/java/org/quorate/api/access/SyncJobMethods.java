@@ -34,21 +34,21 @@ final class SyncJobMethods implements MethodSet {
         new Method(
             Verb.GET,
             ALL,
-            "The jobs that copy directories.",
+            "List the realm sync jobs.",
             Parameters.none(),
             MAY_LOOK,
             call -> jobs.all().stream().map(this::row).toList()),
         new Method(
             Verb.GET,
             ONE,
-            "A job that copies a directory.",
+            "Get a realm sync job.",
             Parameters.none(),
             MAY_LOOK,
             call -> row(jobs.get(call.path("id")))),
         new Method(
             Verb.POST,
             ONE,
-            "Make a job that copies a directory.",
+            "Create a realm sync job.",
             options(
                     Parameters.builder()
                         .required("schedule", Type.text(128), "As 'mon..fri 02:00'")
@@ -59,18 +59,18 @@ final class SyncJobMethods implements MethodSet {
         new Method(
             Verb.PUT,
             ONE,
-            "Change a job that copies a directory.",
+            "Update a realm sync job.",
             options(
                     Parameters.builder()
                         .optional("schedule", Type.text(128), "As 'mon..fri 02:00'")
-                        .optional("delete", Type.LIST, "Options to go back to their defaults"))
+                        .optional("delete", Type.LIST, "Settings to reset to their defaults"))
                 .build(),
             SyncRights.ofJob(call -> jobs.get(call.path("id")).get("realm").orElse("")),
             this::change),
         new Method(
             Verb.DELETE,
             ONE,
-            "Remove a job that copies a directory.",
+            "Delete a realm sync job.",
             Parameters.none(),
             Permission.on("/", "Sys.Modify"),
             this::delete));
@@ -78,8 +78,8 @@ final class SyncJobMethods implements MethodSet {
 
   private static Parameters.Builder options(Parameters.Builder to) {
     return SyncMethods.declareOptions(to)
-        .optional("enabled", Type.BOOLEAN, "0: it does not run")
-        .optional("comment", Type.matching("[^\\p{Cntrl}]{0,512}"), "What it is for");
+        .optional("enabled", Type.BOOLEAN, "Enable the job")
+        .optional("comment", Type.matching("[^\\p{Cntrl}]{0,512}"), "Comment");
   }
 
   private Map<String, Object> row(Section job) {

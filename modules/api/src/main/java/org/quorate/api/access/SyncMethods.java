@@ -25,11 +25,11 @@ final class SyncMethods implements MethodSet {
         new Method(
             Verb.POST,
             "/access/domains/{realm}/sync",
-            "Copy the users and groups of a directory.",
+            "Sync users and groups from an LDAP or Active Directory realm.",
             declareOptions(Parameters.builder())
-                .optional("dry-run", Type.BOOLEAN, "Only tell what would change")
-                .optional("full", Type.BOOLEAN, "Older: remove-vanished=entry;properties")
-                .optional("purge", Type.BOOLEAN, "Older: remove-vanished=acl")
+                .optional("dry-run", Type.BOOLEAN, "Only show what would change")
+                .optional("full", Type.BOOLEAN, "Deprecated: use remove-vanished=entry;properties")
+                .optional("purge", Type.BOOLEAN, "Deprecated: use remove-vanished=acl")
                 .build(),
             SyncRights.OF_REALM,
             this::start));
@@ -39,15 +39,12 @@ final class SyncMethods implements MethodSet {
     return to.optional(
             SyncOptions.SCOPE,
             Type.oneOf("users", "groups", "both"),
-            "What is copied (default: the realm's)")
-        .optional(
-            SyncOptions.ENABLE_NEW,
-            Type.BOOLEAN,
-            "Whether new users may log in at once (default: 1)")
+            "Sync users, groups or both (default: the realm's setting)")
+        .optional(SyncOptions.ENABLE_NEW, Type.BOOLEAN, "Enable newly synced users (default: 1)")
         .optional(
             SyncOptions.REMOVE_VANISHED,
             Type.matching(SyncOptions.REMOVED.pattern()),
-            "What goes with those whom the directory no longer has: entry;acl;properties");
+            "Items to remove when they vanish from the directory: entry;acl;properties");
   }
 
   private Object start(Call call) {

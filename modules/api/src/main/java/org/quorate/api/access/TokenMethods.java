@@ -36,12 +36,12 @@ final class TokenMethods implements MethodSet {
   @Override
   public List<Method> methods() {
     return List.of(
-        method(Verb.GET, TOKENS, "A user's API tokens.", Parameters.none(), this::list),
-        method(Verb.GET, TOKEN, "An API token.", Parameters.none(), this::read),
+        method(Verb.GET, TOKENS, "List a user's API tokens.", Parameters.none(), this::list),
+        method(Verb.GET, TOKEN, "Get an API token.", Parameters.none(), this::read),
         method(
             Verb.POST,
             TOKEN,
-            "Create an API token; its secret is shown this once.",
+            "Create an API token. Its secret is shown only once.",
             properties().build(),
             this::create),
         method(
@@ -49,8 +49,9 @@ final class TokenMethods implements MethodSet {
             TOKEN,
             "Change an API token.",
             properties()
-                .optional("regenerate", Type.BOOLEAN, "Give it a new secret, shown this once")
-                .optional("delete", Type.LIST, "Go back to the default of these")
+                .optional(
+                    "regenerate", Type.BOOLEAN, "Generate a new secret, which is shown only once")
+                .optional("delete", Type.LIST, "Settings to reset to their defaults")
                 .build(),
             this::change),
         method(Verb.DELETE, TOKEN, "Delete an API token.", Parameters.none(), this::delete));
@@ -68,12 +69,16 @@ final class TokenMethods implements MethodSet {
 
   private static Parameters.Builder properties() {
     return Parameters.builder()
-        .optional("comment", AccessParameters.COMMENT, "What the token is for")
-        .optional("expire", AccessParameters.EXPIRE, "Seconds since 1970 until then; 0 for ever")
+        .optional("comment", AccessParameters.COMMENT, "Comment")
+        .optional(
+            "expire",
+            AccessParameters.EXPIRE,
+            "Expiration time in seconds since the epoch; 0 means never")
         .optional(
             "privsep",
             Type.BOOLEAN,
-            "It needs permissions of its own (default: 1); 0: it may what its user may");
+            "Privilege separation: the token needs its own ACL entries (default: 1); with 0 it"
+                + " has all of its user's privileges");
   }
 
   /** A user's tokens with their names. */

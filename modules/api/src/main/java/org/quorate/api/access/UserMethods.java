@@ -40,10 +40,10 @@ final class UserMethods implements MethodSet {
         new Method(
             Verb.GET,
             USERS,
-            "The users whom the caller looks after, and the caller.",
+            "List the users that the caller manages, including the caller.",
             Parameters.builder()
-                .optional("enabled", Type.BOOLEAN, "Only those that are enabled, or are not")
-                .optional("full", Type.BOOLEAN, "With groups and tokens")
+                .optional("enabled", Type.BOOLEAN, "Filter by enabled state")
+                .optional("full", Type.BOOLEAN, "Include groups and API tokens")
                 .build(),
             rights.visibleUsers(),
             this::list),
@@ -56,7 +56,7 @@ final class UserMethods implements MethodSet {
                 .optional(
                     "password",
                     Type.text(8, PveRealm.MAX_PASSWORD),
-                    "For the realm pve; other realms keep their own")
+                    "Initial password (realm 'pve' only)")
                 .build(),
             rights.create(),
             this::create),
@@ -65,13 +65,15 @@ final class UserMethods implements MethodSet {
             Verb.PUT,
             USER,
             "Change a user.",
-            properties().optional("append", Type.BOOLEAN, "Keep the groups the user is in").build(),
+            properties()
+                .optional("append", Type.BOOLEAN, "Add the groups to the user's existing groups")
+                .build(),
             rights.change(),
             this::change),
         new Method(
             Verb.DELETE,
             USER,
-            "Delete a user with his tokens and all he was given.",
+            "Delete a user, including the user's API tokens and permissions.",
             Parameters.none(),
             rights.delete(),
             this::delete));
@@ -79,14 +81,20 @@ final class UserMethods implements MethodSet {
 
   private static Parameters.Builder properties() {
     return Parameters.builder()
-        .optional("comment", AccessParameters.COMMENT, "What the user is for")
-        .optional("email", Type.text(254), "The user's address")
-        .optional("enable", Type.BOOLEAN, "Whether the user may come in (default: 1)")
-        .optional("expire", AccessParameters.EXPIRE, "Seconds since 1970 until then; 0 for ever")
+        .optional("comment", AccessParameters.COMMENT, "Comment")
+        .optional("email", Type.text(254), "Email address")
+        .optional("enable", Type.BOOLEAN, "Enable the account (default: 1)")
+        .optional(
+            "expire",
+            AccessParameters.EXPIRE,
+            "Expiration time in seconds since the epoch; 0 means never")
         .optional("firstname", Type.text(1024), "First name")
         .optional("lastname", Type.text(1024), "Last name")
-        .optional("groups", Type.LIST, "The groups the user is in")
-        .optional("keys", Type.text(1024), "An older second factor; whoever has one needs a new");
+        .optional("groups", Type.LIST, "List of groups")
+        .optional(
+            "keys",
+            Type.text(1024),
+            "Legacy two-factor keys; a user who has any must enroll a new second factor");
   }
 
   private Object list(Call call) {

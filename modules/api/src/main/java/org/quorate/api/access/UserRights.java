@@ -97,7 +97,7 @@ record UserRights(AccessStore users) {
               call.list("groups").forEach(group -> call.require(GROUPS + "/" + group, MODIFY));
             }),
         Permission.guarded(
-            "Permissions.Modify wherever an earlier user of that name left permissions",
+            "Permissions.Modify on each path where a former user of that name still has permissions",
             this::inherit));
   }
 

@@ -69,21 +69,21 @@ public final class BackupInfoMethods implements MethodSet {
         new Method(
             Verb.GET,
             "/cluster/backup-info",
-            "What lies below this path.",
+            "Directory index.",
             Parameters.none(),
             Permission.rootOnly(),
             call -> List.of(Map.of("name", "not-backed-up", "subdir", "not-backed-up"))),
         new Method(
             Verb.GET,
             "/cluster/backup-info/not-backed-up",
-            "The guests that no enabled backup job saves.",
+            "List the guests that are not covered by an enabled backup job.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
             this::uncovered),
         new Method(
             Verb.GET,
             "/cluster/backup/{id}/included_volumes",
-            "The guests that a backup job saves, and which of their disks.",
+            "List the guests and disks that a backup job includes.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
             this::covered));
@@ -119,7 +119,7 @@ public final class BackupInfoMethods implements MethodSet {
     row.put("id", drive.key());
     row.put("name", drive.volume().map(VolumeId::toString).or(drive::device).orElse(""));
     row.put("included", reason.isEmpty() ? 1 : 0);
-    row.put("reason", reason.orElse("it is saved"));
+    row.put("reason", reason.orElse("included in the backup"));
     row.put("leaf", 1);
     return row;
   }

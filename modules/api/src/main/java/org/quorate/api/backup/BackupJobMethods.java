@@ -48,21 +48,27 @@ public final class BackupJobMethods implements MethodSet {
   @Override
   public List<Method> methods() {
     return List.of(
-        new Method(Verb.GET, ALL, "The backup jobs.", Parameters.none(), MAY_LOOK, call -> list()),
+        new Method(
+            Verb.GET, ALL, "List the backup jobs.", Parameters.none(), MAY_LOOK, call -> list()),
         new Method(
             Verb.POST,
             ALL,
-            "Make a backup job.",
-            options(Parameters.builder().optional("id", Type.text(100), "Its name")).build(),
+            "Create a backup job.",
+            options(Parameters.builder().optional("id", Type.text(100), "Job ID")).build(),
             MAY_CHANGE.and(BackupRights.HOST_PATHS),
             this::create),
         new Method(
-            Verb.GET, ONE, "A backup job.", Parameters.none(), MAY_LOOK, call -> row(job(call))),
+            Verb.GET,
+            ONE,
+            "Get a backup job.",
+            Parameters.none(),
+            MAY_LOOK,
+            call -> row(job(call))),
         new Method(
             Verb.PUT,
             ONE,
             "Change a backup job.",
-            options(Parameters.builder().optional("delete", Type.LIST, "Options to take away"))
+            options(Parameters.builder().optional("delete", Type.LIST, "Settings to delete"))
                 .build(),
             MAY_CHANGE.and(BackupRights.HOST_PATHS),
             this::change),
@@ -71,11 +77,17 @@ public final class BackupJobMethods implements MethodSet {
         new Method(
             Verb.GET,
             "/cluster/jobs/schedule-analyze",
-            "When a schedule comes due next.",
+            "List the next run times of a schedule.",
             Parameters.builder()
                 .required("schedule", Type.text(128), "As 'mon..fri 02:00'")
-                .optional("iterations", Type.integer(1, MAX_RUNS), "How often (default: 10)")
-                .optional("starttime", Type.integer(0, Integer.MAX_VALUE), "From then on")
+                .optional(
+                    "iterations",
+                    Type.integer(1, MAX_RUNS),
+                    "Number of run times to list (default: 10)")
+                .optional(
+                    "starttime",
+                    Type.integer(0, Integer.MAX_VALUE),
+                    "Start time in seconds since the epoch")
                 .build(),
             Permission.anyUser(),
             this::analyze));
@@ -83,12 +95,15 @@ public final class BackupJobMethods implements MethodSet {
 
   private static Parameters.Builder options(Parameters.Builder to) {
     return BackupParameters.declare(to)
-        .optional("schedule", Type.text(128), "When it runs, as 'mon..fri 02:00'")
-        .optional("dow", Type.text(64), "Days, with starttime, as older jobs have them")
-        .optional("starttime", Type.matching("[0-9]{1,2}:[0-9]{1,2}"), "With dow")
-        .optional("enabled", Type.BOOLEAN, "0: it does not run")
+        .optional("schedule", Type.text(128), "Schedule, such as 'mon..fri 02:00'")
+        .optional("dow", Type.text(64), "Days of the week (legacy; use with starttime)")
+        .optional(
+            "starttime",
+            Type.matching("[0-9]{1,2}:[0-9]{1,2}"),
+            "Start time (legacy; use with dow)")
+        .optional("enabled", Type.BOOLEAN, "Enable the job")
         .optional("repeat-missed", Type.BOOLEAN, "No effect: missed runs are not repeated")
-        .optional("comment", Type.text(512), "What it is for");
+        .optional("comment", Type.text(512), "Comment");
   }
 
   private Object list() throws IOException {

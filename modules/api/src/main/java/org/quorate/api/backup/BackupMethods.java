@@ -46,25 +46,26 @@ public final class BackupMethods implements MethodSet {
         new Method(
             Verb.POST,
             VZDUMP,
-            "Save guests of this node with their disks, also while they run.",
+            "Back up guests on this node, running or stopped.",
             BackupParameters.declare(
                     Parameters.builder()
-                        .optional("job-id", Type.text(100), "Whose run it is")
-                        .notHere("a backup goes to a storage, and is copied from there", "stdout"))
+                        .optional(
+                            "job-id", Type.text(100), "ID of the backup job that started this run")
+                        .notHere("back up to a storage and copy the file from there", "stdout"))
                 .build(),
             rights.run(),
             this::save),
         new Method(
             Verb.GET,
             VZDUMP + "/defaults",
-            "What holds unless vzdump is told otherwise.",
-            Parameters.builder().optional("storage", Type.STORAGE, "Of this storage").build(),
+            "Get the default vzdump options.",
+            Parameters.builder().optional("storage", Type.STORAGE, "Storage ID").build(),
             rights.defaults(),
             this::defaults),
         new Method(
             Verb.GET,
             VZDUMP + "/extractconfig",
-            "The configuration that a backup holds.",
+            "Extract the guest configuration from a backup.",
             Parameters.builder().required("volume", Type.text(512), "STORAGE:backup/NAME").build(),
             new StorageRights(storages).backup(call -> VolumeId.parse(call.string("volume"))),
             this::config));
@@ -87,7 +88,7 @@ public final class BackupMethods implements MethodSet {
     elsewhere.removeAll(chosen);
     if (chosen.isEmpty() && !elsewhere.isEmpty()) {
       throw ApiException.failed(
-          "VM " + elsewhere.getFirst() + " is not on this node: run vzdump where it is");
+          "VM " + elsewhere.getFirst() + " is not on this node: run vzdump on its node");
     }
     return call.tasks()
         .start(
@@ -136,7 +137,7 @@ public final class BackupMethods implements MethodSet {
     VolumeId volume = VolumeId.parse(call.string("volume"));
 
     if (volume.content() != Content.BACKUP) {
-      throw ApiException.parameter("volume", "It is not a guest's backup.");
+      throw ApiException.parameter("volume", "The volume is not a guest backup.");
     }
     return GuestView.text(call, FileText.of(BackupArchive.config(storages.path(volume))).text());
   }

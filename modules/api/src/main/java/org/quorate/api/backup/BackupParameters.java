@@ -9,29 +9,36 @@ final class BackupParameters {
   private BackupParameters() {}
 
   static Parameters.Builder declare(Parameters.Builder to) {
-    to.optional("vmid", Type.LIST, "The guests' numbers")
-        .optional("all", Type.BOOLEAN, "All guests of the node")
-        .optional("pool", Type.text(256), "The guests of this pool")
-        .optional("exclude", Type.LIST, "Not these guests; alone, all others")
-        .optional("storage", Type.STORAGE, "Where backups go (default: local)")
+    to.optional("vmid", Type.LIST, "IDs of the guests to back up")
+        .optional("all", Type.BOOLEAN, "Back up all guests on the node")
+        .optional("pool", Type.text(256), "Back up all guests in this pool")
+        .optional("exclude", Type.LIST, "Guests to exclude; on its own, selects all other guests")
+        .optional("storage", Type.STORAGE, "Target storage (default: local)")
         .optional(
             "mode",
             Type.oneOf("snapshot", "suspend", "stop"),
-            "snapshot: while it runs (default); stop: shut down, and started again afterwards")
+            "Backup mode: snapshot (live, the default) or stop (shut the guest down and restart"
+                + " it afterwards)")
         .optional("compress", Type.oneOf("0", "1", "gzip", "lzo", "zstd"), "How (default: 0, not)")
-        .optional("bwlimit", Type.integer(0, Integer.MAX_VALUE), "KiB/s; 0 = no limit")
+        .optional(
+            "bwlimit",
+            Type.integer(0, Integer.MAX_VALUE),
+            "Bandwidth limit in KiB/s; 0 means unlimited")
         .optional(
             "prune-backups",
             Type.text(200),
-            "What stays afterwards, keep-last=3 (default: the storage's rules)")
-        .optional("remove", Type.BOOLEAN, "Remove backups that need not stay (default: 1)")
+            "Retention options, such as keep-last=3 (default: the storage's retention)")
+        .optional(
+            "remove",
+            Type.BOOLEAN,
+            "Prune older backups according to the retention options (default: 1)")
         .optional(
             "notes-template",
             Type.text(1024),
-            "Notes, with {{guestname}}, {{vmid}}, {{node}}, {{cluster}}")
-        .optional("protected", Type.BOOLEAN, "Keep the backup until that is taken back")
-        .optional("stopwait", Type.text(1024), "Minutes to wait for a shutdown (default: 10)")
-        .optional("node", Type.NODE, "Only when run on this node");
+            "Template for the backup notes; may contain {{guestname}}, {{vmid}}, {{node}} and {{cluster}}")
+        .optional("protected", Type.BOOLEAN, "Protect the backup from pruning and removal")
+        .optional("stopwait", Type.text(1024), "Shutdown timeout in minutes (default: 10)")
+        .optional("node", Type.NODE, "Only run on this node");
     for (String name :
         new String[] {
           "exclude-path",
@@ -52,7 +59,7 @@ final class BackupParameters {
         }) {
       to.optional(name, Type.text(1024), "No effect: " + IgnoredOption.of(name).reason());
     }
-    to.notHere("end the backup's task, which DELETE of /nodes/{node}/tasks/{upid} does", "stop");
-    return to.optional("dumpdir", Type.text(1024), "Not supported: give a storage");
+    to.notHere("stop the backup task with DELETE /nodes/{node}/tasks/{upid}", "stop");
+    return to.optional("dumpdir", Type.text(1024), "Not supported: specify a storage");
   }
 }

@@ -38,7 +38,7 @@ public final class VerifyMethods implements MethodSet {
         new Method(
             Verb.POST,
             "/nodes/{node}/storage/{storage}/quorate/verify-backup",
-            "Check a backup against its digests.",
+            "Verify a backup's checksums.",
             Parameters.builder()
                 .required("volume", Type.text(512), "STORAGE:backup/NAME or backup/NAME")
                 .build(),
@@ -47,8 +47,10 @@ public final class VerifyMethods implements MethodSet {
         new Method(
             Verb.POST,
             "/nodes/{node}/quorate/verify-backup",
-            "Check a backup file of the node against its digests.",
-            Parameters.builder().required("file", Type.text(4096), "Its absolute path").build(),
+            "Verify the checksums of a backup file on the node.",
+            Parameters.builder()
+                .required("file", Type.text(4096), "Absolute path of the backup file")
+                .build(),
             Permission.rootOnly(),
             this::file));
   }
@@ -58,7 +60,7 @@ public final class VerifyMethods implements MethodSet {
     String given = call.string("volume");
     String name = given.startsWith(prefix) ? given.substring(prefix.length()) : given;
     if (!name.startsWith("backup/") || BackupName.parse(name).isEmpty()) {
-      throw ApiException.parameter("volume", "It is not a backup on this storage.");
+      throw ApiException.parameter("volume", "The volume is not a backup on this storage.");
     }
     return VolumeId.parse(prefix + name);
   }
@@ -72,7 +74,7 @@ public final class VerifyMethods implements MethodSet {
   private Object file(Call call) {
     String file = call.string("file");
     if (!file.startsWith("/") || file.contains("\0")) {
-      throw ApiException.parameter("file", "It is not an absolute path.");
+      throw ApiException.parameter("file", "The path must be absolute.");
     }
     return start(call, "", file, Path.of(file));
   }

@@ -110,7 +110,7 @@ public final class BesideProxmoxVe {
             path,
             parameters,
             (type, id, user, body) -> {
-              throw ApiException.failed("there are no tasks here");
+              throw ApiException.failed("tasks are not available in this mode");
             });
   }
 
@@ -152,8 +152,7 @@ public final class BesideProxmoxVe {
         .map(ClusterNode::ip)
         .filter(ip -> !ip.isEmpty())
         .orElseThrow(
-            () ->
-                new InvalidInput("there is no node '" + node + "' in this cluster that is online"));
+            () -> new InvalidInput("node '" + node + "' is offline or not in this cluster"));
   }
 
   /** The file with another node's SSH key; empty where the cluster has one list of all keys. */
@@ -164,7 +163,7 @@ public final class BesideProxmoxVe {
 
   private static Object noWatchdogDrill(NodeName node, Call call) {
     throw ApiException.failed(
-        "cannot drill the watchdog of %s: beside Proxmox VE only fence devices can be drilled"
+        "cannot drill the watchdog of %s: on a Proxmox VE host, only fence devices can be drilled"
             .formatted(node));
   }
 }

@@ -40,7 +40,7 @@ public final class BatchMethods implements MethodSet {
         new Method(
             Verb.POST,
             "/nodes/{node}/execute",
-            "Make several calls on a node, one after the other.",
+            "Run several API calls on a node in sequence.",
             Parameters.builder()
                 .required(
                     "commands",
@@ -82,8 +82,7 @@ public final class BatchMethods implements MethodSet {
       // Refused below.
     }
     throw ApiException.parameter(
-        "commands",
-        "a JSON list of at most " + MAX + " objects with 'method' and 'path' is needed");
+        "commands", "expected a JSON list of at most " + MAX + " objects with 'method' and 'path'");
   }
 
   private static boolean isCommand(@Nullable Object command) {
@@ -102,7 +101,7 @@ public final class BatchMethods implements MethodSet {
       throw ApiException.failed("'" + path + "' is not below " + below);
     }
     if (path.replaceFirst("/$", "").endsWith("execute")) {
-      throw ApiException.failed("a batch has no batches in it");
+      throw ApiException.failed("batches cannot be nested");
     }
     Map<String, String> parameters =
         map.get("args") instanceof Map<?, ?> args ? JsonParameters.of(args) : Map.of();

@@ -42,9 +42,13 @@ public final class BulkMethods implements MethodSet {
   static Parameters.Builder withPatience(Parameters.Builder parameters) {
     return parameters
         .optional(
-            "force-stop", Type.BOOLEAN, "Stop a guest that has not shut down in time (default: 1)")
+            "force-stop",
+            Type.BOOLEAN,
+            "Force-stop guests that do not shut down within the timeout (default: 1)")
         .optional(
-            "timeout", TIMEOUT, "Seconds for guests whose 'startup' has no 'down' (default: 180)");
+            "timeout",
+            TIMEOUT,
+            "Shutdown timeout in seconds for guests without 'down' in 'startup' (default: 180)");
   }
 
   @Override
@@ -53,50 +57,51 @@ public final class BulkMethods implements MethodSet {
     return List.of(
         method(
             "startall",
-            "Start the node's guests that have 'onboot', by their 'startup' order.",
-            chosen().optional("force", Type.BOOLEAN, "Also those without 'onboot'"),
+            "Start the node's guests that have 'onboot' set, in their 'startup' order.",
+            chosen().optional("force", Type.BOOLEAN, "Also start guests without 'onboot'"),
             rights.power(),
             this::startAll),
         method(
             "stopall",
-            "Shut the node's guests down, in the reverse of their 'startup' order.",
+            "Shut down the node's guests in reverse 'startup' order.",
             withPatience(chosen()),
             rights.power(),
             this::stopAll),
         method(
             "suspendall",
-            "Save the memory of the node's running VMs and end them; their next start goes on"
-                + " there.",
+            "Hibernate the node's running VMs; they resume at their next start.",
             chosen()
-                .optional("to-disk", Type.BOOLEAN, "0 only stops their processors (default: 1)")
+                .optional(
+                    "to-disk", Type.BOOLEAN, "Suspend to disk (default: 1); 0 only pauses the VMs")
                 .optional(
                     "statestorage",
                     Type.STORAGE,
-                    "Where to (default: each VM's vmstatestorage, else the storage of its first"
-                        + " disk)"),
+                    "Storage for the VM state (default: each VM's vmstatestorage, else the storage of"
+                        + " its first disk)"),
             rights.suspend(true).and(BulkRights.stateStorages(guests)),
             this::suspendAll),
         method(
             "migrateall",
-            "Move the node's VMs to other nodes, live those that run.",
+            "Migrate the node's VMs to other nodes; running VMs are live-migrated.",
             chosen()
-                .optional("target", Type.NODE, "To this node (default: where each can run)")
-                .optional("maxworkers", WORKERS, "As max-workers")
+                .optional("target", Type.NODE, "Target node (default: a suitable node for each VM)")
+                .optional("maxworkers", WORKERS, "Alias of max-workers")
                 .optional(
                     "with-local-disks",
                     Type.BOOLEAN,
-                    "Copy disks on local storages of running VMs too"),
+                    "Also migrate the local disks of running VMs"),
             rights.migrate(),
             this::migrateAll));
   }
 
   private static Parameters.Builder chosen() {
     return Parameters.builder()
-        .optional("vms", Type.LIST, "Only these guests, by their numbers")
+        .optional("vms", Type.LIST, "Only include guests with these IDs")
         .optional(
             "max-workers",
             WORKERS,
-            "Guests at a time (default: max_workers of datacenter.cfg, else 4)");
+            "Maximum number of guests to process in parallel (default: max_workers in"
+                + " datacenter.cfg, else 4)");
   }
 
   private static Method method(
@@ -140,7 +145,7 @@ public final class BulkMethods implements MethodSet {
     GuestSelection selection = new GuestSelection(chosen.named(), true, workers);
     Optional<NodeName> target = call.optional("target").map(NodeName::new);
     if (target.filter(call.node()::equals).isPresent()) {
-      throw ApiException.parameter("target", "The VMs are on this node already.");
+      throw ApiException.parameter("target", "The target is the source node.");
     }
     actions.requireQuorum();
     boolean copies = call.flag("with-local-disks", false);
@@ -160,7 +165,8 @@ public final class BulkMethods implements MethodSet {
       throw ApiException.parameter("vms", String.valueOf(wrong.getMessage()));
     }
     if (named.isEmpty() && call.optional("vms").isPresent()) {
-      throw ApiException.parameter("vms", "No guest is named: leave the option out for all.");
+      throw ApiException.parameter(
+          "vms", "The list is empty: omit the option to select all guests.");
     }
     return new GuestSelection(named, anyway, call.integer("max-workers", 0));
   }

@@ -61,37 +61,41 @@ public final class ClusterBulkMethods implements MethodSet {
     return List.of(
         method(
             "start",
-            "Start guests on all nodes, each node's by their 'startup' order.",
+            "Start guests on all nodes, in each node's 'startup' order.",
             chosen()
                 .optional(
-                    "timeout", Type.integer(0, 86_400), "Has no effect: a start has its own limit"),
+                    "timeout",
+                    Type.integer(0, 86_400),
+                    "Has no effect: a start has its own timeout"),
             rights.power(),
             call -> task(call, "start", "startall", Map.of("force", "1"))),
         method(
             "shutdown",
-            "Shut guests down on all nodes, each node's in the reverse of their 'startup' order.",
+            "Shut down guests on all nodes, in each node's reverse 'startup' order.",
             BulkMethods.withPatience(chosen()),
             rights.power(),
             call -> task(call, "shutdown", "stopall", given(call, "force-stop", "timeout"))),
         method(
             "suspend",
-            "Stop the processors of guests on all nodes; with to-disk save their memory and end"
-                + " them.",
+            "Pause guests on all nodes, or hibernate them with to-disk.",
             chosen()
-                .optional("to-disk", Type.BOOLEAN, "The next start goes on where each was")
-                .optional("statestorage", Type.STORAGE, "Where to, with to-disk"),
+                .optional(
+                    "to-disk",
+                    Type.BOOLEAN,
+                    "Suspend to disk; the guests resume at their next start")
+                .optional("statestorage", Type.STORAGE, "Storage for the VM state, with to-disk"),
             rights.suspend(false),
             this::suspend),
         method(
             "migrate",
-            "Move guests of all nodes to one node, live those that run.",
+            "Migrate guests from all nodes to one node; running guests are live-migrated.",
             chosen()
-                .required("target", Type.NODE, "To this node")
-                .optional("online", Type.BOOLEAN, "Always taken as 1")
+                .required("target", Type.NODE, "Target node")
+                .optional("online", Type.BOOLEAN, "Ignored; always treated as 1")
                 .optional(
                     "with-local-disks",
                     Type.BOOLEAN,
-                    "Copy disks on local storages of running VMs too"),
+                    "Also migrate the local disks of running VMs"),
             rights.migrate(),
             call ->
                 task(call, "migrate", "migrateall", given(call, "target", "with-local-disks"))));
@@ -99,12 +103,13 @@ public final class ClusterBulkMethods implements MethodSet {
 
   private static Parameters.Builder chosen() {
     return Parameters.builder()
-        .optional("vms", Type.LIST, "Only these guests, by their numbers")
+        .optional("vms", Type.LIST, "Only include guests with these IDs")
         .optional(
             "max-workers",
             BulkMethods.WORKERS,
-            "Guests at a time on each node (default: max_workers of datacenter.cfg, else 4)")
-        .optional("maxworkers", BulkMethods.WORKERS, "As max-workers");
+            "Maximum number of guests to process in parallel on each node (default: max_workers"
+                + " in datacenter.cfg, else 4)")
+        .optional("maxworkers", BulkMethods.WORKERS, "Alias of max-workers");
   }
 
   private static Method method(
@@ -144,7 +149,7 @@ public final class ClusterBulkMethods implements MethodSet {
     Optional<VmId> unknown =
         selection.named().stream().filter(vmid -> !everywhere.containsKey(vmid)).findFirst();
     if (unknown.isPresent()) {
-      throw ApiException.parameter("vms", "there is no VM " + unknown.get());
+      throw ApiException.parameter("vms", "VM " + unknown.get() + " does not exist");
     }
     Map<String, String> wish = new LinkedHashMap<>(parameters);
     call.optional("max-workers")

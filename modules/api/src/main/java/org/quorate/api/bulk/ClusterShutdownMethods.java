@@ -70,13 +70,13 @@ public final class ClusterShutdownMethods implements MethodSet {
         new Method(
             Verb.POST,
             "/cluster/quorate/shutdown",
-            "Shut down all guests in the reverse of their start order, then power off all nodes.",
+            "Shut down all guests in reverse start order, then power off all nodes.",
             options().build(),
             Permission.on("/", POWER),
             this::shutDownCluster),
         ofANode(
             Verb.PUT,
-            "For a shutdown of the cluster: HA starts no guest on the node for the next 120 s.",
+            "Prevent HA from starting guests on the node for 120 s; part of a cluster shutdown.",
             Parameters.none(),
             call -> {
               mark.set();
@@ -84,12 +84,12 @@ public final class ClusterShutdownMethods implements MethodSet {
             }),
         ofANode(
             Verb.POST,
-            "For a shutdown of the cluster: shut down guests, and leave their HA state as it is.",
-            options().required("vms", Type.LIST, "The guests, by their numbers").build(),
+            "Shut down guests without changing their HA state; part of a cluster shutdown.",
+            options().required("vms", Type.LIST, "IDs of the guests").build(),
             this::shutDownGuests),
         ofANode(
             Verb.DELETE,
-            "Cancel the node's part in a shutdown of the cluster: HA starts its guests again.",
+            "Cancel the cluster shutdown on this node; HA restarts its guests.",
             Parameters.none(),
             call -> {
               mark.clear();
@@ -102,11 +102,12 @@ public final class ClusterShutdownMethods implements MethodSet {
         .optional(
             "timeout",
             BulkMethods.TIMEOUT,
-            "Seconds until a guest whose 'startup' has no 'down' is stopped (default: 180)")
+            "Shutdown timeout in seconds for guests without 'down' in 'startup' (default: 180)")
         .optional(
             "max-workers",
             BulkMethods.WORKERS,
-            "Guests at a time on each node (default: max_workers of datacenter.cfg, else 4)");
+            "Maximum number of guests to process in parallel on each node (default: max_workers"
+                + " in datacenter.cfg, else 4)");
   }
 
   private static Method ofANode(

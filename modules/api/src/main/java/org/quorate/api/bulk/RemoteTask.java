@@ -45,7 +45,7 @@ public record RemoteTask(
       try {
         var unused = ask(Verb.DELETE, task, Map.of());
       } catch (ApiException away) {
-        log.warn("node '" + node + "': its part was not stopped: " + away.sentence());
+        log.warn("node '" + node + "': cannot stop its task: " + away.sentence());
       }
       throw stop;
     }
@@ -70,7 +70,7 @@ public record RemoteTask(
         silent = 0;
       } catch (ApiException away) {
         if (++silent == SILENT_MAX) {
-          log.warn("node '" + node + "' does not answer any more: " + away.sentence());
+          log.warn("node '" + node + "' became unreachable: " + away.sentence());
           return;
         }
       }

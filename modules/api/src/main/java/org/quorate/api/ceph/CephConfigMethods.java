@@ -38,31 +38,32 @@ final class CephConfigMethods {
         CommonMethods.index(NODE + "/cfg", "db", "raw", "value"),
         get(
             NODE + "/cfg/raw",
-            "The text of ceph.conf.",
+            "Get the contents of ceph.conf.",
             call -> CephView.text(call, place.shared().read().map(CephConfig::text).orElse(""))),
-        get(NODE + "/cfg/db", "What the monitors keep of the configuration.", this::database),
+        get(NODE + "/cfg/db", "Get the monitors' configuration database.", this::database),
         new Method(
             Verb.GET,
             NODE + "/cfg/value",
-            "Single settings, of ceph.conf or else of what the monitors keep.",
+            "Get individual settings from ceph.conf or, if not set there, from the configuration"
+                + " database.",
             Parameters.builder()
                 .required(
                     "config-keys",
                     Type.matching(SETTING + "([;, ]+" + SETTING + "){0,99}"),
-                    "Which ones: global:osd_pool_default_size;mon:auth_allow_insecure_global_id")
+                    "Settings to get, such as global:osd_pool_default_size;mon:auth_allow_insecure_global_id")
                 .build(),
             CommonMethods.MAY_AUDIT,
             this::values),
         new Method(
             Verb.GET,
             NODE + "/log",
-            "Ceph's own log, numbered.",
+            "Read the Ceph log, with line numbers.",
             Parameters.builder()
-                .optional("start", Type.integer(0, ClusterLog.LINES_MAX), "Skip so many lines")
+                .optional("start", Type.integer(0, ClusterLog.LINES_MAX), "Number of lines to skip")
                 .optional(
                     "limit",
                     Type.integer(0, ClusterLog.LINES_MAX),
-                    "At most so many, 500 by default")
+                    "Maximum number of lines (default: 500)")
                 .build(),
             Permission.on("/nodes/{node}", "Sys.Syslog"),
             this::log));

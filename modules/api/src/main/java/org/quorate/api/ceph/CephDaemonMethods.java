@@ -34,14 +34,15 @@ final class CephDaemonMethods {
     methods.add(
         get(
             NODE + "/mds",
-            "Ceph's metadata servers.",
+            "List the Ceph metadata servers.",
             call -> new DaemonStatus(place).metadataServers()));
     methods.add(
         create(
             "mon/{monid}",
-            "Make a monitor on a node; with the first one Ceph begins, and gets a manager.",
+            "Create a monitor on a node. The first monitor bootstraps the Ceph cluster and also"
+                + " gets a manager.",
             Parameters.builder()
-                .optional("mon-address", Type.matching("[0-9a-fA-F.:]{2,45}"), "Where it listens")
+                .optional("mon-address", Type.matching("[0-9a-fA-F.:]{2,45}"), "Monitor address")
                 .build(),
             "cephcreatemon",
             (call, id) ->
@@ -55,7 +56,7 @@ final class CephDaemonMethods {
     methods.add(
         create(
             "mgr/{id}",
-            "Make a manager on a node.",
+            "Create a manager on a node.",
             Parameters.none(),
             "cephcreatemgr",
             (call, id) -> log -> new Daemons(place).create(DaemonType.MANAGER, id, log)));
@@ -68,12 +69,12 @@ final class CephDaemonMethods {
     methods.add(
         create(
             "mds/{name}",
-            "Make a metadata server on a node, for CephFS.",
+            "Create a CephFS metadata server on a node.",
             Parameters.builder()
                 .optional(
                     "hotstandby",
                     Type.BOOLEAN,
-                    "Let servers that stand by follow the active one, to take over sooner")
+                    "Enable standby-replay: standby servers follow the active one for a faster failover")
                 .build(),
             "cephcreatemds",
             (call, id) ->

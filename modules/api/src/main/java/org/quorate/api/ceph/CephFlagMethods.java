@@ -33,23 +33,23 @@ final class CephFlagMethods {
     Parameters.Builder all = Parameters.builder();
     FLAGS.forEach((flag, meaning) -> all.optional(flag, Type.BOOLEAN, meaning));
     return List.of(
-        CommonMethods.audit(PATH, "What Ceph is told to leave undone.", call -> flags()),
+        CommonMethods.audit(PATH, "List the Ceph OSD flags.", call -> flags()),
         new Method(
             Verb.PUT,
             PATH,
-            "Set flags and take flags away; those that are not named stay as they are.",
+            "Set or unset several flags; flags that are not specified remain unchanged.",
             all.build(),
             MAY_CHANGE,
             this::changed),
         CommonMethods.audit(
             PATH + "/{flag}",
-            "Whether a flag is set.",
+            "Get the state of a flag.",
             call -> flags.set().contains(flag(call.path("flag"))) ? 1 : 0),
         new Method(
             Verb.PUT,
             PATH + "/{flag}",
-            "Set a flag or take it away.",
-            Parameters.builder().required("value", Type.BOOLEAN, "Whether it is set").build(),
+            "Set or unset a flag.",
+            Parameters.builder().required("value", Type.BOOLEAN, "New state of the flag").build(),
             MAY_CHANGE,
             call -> {
               flags.change(flag(call.path("flag")), call.flag("value", false));

@@ -50,16 +50,23 @@ public final class CephMethods implements MethodSet {
   public List<Method> methods() {
     List<Method> methods = new ArrayList<>();
     methods.add(CommonMethods.index(CLUSTER, "flags", "health", "metadata", "status", "stretch"));
-    methods.add(get(CLUSTER + "/status", "How Ceph is.", call -> plain(place.json("status"))));
     methods.add(
-        get(CLUSTER + "/health", "What is wrong with Ceph, and what to do.", call -> health()));
+        get(CLUSTER + "/status", "Get the Ceph status.", call -> plain(place.json("status"))));
+    methods.add(
+        get(
+            CLUSTER + "/health",
+            "List Ceph health problems and their remedies.",
+            call -> health()));
     methods.add(
         new Method(
             Verb.GET,
             CLUSTER + "/metadata",
-            "Ceph's daemons and their versions.",
+            "List the Ceph daemons and their versions.",
             Parameters.builder()
-                .optional("scope", Type.oneOf("all", "versions"), "Only the versions")
+                .optional(
+                    "scope",
+                    Type.oneOf("all", "versions"),
+                    "Scope; 'versions' returns only the versions")
                 .build(),
             CommonMethods.MAY_LOOK,
             call ->
@@ -82,12 +89,12 @@ public final class CephMethods implements MethodSet {
             "pool",
             "rules",
             "status"));
-    methods.add(get(NODE + "/status", "How Ceph is.", call -> plain(place.json("status"))));
-    methods.add(get(NODE + "/crush", "Where Ceph places data.", call -> crush()));
+    methods.add(get(NODE + "/status", "Get the Ceph status.", call -> plain(place.json("status"))));
+    methods.add(get(NODE + "/crush", "Get the CRUSH map.", call -> crush()));
     methods.add(
         get(
             NODE + "/rules",
-            "The rules by which Ceph places data.",
+            "List the CRUSH rules.",
             call ->
                 CephJson.all(place.json("osd", "crush", "rule", "ls")).stream()
                     .map(rule -> Map.of("name", rule.asString("")))
@@ -127,11 +134,11 @@ public final class CephMethods implements MethodSet {
     return new Method(
         Verb.GET,
         NODE + "/cmd-safety",
-        "Whether Ceph can do without a daemon.",
+        "Check whether a Ceph daemon can safely be stopped or destroyed.",
         Parameters.builder()
-            .required("service", Type.oneOf("osd", "mon", "mds"), "What it is")
-            .required("id", Type.matching("[A-Za-z0-9_-]{1,63}"), "Which one")
-            .required("action", Type.oneOf("stop", "destroy"), "What is to be done to it")
+            .required("service", Type.oneOf("osd", "mon", "mds"), "Service type")
+            .required("id", Type.matching("[A-Za-z0-9_-]{1,63}"), "Service ID")
+            .required("action", Type.oneOf("stop", "destroy"), "Action to check")
             .build(),
         Permission.on("/", "Sys.Audit"),
         call -> {
@@ -157,14 +164,22 @@ public final class CephMethods implements MethodSet {
     return new Method(
         Verb.POST,
         NODE + "/init",
-        "Write the first ceph.conf of this cluster.",
+        "Create the cluster's initial ceph.conf.",
         Parameters.builder()
-            .optional("network", NETWORK, "For monitors and guests: 10.0.3.0/24")
-            .optional("cluster-network", NETWORK, "Between OSDs, when it is another one")
-            .optional("disable_cephx", Type.BOOLEAN, "Let everybody in that network in")
-            .optional("size", Type.integer(1, 7), "How many copies of everything there are; 3")
-            .optional("min_size", Type.integer(1, 7), "With fewer nothing is written; 2")
-            .optional("pg_bits", Type.integer(6, 14), "Has no effect; pools have pg_num")
+            .optional(
+                "network", NETWORK, "Public network for monitors and clients, such as 10.0.3.0/24")
+            .optional(
+                "cluster-network", NETWORK, "Separate cluster network for traffic between OSDs")
+            .optional(
+                "disable_cephx",
+                Type.BOOLEAN,
+                "Disable cephx authentication; every host in the network then has access")
+            .optional("size", Type.integer(1, 7), "Number of replicas per object (default: 3)")
+            .optional(
+                "min_size",
+                Type.integer(1, 7),
+                "Minimum number of replicas required for I/O (default: 2)")
+            .optional("pg_bits", Type.integer(6, 14), "Has no effect; set pg_num per pool")
             .build(),
         MAY_CHANGE,
         this::begun);
@@ -186,10 +201,11 @@ public final class CephMethods implements MethodSet {
     return new Method(
         Verb.POST,
         NODE + "/install",
-        "Install Ceph's programs from the system's packages.",
+        "Install Ceph from the distribution's packages.",
         Parameters.builder()
-            .optional("version", Type.matching("[A-Za-z0-9.]{1,20}"), "The release: reef")
-            .optional("repository", Type.text(40), "Has no effect: the system's own are used")
+            .optional("version", Type.matching("[A-Za-z0-9.]{1,20}"), "Ceph release, such as reef")
+            .optional(
+                "repository", Type.text(40), "Has no effect: the system's repositories are used")
             .build(),
         Permission.rootOnly(),
         call ->
@@ -206,10 +222,11 @@ public final class CephMethods implements MethodSet {
     return new Method(
         Verb.POST,
         NODE + "/purge",
-        "Remove what a node without daemons still has of Ceph.",
+        "Remove the remaining Ceph data from a node that has no Ceph daemons.",
         Parameters.builder()
-            .optional("logs", Type.BOOLEAN, "Its logs, too")
-            .optional("crash", Type.BOOLEAN, "Has no effect: reports of crashes are among its data")
+            .optional("logs", Type.BOOLEAN, "Also remove the logs")
+            .optional(
+                "crash", Type.BOOLEAN, "Has no effect: crash reports are removed with the data")
             .build(),
         Permission.rootOnly(),
         call ->
@@ -225,9 +242,12 @@ public final class CephMethods implements MethodSet {
   private Method service(Services.Verb verb) {
     Parameters.Builder parameters =
         Parameters.builder()
-            .optional("service", SERVICE, "ceph.target for all, osd for all of a kind, osd.3");
+            .optional(
+                "service",
+                SERVICE,
+                "Service: ceph.target for all, a type such as osd, or one daemon such as osd.3");
     if (verb != Services.Verb.START) {
-      parameters.optional("force", Type.BOOLEAN, "Also when guests would wait for their disks");
+      parameters.optional("force", Type.BOOLEAN, "Proceed even if guest I/O would block");
     }
     String word = verb.word();
     return new Method(

@@ -40,22 +40,28 @@ final class CephOsdMethods {
 
   List<Method> methods() {
     List<Method> methods = new ArrayList<>();
-    methods.add(get(ALL, "Ceph's OSDs by their hosts.", call -> new OsdStatus(place).tree()));
+    methods.add(get(ALL, "List the Ceph OSDs by host.", call -> new OsdStatus(place).tree()));
     methods.add(
         new Method(
             Verb.POST,
             ALL,
-            "Make an OSD of a node's disk, which has to be empty.",
+            "Create an OSD on an empty disk of the node.",
             Parameters.builder()
-                .required("dev", DEVICE, "The disk: /dev/sdb")
-                .optional("db_dev", DEVICE, "A faster disk or partition for its database")
-                .optional("db_dev_size", Type.NUMBER, "How much of it, in GiB")
-                .optional("wal_dev", DEVICE, "One for its write-ahead log")
-                .optional("wal_dev_size", Type.NUMBER, "How much of it, in GiB")
+                .required("dev", DEVICE, "Block device, such as /dev/sdb")
+                .optional("db_dev", DEVICE, "Faster disk or partition for the OSD's DB")
+                .optional("db_dev_size", Type.NUMBER, "Size to allocate on that device, in GiB")
                 .optional(
-                    "crush-device-class", Type.matching("[A-Za-z0-9_-]{1,40}"), "hdd, ssd, nvme, …")
-                .optional("encrypted", Type.BOOLEAN, "Encrypt it")
-                .optional("osds-per-device", Type.integer(1, 16), "Cut a fast disk for several")
+                    "wal_dev", DEVICE, "Disk or partition for the OSD's write-ahead log (WAL)")
+                .optional("wal_dev_size", Type.NUMBER, "Size to allocate on that device, in GiB")
+                .optional(
+                    "crush-device-class",
+                    Type.matching("[A-Za-z0-9_-]{1,40}"),
+                    "CRUSH device class: hdd, ssd, nvme, …")
+                .optional("encrypted", Type.BOOLEAN, "Encrypt the OSD")
+                .optional(
+                    "osds-per-device",
+                    Type.integer(1, 16),
+                    "Number of OSDs to create on the disk; useful for fast disks")
                 .build(),
             Permission.rootOnly(),
             this::create));
@@ -63,15 +69,18 @@ final class CephOsdMethods {
     methods.add(
         CommonMethods.audit(
             ONE + "/metadata",
-            "What Ceph knows of an OSD.",
+            "Get an OSD's metadata.",
             call -> new OsdStatus(place).details(id(call))));
     methods.add(
         new Method(
             Verb.GET,
             ONE + "/lv-info",
-            "The logical volume that an OSD of this node is on.",
+            "Get the logical volume of an OSD on this node.",
             Parameters.builder()
-                .optional("type", Type.oneOf("block", "db", "wal"), "Its data, or what is beside")
+                .optional(
+                    "type",
+                    Type.oneOf("block", "db", "wal"),
+                    "Device type: block (data), db or wal")
                 .build(),
             CommonMethods.MAY_AUDIT,
             call -> new OsdVolumes(place).find(id(call), call.optional("type").orElse("block"))));
@@ -79,8 +88,10 @@ final class CephOsdMethods {
         new Method(
             Verb.DELETE,
             ONE,
-            "Remove a node's OSD, which has to be out and empty.",
-            Parameters.builder().optional("cleanup", Type.BOOLEAN, "Empty its disk").build(),
+            "Destroy an OSD, which must be out and empty.",
+            Parameters.builder()
+                .optional("cleanup", Type.BOOLEAN, "Also wipe the OSD's disk")
+                .build(),
             Permission.rootOnly(),
             call -> {
               int id = id(call);
@@ -93,19 +104,20 @@ final class CephOsdMethods {
                       log -> new Osds(place).destroy(id, cleanup, log))
                   .toString();
             }));
-    methods.add(
-        act("in", "Let Ceph place data on an OSD.", Parameters.none(), (o, id, call) -> o.in(id)));
+    methods.add(act("in", "Mark an OSD in.", Parameters.none(), (o, id, call) -> o.in(id)));
     methods.add(
         act(
             "out",
-            "Let Ceph copy an OSD's data to others.",
+            "Mark an OSD out, so that its data is moved to other OSDs.",
             Parameters.none(),
             (o, id, call) -> o.out(id)));
     methods.add(
         act(
             "scrub",
-            "Have an OSD compare its copies with the others'.",
-            Parameters.builder().optional("deep", Type.BOOLEAN, "Read all data").build(),
+            "Scrub an OSD.",
+            Parameters.builder()
+                .optional("deep", Type.BOOLEAN, "Run a deep scrub, which reads all data")
+                .build(),
             (o, id, call) -> o.scrub(id, call.flag("deep", false))));
     return methods;
   }
@@ -128,7 +140,8 @@ final class CephOsdMethods {
   static int number(String name) {
     String typed = name.replaceFirst("^osd\\.", "");
     if (!typed.matches("[0-9]{1,6}")) {
-      throw new InvalidInput("'" + Quoted.of(typed) + "' is no OSD: use its number");
+      throw new InvalidInput(
+          "'" + Quoted.of(typed) + "' is not a valid OSD ID: use the OSD's number");
     }
     return Integer.parseInt(typed);
   }

@@ -41,15 +41,27 @@ final class CephPoolMethods {
   }
 
   private static Parameters.Builder settings(Parameters.Builder to) {
-    return to.optional("size", Type.integer(1, 7), "How many copies there are; 3")
-        .optional("min_size", Type.integer(1, 7), "With fewer nothing is written; 2")
-        .optional("pg_num", Type.integer(1, 32_768), "Placement groups; 128")
-        .optional("pg_num_min", Type.integer(1, 32_768), "The fewest that Ceph may choose")
-        .optional("pg_autoscale_mode", Type.oneOf("on", "off", "warn"), "Who chooses pg_num")
-        .optional("crush_rule", Type.matching("[A-Za-z0-9_.-]{1,80}"), "Where its copies lie")
-        .optional("target_size", Type.matching("[0-9]+[KMGT]?"), "How large it is expected to be")
-        .optional("target_size_ratio", Type.NUMBER, "The same, beside other pools'")
-        .optional("application", APPLICATION, "What it is for; rbd");
+    return to.optional("size", Type.integer(1, 7), "Number of replicas per object (default: 3)")
+        .optional(
+            "min_size",
+            Type.integer(1, 7),
+            "Minimum number of replicas required for I/O (default: 2)")
+        .optional("pg_num", Type.integer(1, 32_768), "Number of placement groups (default: 128)")
+        .optional(
+            "pg_num_min",
+            Type.integer(1, 32_768),
+            "Minimum number of placement groups for the autoscaler")
+        .optional("pg_autoscale_mode", Type.oneOf("on", "off", "warn"), "PG autoscaler mode")
+        .optional("crush_rule", Type.matching("[A-Za-z0-9_.-]{1,80}"), "CRUSH rule")
+        .optional(
+            "target_size",
+            Type.matching("[0-9]+[KMGT]?"),
+            "Expected size of the pool, for the autoscaler")
+        .optional(
+            "target_size_ratio",
+            Type.NUMBER,
+            "Expected size relative to other pools, for the autoscaler")
+        .optional("application", APPLICATION, "Pool application (default: rbd)");
   }
 
   List<Method> methods() {
@@ -59,20 +71,20 @@ final class CephPoolMethods {
         new Method(
             Verb.POST,
             ALL,
-            "Make a pool.",
+            "Create a pool.",
             settings(
                     Parameters.builder()
                         .required(
-                            "name", Type.matching("[A-Za-z0-9_][A-Za-z0-9_.+-]*"), "Its name"))
+                            "name", Type.matching("[A-Za-z0-9_][A-Za-z0-9_.+-]*"), "Pool name"))
                 .optional(
                     Pools.KIND,
                     Type.matching("[A-Za-z0-9_-]{1,40}"),
-                    "The kind of disks that its copies lie on: hdd, ssd, nvme, …")
-                .optional("add_storages", Type.BOOLEAN, "Define a storage of the same name for it")
+                    "Device class to store the replicas on: hdd, ssd, nvme, …")
+                .optional("add_storages", Type.BOOLEAN, "Also add a storage with the same name")
                 .optional(
                     "erasure-coding",
                     Type.text(200),
-                    "Keep parts and check sums instead of copies: k=4,m=2")
+                    "Create an erasure-coded pool, such as k=4,m=2")
                 .build(),
             MAY_CHANGE,
             this::create));
@@ -81,9 +93,10 @@ final class CephPoolMethods {
         new Method(
             Verb.GET,
             ONE + "/status",
-            "How a pool is set.",
+            "Get a pool's settings.",
             Parameters.builder()
-                .optional("verbose", Type.BOOLEAN, "With what is in it and how Ceph scales it")
+                .optional(
+                    "verbose", Type.BOOLEAN, "Include usage statistics and the autoscaler status")
                 .build(),
             CommonMethods.MAY_LOOK,
             call -> new PoolStatus(place).of(call.path("name"), call.flag("verbose", false))));
@@ -109,9 +122,12 @@ final class CephPoolMethods {
             ONE,
             "Remove a pool.",
             Parameters.builder()
-                .optional("force", Type.BOOLEAN, "Also with the disks in it")
-                .optional("remove_storages", Type.BOOLEAN, "And the storages that use it")
-                .optional("remove_ecprofile", Type.BOOLEAN, "And its erasure code; yes by default")
+                .optional("force", Type.BOOLEAN, "Remove the pool even if it contains disk images")
+                .optional("remove_storages", Type.BOOLEAN, "Also remove the storages that use it")
+                .optional(
+                    "remove_ecprofile",
+                    Type.BOOLEAN,
+                    "Also remove its erasure code profile (default: 1)")
                 .build(),
             MAY_CHANGE,
             call ->
@@ -127,15 +143,19 @@ final class CephPoolMethods {
                             call.flag("remove_ecprofile", true),
                             log))));
     methods.add(
-        get(NODE + "/fs", "Ceph's file systems.", call -> new PoolStatus(place).fileSystems()));
+        get(
+            NODE + "/fs",
+            "List the CephFS file systems.",
+            call -> new PoolStatus(place).fileSystems()));
     methods.add(
         new Method(
             Verb.POST,
             FILE_SYSTEM,
-            "Make a file system.",
+            "Create a CephFS file system.",
             Parameters.builder()
-                .optional("pg_num", Type.integer(8, 32_768), "Placement groups; 128")
-                .optional("add-storage", Type.BOOLEAN, "Define a storage of the same name for it")
+                .optional(
+                    "pg_num", Type.integer(8, 32_768), "Number of placement groups (default: 128)")
+                .optional("add-storage", Type.BOOLEAN, "Also add a storage with the same name")
                 .build(),
             MAY_CHANGE,
             call ->
@@ -153,10 +173,10 @@ final class CephPoolMethods {
         new Method(
             Verb.DELETE,
             FILE_SYSTEM,
-            "Remove a file system with its files.",
+            "Remove a CephFS file system and its files.",
             Parameters.builder()
-                .optional("remove-pools", Type.BOOLEAN, "And its pools")
-                .optional("remove-storages", Type.BOOLEAN, "And the storages that use it")
+                .optional("remove-pools", Type.BOOLEAN, "Also remove its pools")
+                .optional("remove-storages", Type.BOOLEAN, "Also remove the storages that use it")
                 .build(),
             MAY_CHANGE,
             call ->
@@ -202,7 +222,7 @@ final class CephPoolMethods {
       throw new InvalidInput(
           "'"
               + Pools.KIND
-              + "' is for pools of copies: say it in 'erasure-coding', as"
+              + "' applies only to replicated pools: specify it in 'erasure-coding', such as"
               + " k=2,m=2,device-class=ssd");
     }
     return task(

@@ -31,13 +31,14 @@ final class CephStretchMethods {
     return List.of(
         get(
             PATH,
-            "Whether Ceph is stretched over two sites, what is missing for it, and what enabling it"
-                + " would do.",
+            "Get the stretch mode status, its unmet prerequisites, and the changes that enabling"
+                + " it would make.",
             call -> status()),
         new Method(
             Verb.POST,
             PATH,
-            "Have each of two sites keep two copies of everything and go on without the other.",
+            "Enable stretch mode: each of two sites stores two replicas and tolerates the"
+                + " failure of the other.",
             Parameters.none(),
             MAY_CHANGE,
             call ->
@@ -47,10 +48,16 @@ final class CephStretchMethods {
         new Method(
             Verb.POST,
             PATH + "/tiebreaker",
-            "Make the monitor that decides between two sites, on a host that is no node.",
+            "Create the tiebreaker monitor for two sites on a host outside the cluster.",
             Parameters.builder()
-                .required("address", Type.matching("[0-9a-fA-F.:]{2,45}"), "The witness")
-                .optional("manual", Type.BOOLEAN, "Without ssh: say what to paste there")
+                .required(
+                    "address",
+                    Type.matching("[0-9a-fA-F.:]{2,45}"),
+                    "Address of the tiebreaker host")
+                .optional(
+                    "manual",
+                    Type.BOOLEAN,
+                    "Do not use SSH; print the commands to run on the QDevice host")
                 .build(),
             Permission.rootOnly(),
             this::tiebreaker));

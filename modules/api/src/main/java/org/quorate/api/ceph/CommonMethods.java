@@ -34,7 +34,7 @@ public final class CommonMethods {
     return new Method(
         Verb.GET,
         path,
-        "What there is under it.",
+        "Directory index.",
         Parameters.none(),
         permission,
         call -> List.of(names).stream().map(name -> Map.of("name", name, "subdir", name)).toList());

@@ -23,8 +23,8 @@ public final class CertificateAuthorityMethods implements MethodSet {
         new Method(
             Verb.POST,
             "/cluster/quorate/authority",
-            "Renew the authority that signs the nodes' certificates, and the keys for tickets: what"
-                + " a removed node has of them is worth nothing then. Users log in again.",
+            "Renew the cluster CA and the ticket signing keys, which invalidates the copies on"
+                + " removed nodes. All users must log in again.",
             Parameters.none(),
             Permission.rootOnly(),
             call ->
@@ -32,7 +32,7 @@ public final class CertificateAuthorityMethods implements MethodSet {
         new Method(
             Verb.GET,
             "/nodes/{node}/quorate/authority",
-            "Whom a node trusts, for the one that renews the authority.",
+            "Get the CAs that a node trusts; used between nodes during a CA renewal.",
             Parameters.none(),
             Permission.nodesOnly(),
             call -> renewer.report()));

@@ -41,25 +41,28 @@ public final class CertificateMethods implements MethodSet {
         new Method(
             Verb.POST,
             "/nodes/{node}/quorate/certificate",
-            "Make the node's certificate anew; it is taken up at once.",
+            "Regenerate the node's certificate; it takes effect immediately.",
             Parameters.none(),
             Permission.rootOnly(),
             call -> maker.make().stream().map(Path::toString).toList()),
         new Method(
             Verb.GET,
             ALL + "/info",
-            "The node's certificates.",
+            "List the node's certificates.",
             Parameters.none(),
             Permission.anyUser(),
             call -> certificates.all()),
         new Method(
             Verb.POST,
             OWN,
-            "Show a certificate of your own on port 8006; it is taken up at once.",
+            "Install a custom certificate for port 8006; it takes effect immediately.",
             restartable()
-                .required("certificates", PEM, "In PEM, the node's first, then its chain")
-                .optional("key", PEM, "In PEM; without it the key that is there stays")
-                .optional("force", Type.BOOLEAN, "Replace the one that is there")
+                .required(
+                    "certificates",
+                    PEM,
+                    "PEM certificate chain, starting with the node's certificate")
+                .optional("key", PEM, "PEM private key (default: keep the existing key)")
+                .optional("force", Type.BOOLEAN, "Replace an existing custom certificate")
                 .build(),
             Permission.on("/nodes/{node}", "Sys.Modify"),
             call ->
@@ -68,7 +71,7 @@ public final class CertificateMethods implements MethodSet {
         new Method(
             Verb.DELETE,
             OWN,
-            "Show the cluster's certificate on port 8006 again.",
+            "Remove the custom certificate; port 8006 then uses the certificate from the cluster CA.",
             restartable().build(),
             Permission.on("/nodes/{node}", "Sys.Modify"),
             this::removeCustom));
@@ -76,7 +79,7 @@ public final class CertificateMethods implements MethodSet {
 
   private static Parameters.Builder restartable() {
     return Parameters.builder()
-        .optional("restart", Type.BOOLEAN, "Without effect: nothing needs a restart");
+        .optional("restart", Type.BOOLEAN, "Has no effect: no restart is needed");
   }
 
   private @Nullable Object removeCustom(Call call) throws IOException {

@@ -23,7 +23,7 @@ public final class ClockMethods implements MethodSet {
         new Method(
             Verb.GET,
             "/nodes/{node}/quorate/clock",
-            "A node's clock, and how far the other nodes' are from it.",
+            "Get a node's time and the clock offsets of the other nodes.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.Audit"),
             call -> clocks.report()));

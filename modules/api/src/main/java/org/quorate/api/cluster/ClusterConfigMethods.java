@@ -48,7 +48,7 @@ public final class ClusterConfigMethods implements MethodSet {
         root(
             Verb.POST,
             "",
-            "Make this node the first of a new cluster.",
+            "Create a new cluster with this node as its first member.",
             Parameters.builder()
                 .required(
                     "clustername",
@@ -66,24 +66,30 @@ public final class ClusterConfigMethods implements MethodSet {
             this::create),
         audit(
             "/apiversion",
-            "Version of the join procedure.",
+            "Get the version of the join API.",
             Parameters.none(),
             call -> JoinCheck.API_VERSION),
-        audit("/nodes", "Corosync's list of nodes.", Parameters.none(), call -> nodes()),
+        audit(
+            "/nodes",
+            "List the nodes in the Corosync configuration.",
+            Parameters.none(),
+            call -> nodes()),
         audit(
             "/totem",
-            "Corosync's totem settings.",
+            "Get the Corosync totem settings.",
             Parameters.none(),
             call -> admission.totem(admission.requireCluster())),
         audit(
             "/join",
-            "What a node needs to know to join over this one.",
-            Parameters.builder().optional("node", Type.NODE, "Answer as this node.").build(),
+            "Get the information that a node needs to join the cluster through this node.",
+            Parameters.builder()
+                .optional("node", Type.NODE, "Return the join information of this node.")
+                .build(),
             call -> admission.information(call.optional("node").map(NodeName::new).orElse(self))),
         root(
             Verb.DELETE,
             "/nodes/{node}",
-            "Remove a node that is switched off for good, and what it left in the configuration.",
+            "Remove a permanently powered-off node and its entries in the cluster configuration.",
             Parameters.none(),
             call -> {
               List<String> notes = admission.remove(call.node());

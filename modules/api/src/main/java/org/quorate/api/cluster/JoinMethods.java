@@ -63,20 +63,22 @@ public final class JoinMethods implements MethodSet {
             "Join this node to an existing cluster.",
             newcomer()
                 .required(
-                    "hostname", Type.text(1, 255), "A member of the cluster: name or address.")
+                    "hostname",
+                    Type.text(1, 255),
+                    "Host name or address of an existing cluster member.")
                 .required(
                     "fingerprint",
                     Type.matching("[0-9A-Fa-f]{2}(:[0-9A-Fa-f]{2}){31}"),
                     "SHA-256 fingerprint of that member's certificate.")
-                .optional("password", Type.text(128), "The password of root there.")
-                .optional("token", SECRET, "A token for joining, instead of the password.")
+                .optional("password", Type.text(128), "Root password of that member.")
+                .optional("token", SECRET, "Join token, as an alternative to the password.")
                 .build(),
             Permission.rootOnly(),
             this::join),
         new Method(
             Verb.GET,
             TOKEN_JOIN,
-            "Refuses with the reason when this node cannot join a cluster.",
+            "Check whether this node can join a cluster; fails with the reason if it cannot.",
             Parameters.none(),
             Permission.rootOnly(),
             call -> {
@@ -87,25 +89,30 @@ public final class JoinMethods implements MethodSet {
             Verb.POST,
             "/cluster/config/nodes/{node}",
             "Add a node to the cluster's configuration; the joining node calls this.",
-            applicant().optional("secret", SECRET, "By which it is known again.").build(),
+            applicant()
+                .optional(
+                    "secret", SECRET, "Secret that identifies the joining node in later calls.")
+                .build(),
             Permission.rootOnly(),
             call -> admit(call, call.optional("secret").map(Secret::of))),
         new Method(
             Verb.POST,
             TOKEN_JOIN,
-            "What a node does that joins with a token; the joining node calls this.",
+            "Run a step of a token-based join; the joining node calls this.",
             applicant()
-                .required("node", Type.NODE, "Its name.")
-                .required("step", Type.oneOf("look", "enter", "leave"), "What it wants.")
-                .required("secret", SECRET, "By which it is known again.")
-                .optional("token", SECRET, "A token that was made for it.")
+                .required("node", Type.NODE, "Name of the joining node.")
+                .required(
+                    "step", Type.oneOf("look", "enter", "leave"), "Step of the join procedure.")
+                .required(
+                    "secret", SECRET, "Secret that identifies the joining node in later calls.")
+                .optional("token", SECRET, "Join token.")
                 .build(),
             Permission.world(),
             this::joinWithToken),
         new Method(
             Verb.POST,
             "/cluster/quorate/join-token",
-            "Make a token with which one node can join within three hours.",
+            "Create a join token, valid for one node and for three hours.",
             Parameters.none(),
             Permission.rootOnly(),
             call -> {
@@ -117,7 +124,7 @@ public final class JoinMethods implements MethodSet {
         new Method(
             Verb.GET,
             "/cluster/quorate/join-information",
-            "The join information as one block of text, to be copied to a node that joins.",
+            "Get the join information as one block of text, to paste on the joining node.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
             call -> JoinInformation.text(admission.information(self), Optional.empty())));
@@ -125,17 +132,16 @@ public final class JoinMethods implements MethodSet {
 
   private static Parameters.Builder newcomer() {
     return Parameters.builder()
-        .optional("nodeid", ClusterConfigMethods.NODE_ID, "Its id (default: the lowest free one).")
-        .optional("votes", ClusterConfigMethods.VOTES, "Its votes (default: 1).")
-        .optional(
-            "force", Type.BOOLEAN, "Take the place of a node of this name that is gone for good.")
-        .pattern(LinkOptions.NAMES, Type.text(512), "Its address on a Corosync link.");
+        .optional("nodeid", ClusterConfigMethods.NODE_ID, "Node ID (default: the lowest free ID).")
+        .optional("votes", ClusterConfigMethods.VOTES, "Number of votes of the node (default: 1).")
+        .optional("force", Type.BOOLEAN, "Replace a permanently failed node of the same name.")
+        .pattern(LinkOptions.NAMES, Type.text(512), "Address of the node on a Corosync link.");
   }
 
   private static Parameters.Builder applicant() {
     return newcomer()
-        .optional("apiversion", Type.integer(0, 1000), "Version of the join procedure it speaks.")
-        .optional("new_node_ip", Type.text(64), "Its address when no links are given.");
+        .optional("apiversion", Type.integer(0, 1000), "Join API version of the joining node.")
+        .optional("new_node_ip", Type.text(64), "Address of the node, if no links are specified.");
   }
 
   private Object join(Call call) throws IOException {
@@ -164,7 +170,7 @@ public final class JoinMethods implements MethodSet {
       throws IOException, InterruptedException {
     if (call.integer("apiversion", 0) > JoinCheck.API_VERSION) {
       throw ApiException.failed(
-          "the new node speaks a newer join procedure: update this cluster first");
+          "the new node uses a newer join API version: upgrade this cluster first");
     }
     SortedMap<Integer, LinkAddress> links = LinkOptions.parse(call.extra());
     if (links.isEmpty()) {

@@ -30,20 +30,23 @@ public final class LinkMethods implements MethodSet {
     Type number = Type.integer(0, ConfNode.LINK_NUMBER_MAX);
     Parameters network =
         Parameters.builder()
-            .required("network", Type.text(64), "Where each node has an address: 10.0.2.0/24")
+            .required(
+                "network",
+                Type.text(64),
+                "Network in which each node has an address, such as 10.0.2.0/24")
             .build();
     return List.of(
         new Method(
             Verb.GET,
             "/nodes/{node}/quorate/links",
-            "A node's addresses, and whether its Corosync reaches all others on each link.",
+            "Get a node's addresses and the connectivity of each Corosync link.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.Audit"),
             call -> links.localReport().answer()),
         new Method(
             Verb.GET,
             LINKS,
-            "The links of the cluster.",
+            "List the cluster's Corosync links.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
             call -> links.list()),
@@ -52,8 +55,11 @@ public final class LinkMethods implements MethodSet {
             LINKS,
             "Add a link to the running cluster.",
             Parameters.builder()
-                .required("link", number, "Its number")
-                .required("network", Type.text(64), "Where each node has an address: 10.0.2.0/24")
+                .required("link", number, "Link number")
+                .required(
+                    "network",
+                    Type.text(64),
+                    "Network in which each node has an address, such as 10.0.2.0/24")
                 .build(),
             (call, log) -> links.change().add(call.integer("link", 0), network(call), log)),
         root(

@@ -23,7 +23,7 @@ public final class MemberConfigurationMethods implements MethodSet {
         new Method(
             Verb.GET,
             "/nodes/{node}/quorate/corosync",
-            "A node's corosync.conf, for a node that was off while it changed.",
+            "Get a node's corosync.conf; used by nodes that were offline when it changed.",
             Parameters.none(),
             Permission.nodesOnly(),
             call -> configuration.report()));

@@ -31,28 +31,33 @@ public final class QDeviceMethods implements MethodSet {
         new Method(
             Verb.GET,
             PATH,
-            "How this node's quorum device is doing.",
+            "Get the QDevice status of this node.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
             call -> qdevice.status()),
         new Method(
             Verb.POST,
             PATH,
-            "Give the cluster a witness: a host that runs corosync-qnetd.",
+            "Set up a QDevice, using a host that runs corosync-qnetd.",
             Parameters.builder()
-                .required("address", Type.text(1, 254), "The witness, by name or address")
-                .optional("force", Type.BOOLEAN, "Also for an odd number of nodes")
-                .optional("network", Type.text(64), "Reach it from this node's address in there")
-                .optional("manual", Type.BOOLEAN, "Without ssh: say what to paste there")
-                .optional("authority", Type.text(64 << 10), "What the first command printed")
-                .optional("certificate", Type.text(64 << 10), "What the second command printed")
+                .required("address", Type.text(1, 254), "Host name or address of the QDevice host")
+                .optional(
+                    "force", Type.BOOLEAN, "Set up the QDevice even if the number of nodes is odd")
+                .optional(
+                    "network", Type.text(64), "Connect from this node's address in this network")
+                .optional(
+                    "manual",
+                    Type.BOOLEAN,
+                    "Do not use SSH; print the commands to run on the QDevice host")
+                .optional("authority", Type.text(64 << 10), "Output of the first command")
+                .optional("certificate", Type.text(64 << 10), "Output of the second command")
                 .build(),
             Permission.rootOnly(),
             this::setUp),
         new Method(
             Verb.DELETE,
             PATH,
-            "Go on without the witness.",
+            "Remove the QDevice.",
             Parameters.none(),
             Permission.rootOnly(),
             call -> remove()));

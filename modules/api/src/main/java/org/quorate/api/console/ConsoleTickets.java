@@ -102,10 +102,11 @@ public final class ConsoleTickets {
     return new Method(
         Verb.GET,
         of + "/vncwebsocket",
-        "Open the console of a ticket as a WebSocket.",
+        "Open a console WebSocket with a console ticket.",
         Parameters.builder()
-            .required("port", Type.integer(FIRST_PORT, LAST_PORT), "As the ticket came with it")
-            .required("vncticket", Type.text(512), "The ticket")
+            .required(
+                "port", Type.integer(FIRST_PORT, LAST_PORT), "Port number returned with the ticket")
+            .required("vncticket", Type.text(512), "Console ticket")
             .build(),
         may,
         call -> {
@@ -126,7 +127,7 @@ public final class ConsoleTickets {
       log.line("console opened");
       var _ = console.ended().get();
     } catch (TimeoutException nobody) {
-      throw new IOException("nobody opened the console in time", nobody);
+      throw new IOException("timed out waiting for a client to connect to the console", nobody);
     } finally {
       console.ended().complete(true);
     }
@@ -229,6 +230,6 @@ public final class ConsoleTickets {
         .map(Issued::console)
         .filter(console -> console.path().equals(path) && console.user().equals(user))
         .filter(console -> console.ticket().equals(Secret.of(ticket)))
-        .orElseThrow(() -> new ApiException(401, "invalid PVEVNC ticket: ask for a new one"));
+        .orElseThrow(() -> new ApiException(401, "invalid PVEVNC ticket: request a new one"));
   }
 }

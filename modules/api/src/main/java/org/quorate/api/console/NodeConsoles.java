@@ -33,7 +33,7 @@ public final class NodeConsoles implements ConsoleOpener {
   public ConsoleBackend open(Request request) throws IOException {
     Matcher path = PATH.matcher(request.path());
     if (!path.matches()) {
-      throw new IOException("'" + request.path() + "' is no console");
+      throw new IOException("'" + request.path() + "' is not a console path");
     }
     boolean here = path.group(1).equals("localhost") || path.group(1).equals(me.value());
     if (!here) {

@@ -69,7 +69,7 @@ final class ShellTerminal implements ConsoleBackend {
                     }
                     show(client);
                   } catch (IOException | InterruptedException | RuntimeException over) {
-                    failure.set(new IOException("the client is gone", over));
+                    failure.set(new IOException("the client disconnected", over));
                   } finally {
                     release();
                   }

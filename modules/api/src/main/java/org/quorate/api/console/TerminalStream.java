@@ -80,7 +80,7 @@ final class TerminalStream {
       return end;
     }
     if (!new String(bytes, at, end - at, StandardCharsets.UTF_8).strip().equals(greeting)) {
-      throw new ApiException(401, "the terminal's ticket is wrong");
+      throw new ApiException(401, "invalid terminal ticket");
     }
     greeted = true;
     return end + 1;
@@ -111,21 +111,21 @@ final class TerminalStream {
         input.write(bytes, colon + 1, length);
         yield colon + 1 + length;
       }
-      default -> throw new ApiException(400, "this is no message of a terminal");
+      default -> throw new ApiException(400, "invalid terminal message");
     };
   }
 
   private static int extent(byte[] bytes, int from, int to) {
     String text = new String(bytes, from, to - from, StandardCharsets.US_ASCII);
     if (!text.matches("[0-9]{1,4}")) {
-      throw new ApiException(400, "this is no size of a terminal");
+      throw new ApiException(400, "invalid terminal size");
     }
     return Integer.parseInt(text);
   }
 
   private static int length(String text) {
     if (!text.matches("[0-9]{1,7}") || Integer.parseInt(text) > MAX_INPUT_BYTES) {
-      throw new ApiException(400, "this is no length of a terminal's input");
+      throw new ApiException(400, "invalid terminal input length");
     }
     return Integer.parseInt(text);
   }
@@ -136,7 +136,7 @@ final class TerminalStream {
         return at;
       }
       if (at - from > MAX_HEAD_BYTES) {
-        throw new ApiException(400, "this is no message of a terminal");
+        throw new ApiException(400, "invalid terminal message");
       }
     }
     return -1;

@@ -37,13 +37,16 @@ public final class TicketMethods implements MethodSet {
         new Method(
             Verb.POST,
             "/access/vncticket",
-            "Check a console's ticket that this node gave.",
+            "Verify a console ticket issued by this node.",
             Parameters.builder()
-                .required("authid", Type.text(3, 130), "To whom")
-                .required("vncticket", Type.text(512), "The ticket")
-                .required("path", Type.text(256), "What it shows: /vms/100 or /nodes/NODE")
-                .required("privs", Type.LIST, "What the user must hold on that path")
-                .optional("port", Type.integer(1, 65_535), "Has no effect: the ticket is enough")
+                .required(
+                    "authid", Type.text(3, 130), "User or API token to which the ticket was issued")
+                .required("vncticket", Type.text(512), "Console ticket")
+                .required(
+                    "path", Type.text(256), "ACL path of the console: /vms/100 or /nodes/NODE")
+                .required("privs", Type.LIST, "Privileges that the user must have on that path")
+                .optional(
+                    "port", Type.integer(1, 65_535), "Has no effect: the ticket is sufficient")
                 .build(),
             Permission.world(),
             this::check));

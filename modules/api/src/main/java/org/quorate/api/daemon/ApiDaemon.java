@@ -190,7 +190,8 @@ public final class ApiDaemon implements AutoCloseable {
         https.membership(info);
         https.look();
       }
-      case ClusterEvent.Lost(String reason) -> LOG.info("quorate-clusterfs is away: {}", reason);
+      case ClusterEvent.Lost(String reason) ->
+          LOG.info("quorate-clusterfs is unavailable: {}", reason);
     }
   }
 

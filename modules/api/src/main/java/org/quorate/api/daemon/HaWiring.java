@@ -129,7 +129,7 @@ final class HaWiring {
         REARM_CHECK,
         () -> {
           if (mine.getAsBoolean() && commands.armIfDue()) {
-            LOG.info("HA is armed again: the time for which it was disarmed is over");
+            LOG.info("HA is armed again: the disarm period has expired");
           }
         });
   }

@@ -165,7 +165,7 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
         ensure();
       }
     } catch (IOException | InvalidInput notWritable) {
-      trouble = "keys cannot be made in /etc/pve: " + notWritable.getMessage();
+      trouble = "cannot create keys in /etc/pve: " + notWritable.getMessage();
     }
     try {
       return load() ? "" : trouble;
@@ -199,7 +199,7 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
       tls = loaded;
       others = new HttpsNodes(loaded, this::address);
     } else if (loaded.reload()) {
-      LOG.info("took up a new certificate");
+      LOG.info("loaded a new certificate");
       HttpsNodes nodes = others;
       if (nodes != null) {
         nodes.forgetConnections();

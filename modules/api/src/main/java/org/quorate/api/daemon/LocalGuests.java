@@ -54,7 +54,8 @@ final class LocalGuests {
       guests.configs().makeDirectory();
       return true;
     } catch (IOException later) {
-      LOG.debug("the guests' directory waits for quorum: {}", later.getMessage());
+      LOG.debug(
+          "cannot create the guest configuration directory without quorum: {}", later.getMessage());
       return false;
     }
   }

@@ -28,17 +28,18 @@ final class DirectoryMethods implements MethodSet {
         new Method(
             Verb.GET,
             ALL,
-            "The node's disks that are mounted as storages.",
+            "List the node's disks that are mounted as directory storages.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
             call -> mounts.list()),
         new Method(
             Verb.POST,
             ALL,
-            "Make a file system on an empty disk and mount it at /mnt/pve/NAME.",
+            "Create a file system on an empty disk and mount it at /mnt/pve/NAME.",
             DiskParameters.creating()
                 .required("device", LocalDiskMethods.DEVICE, "/dev/sdb")
-                .optional("filesystem", Type.oneOf("ext4", "xfs"), "ext4 by default")
+                .optional(
+                    "filesystem", Type.oneOf("ext4", "xfs"), "File system type (default: ext4)")
                 .build(),
             DiskParameters.MAY_CREATE,
             call ->
@@ -52,7 +53,7 @@ final class DirectoryMethods implements MethodSet {
         new Method(
             Verb.DELETE,
             ALL + "/{name}",
-            "Unmount such a disk. What is on it stays unless it is wiped.",
+            "Unmount a directory storage's disk. Its data is kept unless the disk is wiped.",
             DiskParameters.removing().build(),
             DiskParameters.MAY_REMOVE,
             call ->

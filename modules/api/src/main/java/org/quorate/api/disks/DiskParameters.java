@@ -21,13 +21,14 @@ final class DiskParameters {
 
   static Parameters.Builder creating() {
     return Parameters.builder()
-        .required("name", Type.STORAGE, "What it is called")
-        .optional("add_storage", Type.BOOLEAN, "Also define a storage of that name");
+        .required("name", Type.STORAGE, "Name of the volume group, pool or directory")
+        .optional("add_storage", Type.BOOLEAN, "Also add a storage with the same name");
   }
 
   static Parameters.Builder removing() {
     return Parameters.builder()
-        .optional("cleanup-config", Type.BOOLEAN, "Also take this node out of the storage's nodes")
+        .optional(
+            "cleanup-config", Type.BOOLEAN, "Also remove this node from the storage's node list")
         .optional("cleanup-disks", Type.BOOLEAN, "Also wipe the disks");
   }
 

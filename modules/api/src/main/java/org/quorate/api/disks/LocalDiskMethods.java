@@ -26,14 +26,14 @@ final class LocalDiskMethods implements MethodSet {
         new Method(
             Verb.GET,
             DISKS + "/list",
-            "A node's own disks, and what they are used for.",
+            "List a node's local disks and their usage.",
             Parameters.builder()
-                .optional("include-partitions", Type.BOOLEAN, "Also their partitions")
-                .optional("skipsmart", Type.BOOLEAN, "Do not ask them for their health")
+                .optional("include-partitions", Type.BOOLEAN, "Include partitions")
+                .optional("skipsmart", Type.BOOLEAN, "Skip the SMART health check")
                 .optional(
                     "type",
                     Type.oneOf("unused", "journal_disks"),
-                    "Only those that nothing uses, or that have room for Ceph's journals")
+                    "Only list unused disks, or disks with free space for Ceph journals")
                 .build(),
             Permission.on("/nodes/{node}", "Sys.Audit").or(Permission.on("/", "Sys.Audit")),
             call ->
@@ -44,20 +44,20 @@ final class LocalDiskMethods implements MethodSet {
         new Method(
             Verb.GET,
             DISKS + "/smart",
-            "What a disk says of its own health.",
+            "Get a disk's SMART data.",
             Parameters.builder()
                 .required("disk", DEVICE, "/dev/sdb")
-                .optional("healthonly", Type.BOOLEAN, "Only the verdict")
+                .optional("healthonly", Type.BOOLEAN, "Only return the overall health status")
                 .build(),
             Permission.on("/", "Sys.Audit"),
             call -> disks.smart(call.string("disk"), call.flag("healthonly", false))),
         new Method(
             Verb.POST,
             DISKS + "/initgpt",
-            "Give a disk that nothing uses an empty partition table.",
+            "Initialize an unused disk with an empty GPT partition table.",
             Parameters.builder()
                 .required("disk", DEVICE, "/dev/sdb")
-                .optional("uuid", Type.matching("[0-9A-Fa-f-]{36}"), "The table's identity")
+                .optional("uuid", Type.matching("[0-9A-Fa-f-]{36}"), "UUID of the partition table")
                 .build(),
             Permission.on("/", "Sys.Modify"),
             call ->
@@ -66,7 +66,7 @@ final class LocalDiskMethods implements MethodSet {
         new Method(
             Verb.PUT,
             DISKS + "/wipedisk",
-            "Wipe a disk or partition that nothing uses. What was on it is lost.",
+            "Wipe an unused disk or partition. All data on it is lost.",
             Parameters.builder().required("disk", DEVICE, "/dev/sdb").build(),
             Permission.rootOnly(),
             call -> DiskParameters.start(call, disks.wipe(call.string("disk")))));

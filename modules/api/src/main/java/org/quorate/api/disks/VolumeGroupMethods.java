@@ -32,21 +32,21 @@ final class VolumeGroupMethods implements MethodSet {
         new Method(
             Verb.GET,
             GROUPS,
-            "The node's volume groups and the disks that they are made of.",
+            "List the node's LVM volume groups and their physical volumes.",
             Parameters.none(),
             look,
             call -> groups.list()),
         new Method(
             Verb.POST,
             GROUPS,
-            "Make a volume group of an empty disk.",
+            "Create a volume group on an empty disk.",
             device,
             DiskParameters.MAY_CREATE,
             call -> create(call, false)),
         new Method(
             Verb.DELETE,
             GROUPS + "/{name}",
-            "Remove a volume group that holds nothing.",
+            "Remove an empty volume group.",
             DiskParameters.removing().build(),
             DiskParameters.MAY_REMOVE,
             call ->
@@ -55,23 +55,23 @@ final class VolumeGroupMethods implements MethodSet {
         new Method(
             Verb.GET,
             POOLS,
-            "The node's thin pools and how full they are.",
+            "List the node's LVM thin pools and their usage.",
             Parameters.none(),
             look,
             call -> groups.thinPools()),
         new Method(
             Verb.POST,
             POOLS,
-            "Make a volume group of an empty disk, and a thin pool of nearly all of it.",
+            "Create a volume group on an empty disk, with a thin pool that uses nearly all of its space.",
             device,
             DiskParameters.MAY_CREATE,
             call -> create(call, true)),
         new Method(
             Verb.DELETE,
             POOLS + "/{name}",
-            "Remove a thin pool that holds nothing; wiping its disks ends its volume group too.",
+            "Remove an empty thin pool; wiping its disks also removes its volume group.",
             DiskParameters.removing()
-                .required("volume-group", GROUP, "The group that it is in")
+                .required("volume-group", GROUP, "Volume group of the thin pool")
                 .build(),
             DiskParameters.MAY_REMOVE,
             call ->

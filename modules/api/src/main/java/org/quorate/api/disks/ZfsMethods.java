@@ -28,43 +28,44 @@ final class ZfsMethods implements MethodSet {
         new Method(
             Verb.GET,
             ALL,
-            "The node's ZFS pools.",
+            "List the node's ZFS pools.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
             call -> pools.list()),
         new Method(
             Verb.GET,
             ONE,
-            "How a ZFS pool and its disks are.",
+            "Get the status of a ZFS pool and its disks.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
             call -> pools.status(call.path("name"))),
         new Method(
             Verb.POST,
             ALL,
-            "Make a ZFS pool of empty disks.",
+            "Create a ZFS pool on empty disks.",
             DiskParameters.creating()
                 .required("devices", Type.LIST, "/dev/sdb,/dev/sdc")
                 .required(
                     "raidlevel",
                     Type.oneOf(ZfsPools.RAID_LEVELS.toArray(String[]::new)),
-                    "How many disks may fail: mirror, raidz, …")
-                .optional("ashift", Type.integer(9, 16), "Sectors of 2^N bytes; 12 by default")
+                    "RAID level: mirror, raidz, …")
+                .optional(
+                    "ashift", Type.integer(9, 16), "Sector size as a power of two (default: 12)")
                 .optional(
                     "compression",
                     Type.oneOf("on", "off", "gzip", "lz4", "lzjb", "zle", "zstd"),
-                    "on by default")
+                    "Compression algorithm (default: on)")
                 .optional(
                     "draid-config",
                     Type.matching("(?:data|spares)=[0-9]{1,3}(?:,(?:data|spares)=[0-9]{1,3})?"),
-                    "data=DISKS,spares=DISKS of a draid")
+                    "dRAID layout: data=DISKS,spares=DISKS")
                 .build(),
             DiskParameters.MAY_CREATE,
             this::create),
         new Method(
             Verb.DELETE,
             ONE,
-            "Destroy a ZFS pool that holds nothing.",
+            "Destroy an empty ZFS pool.",
             DiskParameters.removing().build(),
             DiskParameters.MAY_REMOVE,
             call ->

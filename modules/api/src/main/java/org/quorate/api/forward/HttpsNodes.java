@@ -144,7 +144,7 @@ public final class HttpsNodes implements NodeForwarder {
               .buildAsync(URI.create("wss" + page.toString().substring("https".length())), console)
               .get());
     } catch (ExecutionException refused) {
-      throw new IOException(node + ": the console was refused", refused);
+      throw new IOException(node + ": the console connection was refused", refused);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", stop);
@@ -268,7 +268,8 @@ public final class HttpsNodes implements NodeForwarder {
     } catch (IOException e) {
       // The HTTP client's own messages, such as "shutdownNow", mean nothing to an administrator.
       ApiException broken =
-          new ApiException(ANSWER_FAILED, node + ": Connection broken before its answer came");
+          new ApiException(
+              ANSWER_FAILED, node + ": Connection broken before a response was received");
       broken.initCause(e);
       throw broken;
     } catch (InterruptedException e) {
@@ -299,7 +300,7 @@ public final class HttpsNodes implements NodeForwarder {
       // A proxy's page, or nothing at all: the status is all we know.
     }
     throw new ApiException(
-        ANSWER_FAILED, node + " answered with status " + response.statusCode() + " and no JSON");
+        ANSWER_FAILED, node + " returned status " + response.statusCode() + " without a JSON body");
   }
 
   private static ApiException remote(int status, Map<?, ?> body) {

@@ -49,7 +49,7 @@ public final class CrmCommandMethods implements MethodSet {
         HaMethod.write(
             Verb.POST,
             "/resources/{sid}/migrate",
-            "Move a guest to another node while it runs.",
+            "Live-migrate a guest to another node.",
             motion(),
             call -> move(call, "migrate")),
         HaMethod.write(
@@ -66,43 +66,47 @@ public final class CrmCommandMethods implements MethodSet {
                 .required(
                     "timeout",
                     Type.integer(0, TIMEOUT_SECONDS_MAX),
-                    "Seconds for its shutdown, then it is stopped by force; 0 = by force at once")
+                    "Shutdown timeout in seconds before the guest is stopped by force; 0 stops it immediately")
                 .build(),
             this::stop),
         HaMethod.write(
             Verb.POST,
             HaMethod.OWN + "/node-maintenance/{node}",
-            "Empty a node of its guests for maintenance, or let them come back.",
+            "Enable or disable maintenance mode, which migrates a node's HA guests away and back.",
             Parameters.builder()
-                .required("action", Type.oneOf("enable", "disable"), "Which of both")
-                .optional("force", Type.BOOLEAN, "Also when Ceph cannot do without the node")
+                .required(
+                    "action", Type.oneOf("enable", "disable"), "Enable or disable maintenance mode")
+                .optional(
+                    "force",
+                    Type.BOOLEAN,
+                    "Proceed even if Ceph cannot tolerate the node's downtime")
                 .build(),
             this::maintenance),
         HaMethod.write(
             Verb.POST,
             "/status/disarm-ha",
-            "Release every watchdog of the cluster, for work that looks like failures.",
+            "Disarm HA and release all watchdogs, for maintenance that could otherwise trigger fencing.",
             Parameters.builder()
                 .required(
                     "resource-mode",
                     Type.oneOf("freeze", "ignore"),
-                    "freeze: guests stay as they are; ignore: they may be moved by hand")
+                    "freeze: guests keep their current state; ignore: guests can be managed manually")
                 .optional(
                     "minutes",
                     Type.integer(1, MINUTES_MAX),
-                    "After so many HA is armed again by itself")
+                    "Re-arm HA automatically after this many minutes")
                 .build(),
             this::disarm),
         HaMethod.write(
             Verb.POST,
             "/status/arm-ha",
-            "Let HA work again after it was disarmed.",
+            "Re-arm HA after it was disarmed.",
             Parameters.none(),
             this::arm));
   }
 
   private static Parameters motion() {
-    return Parameters.builder().required("node", Type.NODE, "Where to").build();
+    return Parameters.builder().required("node", Type.NODE, "Target node").build();
   }
 
   private Map<String, Object> move(Call call, String how) throws IOException {
@@ -125,11 +129,11 @@ public final class CrmCommandMethods implements MethodSet {
           .ifPresent(
               why -> {
                 throw ApiException.failed(
-                    "Ceph cannot do without node '"
+                    "Ceph cannot tolerate the downtime of node '"
                         + node
-                        + "' now, and guests would wait for their disks when it goes down: "
+                        + "' now, and guest I/O would block: "
                         + why
-                        + ". See 'pveceph health'; --force 1 empties the node all the same");
+                        + ". See 'pveceph health', or use --force 1 to enter maintenance mode anyway");
               });
     }
     List<Evacuation.Guest> staying = commands.maintenance(node, enable);

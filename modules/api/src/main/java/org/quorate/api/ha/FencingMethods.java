@@ -37,7 +37,10 @@ public final class FencingMethods implements MethodSet {
       CONSOLE.and(Permission.on("/nodes/{node}", "Sys.PowerMgmt"));
   private static final Parameters FORCE =
       Parameters.builder()
-          .optional("force", Type.BOOLEAN, "Also if guests run there or quorum would be lost")
+          .optional(
+              "force",
+              Type.BOOLEAN,
+              "Proceed even if guests are running on the node or quorum would be lost")
           .build();
 
   /** Makes a node stop feeding its watchdog. */
@@ -84,40 +87,44 @@ public final class FencingMethods implements MethodSet {
         new Method(
             Verb.GET,
             ROOT,
-            "List each node's power switches, and whether they are verified.",
-            Parameters.builder().optional("node", Type.text(64), "Only this node").build(),
+            "List each node's fence devices and their verification status.",
+            Parameters.builder().optional("node", Type.text(64), "Only list this node").build(),
             Permission.on("/", "Sys.Audit"),
             call -> reports.list(nodes(call))),
         new Method(
             Verb.GET,
             ROOT + "/{node}/status",
-            "Ask a node's fence devices for its power.",
+            "Query a node's power state through its fence devices.",
             Parameters.none(),
             CONSOLE,
             handler((node, call) -> reports.status(node))),
         new Method(
             Verb.POST,
             ROOT + "/{node}/test",
-            "Check a node's fence devices and record the result; nothing is switched.",
+            "Verify a node's fence devices and record the result, without changing the power state.",
             Parameters.none(),
             CONSOLE,
             handler((node, call) -> reports.test(node))),
+        audited("on", "Power on a node.", Parameters.none(), POWER, (node, call) -> power.on(node)),
         audited(
-            "on", "Switch a node on.", Parameters.none(), POWER, (node, call) -> power.on(node)),
-        audited("off", "Cut a node's power, without a shutdown.", FORCE, POWER, this::off),
-        audited("cycle", "Cut a node's power and switch it on again.", FORCE, POWER, this::cycle),
+            "off", "Power off a node immediately, without a shutdown.", FORCE, POWER, this::off),
+        audited("cycle", "Power-cycle a node.", FORCE, POWER, this::cycle),
         audited(
             "confirm",
-            "Confirm that a lost node is powered off, so that its guests are recovered.",
+            "Confirm that a failed node is powered off, so that its guests are recovered.",
             Parameters.none(),
             POWER,
             (node, call) -> power.confirm(node, call.user())),
         audited(
             "drill",
-            "Let the fence device or the watchdog of an empty node fire once, and measure it.",
+            "Trigger the fence device or the watchdog of a node without guests, and measure how"
+                + " long fencing takes.",
             Parameters.builder()
                 .optional("watchdog", Type.BOOLEAN, "Test the watchdog instead of a fence device")
-                .optional("device", Type.text(64), "Test the priority that this device belongs to")
+                .optional(
+                    "device",
+                    Type.text(64),
+                    "Test the priority level that contains this fence device")
                 .build(),
             Permission.rootOnly(),
             this::drill));
@@ -191,7 +198,7 @@ public final class FencingMethods implements MethodSet {
 
   private NodeName known(NodeName node) {
     if (cluster.info().node(node).isEmpty()) {
-      throw ApiException.failed("there is no node '" + node + "' in this cluster");
+      throw ApiException.failed("node '" + node + "' is not in this cluster");
     }
     return node;
   }

@@ -26,8 +26,10 @@ import org.quorate.model.Secret;
 public final class HaFenceMethods implements MethodSet {
   private static final String DEVICES = HaMethod.OWN + "/fence";
   private static final String DEVICE = DEVICES + "/{device}";
-  private static final String AGENT = "A program of the package fence-agents: fence_ipmilan";
-  private static final String NODES = "The nodes that it switches: node1, or node1/3 on plug 3";
+  private static final String AGENT =
+      "Fence agent from the fence-agents package, such as fence_ipmilan";
+  private static final String NODES =
+      "Nodes that the device controls: node1, or node1/3 for plug 3";
 
   private final HaFenceDevices devices;
 
@@ -40,7 +42,7 @@ public final class HaFenceMethods implements MethodSet {
     return List.of(
         HaMethod.read(
             DEVICES,
-            "The fence devices, and the nodes that they switch off.",
+            "List the fence devices and the nodes that they control.",
             Parameters.none(),
             call -> devices.list(options -> OptionView.FENCE_DEVICE.shown(call, options))),
         change(
@@ -50,7 +52,7 @@ public final class HaFenceMethods implements MethodSet {
             properties(
                 Parameters.builder()
                     .required(
-                        "device", Type.matching("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}"), "Its name")
+                        "device", Type.matching("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}"), "Device name")
                     .required("agent", Type.text(64), AGENT)
                     .required("nodes", Type.LIST, NODES)),
             call -> {
@@ -81,17 +83,19 @@ public final class HaFenceMethods implements MethodSet {
         change(
             Verb.PUT,
             HaMethod.OWN + "/fence-options",
-            "Set the delay before fencing and the power-on after it, and show the settings.",
+            "Set the fencing delay and the power-on after fencing, and show the settings.",
             Parameters.builder()
-                .optional("node", Type.text(64), "Only for this node; by default for the cluster")
+                .optional(
+                    "node", Type.text(64), "Apply only to this node (default: the whole cluster)")
                 .optional(
                     FenceOptions.DELAY,
                     Type.text(4),
-                    "Seconds from a node's loss until it is fenced, 0 to 120; auto is 4 with one Corosync link, else 0")
+                    "Delay in seconds between a node failure and fencing, 0 to 120; auto is 4 with one"
+                        + " Corosync link, else 0")
                 .optional(
                     FenceOptions.POWER_ON,
                     Type.BOOLEAN,
-                    "Switch a fenced node on again after the recovery")
+                    "Power a fenced node on again after the recovery")
                 .build(),
             call -> {
               Map<String, String> changes = new TreeMap<>(call.all());
@@ -101,7 +105,7 @@ public final class HaFenceMethods implements MethodSet {
         HaMethod.write(
             Verb.POST,
             DEVICE + "/test",
-            "Ask a fence device whether its nodes are on; nothing is switched.",
+            "Query a fence device for the power state of its nodes, without changing it.",
             Parameters.none(),
             call -> devices.test(call.path("device"))));
   }
@@ -115,10 +119,12 @@ public final class HaFenceMethods implements MethodSet {
 
   private static Parameters properties(Parameters.Builder builder) {
     return builder
-        .optional("ip", Type.text(256), "Its address")
-        .optional("username", Type.text(256), "Who signs in there")
-        .optional("password", Type.text(1, 1024), "Kept in a file that only root can read")
-        .optional("options", Type.text(4096), "Its agent's other options: lanplus=1 power_wait=0")
+        .optional("ip", Type.text(256), "Device address")
+        .optional("username", Type.text(256), "User name on the device")
+        .optional(
+            "password", Type.text(1, 1024), "Password; stored in a file that only root can read")
+        .optional(
+            "options", Type.text(4096), "Additional agent options, such as lanplus=1 power_wait=0")
         .build();
   }
 

@@ -34,12 +34,12 @@ public final class HaGroupMethods implements MethodSet {
     return List.of(
         HaMethod.read(
             GROUPS,
-            "The HA groups that are not rules yet.",
+            "List the HA groups that have not been migrated to rules.",
             Parameters.none(),
             call -> groups.list()),
         HaMethod.write(Verb.POST, GROUPS, "Create an HA group of nodes.", creation(), this::create),
         HaMethod.read(
-            GROUP, "One HA group.", Parameters.none(), call -> groups.one(call.path("group"))),
+            GROUP, "Get an HA group.", Parameters.none(), call -> groups.one(call.path("group"))),
         HaMethod.write(Verb.PUT, GROUP, "Change an HA group.", update(), this::change),
         HaMethod.write(Verb.DELETE, GROUP, "Remove an HA group.", Parameters.none(), this::remove));
   }
@@ -47,26 +47,39 @@ public final class HaGroupMethods implements MethodSet {
   private static Parameters creation() {
     return properties(
             Parameters.builder()
-                .required("group", HaRuleMethods.ID, "The group's name")
-                .required("nodes", Type.LIST, "NODE or NODE:PRIORITY, higher is better"))
-        .optional("type", Type.oneOf(HaGroups.TYPE), "Always group")
+                .required("group", HaRuleMethods.ID, "HA group ID")
+                .required(
+                    "nodes",
+                    Type.LIST,
+                    "List of NODE or NODE:PRIORITY; nodes with a higher priority are preferred"))
+        .optional("type", Type.oneOf(HaGroups.TYPE), "Type; always 'group'")
         .build();
   }
 
   private static Parameters update() {
     return properties(
             Parameters.builder()
-                .optional("nodes", Type.LIST, "NODE or NODE:PRIORITY, higher is better"))
-        .optional("delete", Type.LIST, "Settings to set back to their default")
-        .optional("digest", Type.text(64), "Refuse if the file changed since it was read")
+                .optional(
+                    "nodes",
+                    Type.LIST,
+                    "List of NODE or NODE:PRIORITY; nodes with a higher priority are preferred"))
+        .optional("delete", Type.LIST, "Settings to reset to their defaults")
+        .optional(
+            "digest",
+            Type.text(64),
+            "Reject the change if the configuration no longer has this digest")
         .build();
   }
 
   private static Parameters.Builder properties(Parameters.Builder builder) {
     return builder
-        .optional("restricted", Type.BOOLEAN, "Never on any other node (0)")
-        .optional("nofailback", Type.BOOLEAN, "Stay when a better node comes back (0)")
-        .optional("comment", Type.text(4096), "For people");
+        .optional(
+            "restricted", Type.BOOLEAN, "Restrict the resources to the group's nodes (default: 0)")
+        .optional(
+            "nofailback",
+            Type.BOOLEAN,
+            "Do not fail back when a node with a higher priority comes online (default: 0)")
+        .optional("comment", Type.text(4096), "Comment");
   }
 
   private static Map<String, String> given(Call call) {

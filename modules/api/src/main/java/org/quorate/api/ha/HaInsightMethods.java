@@ -48,22 +48,23 @@ public final class HaInsightMethods implements MethodSet {
                     .toList()),
         HaMethod.read(
             HaMethod.OWN + "/why/{sid}",
-            "Where a guest is and why, what it waits for, and what comes next.",
+            "Explain a guest's HA state: its placement, what it is waiting for, and the next action.",
             Parameters.none(),
             call -> insights.why(ServiceId.parse(call.path("sid")))),
         HaMethod.read(
             HaMethod.OWN + "/forecast",
-            "What the loss of nodes would mean: which guests restart where, and which cannot.",
+            "Simulate node failures: show where each guest would fail over, and which guests could not.",
             Parameters.builder()
                 .optional(
                     "lose",
                     Type.LIST,
-                    "NODE,NODE or a site: lost together; without it, each in turn")
+                    "Nodes (NODE,NODE) or a site that fail together (default: each node in turn)")
                 .build(),
             call -> insights.forecasts(call.list("lose"))),
         HaMethod.read(
             HaMethod.OWN + "/capacity",
-            "How many nodes may be lost with every HA guest running again, and what was promised.",
+            "Get the failover capacity: how many node failures the cluster tolerates with all HA"
+                + " guests recovered, and the configured requirement.",
             Parameters.none(),
             call -> admission.data()));
   }

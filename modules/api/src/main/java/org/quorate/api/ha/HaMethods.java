@@ -53,40 +53,49 @@ public final class HaMethods implements MethodSet {
         HaMethod.read("", "Directory index.", Parameters.none(), HaMethods::index),
         HaMethod.read(
             "/resources",
-            "Guests under HA management.",
-            Parameters.builder().optional("type", Type.oneOf("ct", "vm"), "Only these").build(),
+            "List the HA resources.",
+            Parameters.builder()
+                .optional("type", Type.oneOf("ct", "vm"), "Only list resources of this type")
+                .build(),
             call -> resources.list(call.optional("type"))),
         HaMethod.write(
             Verb.POST, "/resources", "Put a guest under HA management.", creation(), this::add),
         HaMethod.read(
             "/resources/{sid}",
-            "One guest's HA settings.",
+            "Get an HA resource's configuration.",
             Parameters.none(),
             call -> resources.one(sid(call))),
         HaMethod.write(
-            Verb.PUT, "/resources/{sid}", "Change a guest's HA settings.", update(), this::change),
+            Verb.PUT,
+            "/resources/{sid}",
+            "Update an HA resource's configuration.",
+            update(),
+            this::change),
         HaMethod.write(
             Verb.DELETE,
             "/resources/{sid}",
-            "Take a guest out of HA management; it runs on.",
+            "Remove a guest from HA management; the guest keeps running.",
             Parameters.builder()
-                .optional("purge", Type.BOOLEAN, "Take it out of the HA rules too (default)")
+                .optional(
+                    "purge",
+                    Type.BOOLEAN,
+                    "Also remove the resource from the HA rules (default: 1)")
                 .build(),
             this::remove),
         HaMethod.open("/status", HaMethods::statusIndex),
         HaMethod.read(
             "/status/current",
-            "Quorum, master, nodes, services and lost nodes.",
+            "Get the HA status: quorum, master, nodes, services and failed nodes.",
             Parameters.none(),
             this::status),
         HaMethod.read(
             "/status/manager_status",
-            "The master's and the nodes' own records.",
+            "Get the raw status of the HA manager and of each node's LRM.",
             Parameters.none(),
             call -> HaRecords.status(files, cluster.info())),
         HaMethod.read(
             "/ledger",
-            "What is known about lost nodes, and why they are held dead.",
+            "Get the fencing status of failed nodes and the evidence that they are down.",
             Parameters.none(),
             call -> HaRecords.ledgers(files, cluster.info())));
   }
@@ -94,35 +103,50 @@ public final class HaMethods implements MethodSet {
   private static Parameters creation() {
     return properties(
             Parameters.builder()
-                .required("sid", Type.text(80), "vm:ID, ct:ID, or an ID alone for a VM"))
-        .optional("type", Type.oneOf("ct", "vm"), "As the sid says")
+                .required(
+                    "sid", Type.text(80), "Resource ID: vm:ID, ct:ID, or just the ID for a VM"))
+        .optional("type", Type.oneOf("ct", "vm"), "Resource type; must match the sid")
         .build();
   }
 
   private static Parameters update() {
     return properties(Parameters.builder())
-        .optional("delete", Type.LIST, "Settings to set back to their default")
-        .optional("digest", Type.text(64), "Refuse if the file changed since it was read")
+        .optional("delete", Type.LIST, "Settings to reset to their defaults")
+        .optional(
+            "digest",
+            Type.text(64),
+            "Reject the change if the configuration no longer has this digest")
         .build();
   }
 
   private static Parameters.Builder properties(Parameters.Builder builder) {
     return builder
-        .optional("state", STATE, "Requested state (default started)")
-        .optional("max_restart", Type.integer(0, COUNT_MAX), "Further starts on a node (1)")
-        .optional("max_relocate", Type.integer(0, COUNT_MAX), "Other nodes to try (1)")
-        .optional("failback", Type.BOOLEAN, "Return to a better node by itself (1)")
-        .optional("auto-rebalance", Type.BOOLEAN, "May be moved to balance load (1)")
+        .optional("state", STATE, "Requested state (default: started)")
+        .optional(
+            "max_restart",
+            Type.integer(0, COUNT_MAX),
+            "Maximum number of restart attempts on the same node (default: 1)")
+        .optional(
+            "max_relocate",
+            Type.integer(0, COUNT_MAX),
+            "Maximum number of relocation attempts (default: 1)")
+        .optional(
+            "failback",
+            Type.BOOLEAN,
+            "Fail back automatically to a node with a higher priority (default: 1)")
+        .optional("auto-rebalance", Type.BOOLEAN, "Allow migration for load balancing (default: 1)")
         .optional(
             "max-replica-age",
             Type.integer(0, AGE_MAX),
-            "Minutes: restart from a replica that is no older, else wait for a person (0: any age)")
+            "Maximum replica age in minutes for an automatic failover; an older replica requires"
+                + " manual action (0: no limit)")
         .optional(
             "impaired-storage",
             Type.oneOf("tell", "wait", "relocate"),
-            "When a storage of its disks is away from its node (tell)")
-        .optional("group", Type.text(1, 64), "HA group (older than rules)")
-        .optional("comment", Type.text(4096), "For people");
+            "Action when a storage of the guest's disks is unreachable from its node (default:"
+                + " tell, which only reports it)")
+        .optional("group", Type.text(1, 64), "HA group (deprecated; use rules)")
+        .optional("comment", Type.text(4096), "Comment");
   }
 
   private static Object index(Call call) {
@@ -150,7 +174,7 @@ public final class HaMethods implements MethodSet {
   private @Nullable Object add(Call call) {
     ServiceId sid = ServiceId.parse(call.string("sid"));
     if (!call.optional("type").orElse(sid.type()).equals(sid.type())) {
-      throw ApiException.parameter("type", "does not fit the sid '" + sid + "'");
+      throw ApiException.parameter("type", "does not match the sid '" + sid + "'");
     }
     Map<String, String> properties = new LinkedHashMap<>();
     properties.put("state", "started");

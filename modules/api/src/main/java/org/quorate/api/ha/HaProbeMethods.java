@@ -24,7 +24,8 @@ public final class HaProbeMethods implements MethodSet {
   private static final String PROBES = HaMethod.OWN + "/probes";
   private static final String PROBE = PROBES + "/{sid}";
   private static final Set<String> NOT_PROPERTIES = Set.of("sid", "delete", "digest");
-  private static final String CHECK = "agent, tcp:HOST:PORT, or http://HOST[:PORT]/PATH (or https)";
+  private static final String CHECK =
+      "Probe: agent, tcp:HOST:PORT, or http://HOST[:PORT]/PATH (or https)";
 
   private final HaProbes probes;
 
@@ -37,19 +38,19 @@ public final class HaProbeMethods implements MethodSet {
     return List.of(
         HaMethod.read(
             PROBES,
-            "The guests' health probes.",
+            "List the guests' health probes.",
             Parameters.none(),
             call -> probes.list(mask(call))),
         HaMethod.write(
-            Verb.POST, PROBES, "Watch over a guest by a probe.", creation(), this::create),
+            Verb.POST, PROBES, "Add a health probe to a guest.", creation(), this::create),
         HaMethod.read(
             PROBE,
-            "One guest's health probe.",
+            "Get a guest's health probe.",
             Parameters.none(),
             call -> probes.one(mask(call), ServiceId.parse(call.path("sid")))),
-        HaMethod.write(Verb.PUT, PROBE, "Change a guest's probe.", update(), this::change),
+        HaMethod.write(Verb.PUT, PROBE, "Update a guest's health probe.", update(), this::change),
         HaMethod.write(
-            Verb.DELETE, PROBE, "Watch a guest no more.", Parameters.none(), this::remove));
+            Verb.DELETE, PROBE, "Remove a guest's health probe.", Parameters.none(), this::remove));
   }
 
   private static Parameters creation() {
@@ -62,8 +63,11 @@ public final class HaProbeMethods implements MethodSet {
 
   private static Parameters update() {
     return properties(Parameters.builder().optional("check", Type.text(500), CHECK))
-        .optional("delete", Type.LIST, "Settings to set back to their default")
-        .optional("digest", Type.text(64), "Refuse if the file changed since it was read")
+        .optional("delete", Type.LIST, "Settings to reset to their defaults")
+        .optional(
+            "digest",
+            Type.text(64),
+            "Reject the change if the configuration no longer has this digest")
         .build();
   }
 
@@ -72,25 +76,26 @@ public final class HaProbeMethods implements MethodSet {
         .optional(
             "interval",
             Type.integer(HealthCheck.INTERVAL_MIN, HealthCheck.INTERVAL_MAX),
-            "Seconds between two looks at a healthy guest (10)")
+            "Probe interval in seconds for a healthy guest (default: 10)")
         .optional(
             "timeout",
             Type.integer(HealthCheck.TIMEOUT_MIN, HealthCheck.TIMEOUT_MAX),
-            "Seconds an answer may take (3)")
+            "Probe timeout in seconds (default: 3)")
         .optional(
             "strikes",
             Type.integer(HealthCheck.STRIKES_MIN, HealthCheck.STRIKES_MAX),
-            "Looks in a row without an answer before something is done (3)")
+            "Number of consecutive failures before HA takes action (default: 3)")
         .optional(
             "grace",
             Type.integer(HealthCheck.GRACE_MIN, HealthCheck.GRACE_MAX),
-            "Seconds after a start or a move in which silence does not count (120)")
+            "Grace period in seconds after a start or migration, during which failures are"
+                + " ignored (default: 120)")
         .optional(
             "restarts",
             Type.integer(HealthCheck.RESTARTS_MIN, HealthCheck.RESTARTS_MAX),
-            "Restarts within an hour before the guest is relocated (its max_restart)")
-        .optional("disable", Type.BOOLEAN, "The probe has no effect")
-        .optional("comment", Type.text(4096), "For people");
+            "Maximum number of restarts per hour before the guest is relocated (default: its max_restart)")
+        .optional("disable", Type.BOOLEAN, "Disable the probe")
+        .optional("comment", Type.text(4096), "Comment");
   }
 
   private static Map<String, String> given(Call call) {

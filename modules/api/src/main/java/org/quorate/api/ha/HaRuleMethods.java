@@ -41,18 +41,18 @@ public final class HaRuleMethods implements MethodSet {
         method(
             Verb.GET,
             RULES,
-            "The HA rules, and why some have no effect.",
+            "List the HA rules, with the reason for each rule that has no effect.",
             AUDIT,
             Parameters.builder()
-                .optional("type", TYPE, "Only rules of this type")
-                .optional("resource", Type.text(80), "Only rules about this resource")
+                .optional("type", TYPE, "Only list rules of this type")
+                .optional("resource", Type.text(80), "Only list rules that affect this resource")
                 .build(),
             call -> rules.list(call.optional("type"), call.optional("resource"))),
         method(Verb.POST, RULES, "Create an HA rule.", CONSOLE, creation(), this::create),
         method(
             Verb.GET,
             RULE,
-            "One HA rule.",
+            "Get an HA rule.",
             AUDIT,
             Parameters.none(),
             call -> rules.one(call.path("rule"))),
@@ -73,30 +73,41 @@ public final class HaRuleMethods implements MethodSet {
   private static Parameters creation() {
     return properties(
             Parameters.builder()
-                .required("rule", ID, "The rule's name")
-                .required("type", TYPE, "What it is about")
-                .required("resources", Type.LIST, "vm:ID,ct:ID: the resources it is about"))
+                .required("rule", ID, "Rule ID")
+                .required("type", TYPE, "Rule type")
+                .required("resources", Type.LIST, "List of HA resources: vm:ID,ct:ID"))
         .build();
   }
 
   private static Parameters update() {
     return properties(
             Parameters.builder()
-                .required("type", TYPE, "The rule's type, which does not change")
-                .optional("resources", Type.LIST, "vm:ID,ct:ID: the resources it is about"))
-        .optional("delete", Type.LIST, "Settings to set back to their default")
-        .optional("digest", Type.text(64), "Refuse if the file changed since it was read")
+                .required("type", TYPE, "Rule type; cannot be changed")
+                .optional("resources", Type.LIST, "List of HA resources: vm:ID,ct:ID"))
+        .optional("delete", Type.LIST, "Settings to reset to their defaults")
+        .optional(
+            "digest",
+            Type.text(64),
+            "Reject the change if the configuration no longer has this digest")
         .build();
   }
 
   private static Parameters.Builder properties(Parameters.Builder builder) {
     return builder
-        .optional("nodes", Type.LIST, "node-affinity: NODE or NODE:PRIORITY, higher is better")
-        .optional("strict", Type.BOOLEAN, "node-affinity: never on any other node (0)")
         .optional(
-            "affinity", Type.oneOf("positive", "negative"), "resource-affinity: together or apart")
-        .optional("disable", Type.BOOLEAN, "The rule has no effect")
-        .optional("comment", Type.text(4096), "For people");
+            "nodes",
+            Type.LIST,
+            "node-affinity: list of NODE or NODE:PRIORITY; nodes with a higher priority are preferred")
+        .optional(
+            "strict",
+            Type.BOOLEAN,
+            "node-affinity: restrict the resources to these nodes (default: 0)")
+        .optional(
+            "affinity",
+            Type.oneOf("positive", "negative"),
+            "resource-affinity: keep the resources together (positive) or apart (negative)")
+        .optional("disable", Type.BOOLEAN, "Disable the rule")
+        .optional("comment", Type.text(4096), "Comment");
   }
 
   private static Map<String, String> given(Call call) {

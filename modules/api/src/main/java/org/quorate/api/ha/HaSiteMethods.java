@@ -28,26 +28,30 @@ public final class HaSiteMethods implements MethodSet {
     return List.of(
         HaMethod.read(
             SITES,
-            "The sites with their nodes, and what of their file has no effect.",
+            "List the sites, their nodes and any ignored configuration entries.",
             Parameters.none(),
             call -> sites.list()),
         HaMethod.write(
             Verb.POST,
             SITES,
-            "Say which nodes stand at a new site.",
+            "Create a site.",
             Parameters.builder()
-                .required("site", Type.text(NAME_MAX), "The site's name")
-                .required("nodes", Type.LIST, "Its nodes")
+                .required("site", Type.text(NAME_MAX), "Site name")
+                .required("nodes", Type.LIST, "Nodes at the site")
                 .build(),
             this::add),
         HaMethod.write(
             Verb.PUT,
             SITE,
-            "Say anew which nodes stand at a site.",
-            Parameters.builder().required("nodes", Type.LIST, "Its nodes").build(),
+            "Set the nodes of a site.",
+            Parameters.builder().required("nodes", Type.LIST, "Nodes at the site").build(),
             this::change),
         HaMethod.write(
-            Verb.DELETE, SITE, "Forget a site; its nodes stay.", Parameters.none(), this::remove));
+            Verb.DELETE,
+            SITE,
+            "Delete a site; its nodes remain in the cluster.",
+            Parameters.none(),
+            this::remove));
   }
 
   private @Nullable Object add(Call call) {

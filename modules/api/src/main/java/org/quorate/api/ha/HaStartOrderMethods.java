@@ -31,34 +31,32 @@ public final class HaStartOrderMethods implements MethodSet {
     return List.of(
         HaMethod.read(
             ORDER,
-            "The start order, and why some of it has no effect.",
+            "List the start order rules, with the reason for each rule that has no effect.",
             Parameters.none(),
             call -> order.list(text -> ProbeView.text(call, text))),
         HaMethod.write(
             Verb.POST,
             ORDER,
-            "Have resources start after others are ready.",
+            "Create a start order rule: resources start only after others are ready.",
             Parameters.builder()
-                .required("rule", HaRuleMethods.ID, "The rule's name")
-                .required("resources", Type.LIST, "vm:ID,ct:ID: those that wait")
-                .required("after", Type.LIST, "vm:ID,ct:ID: those they wait for")
+                .required("rule", HaRuleMethods.ID, "Rule ID")
+                .required("resources", Type.LIST, "Dependent resources: vm:ID,ct:ID")
+                .required("after", Type.LIST, "Resources that must be ready first: vm:ID,ct:ID")
                 .optional(
                     "ready",
                     Type.text(Probe.TEXT_MAX),
-                    "agent, tcp:HOST:PORT, http://HOST/PATH or delay:SECONDS (delay:0: it runs)")
+                    "Readiness check: agent, tcp:HOST:PORT, http://HOST/PATH or delay:SECONDS (delay:0:"
+                        + " as soon as it is running)")
                 .optional(
                     "timeout",
                     Type.integer(0, OrderRule.TIMEOUT_MAX_SECONDS),
-                    "They start anyway after so many seconds (300); 0: never")
-                .optional("comment", Type.text(4096), "For people")
+                    "Timeout in seconds after which the resources start anyway (default: 300); 0 waits"
+                        + " indefinitely")
+                .optional("comment", Type.text(4096), "Comment")
                 .build(),
             this::add),
         HaMethod.write(
-            Verb.DELETE,
-            RULE,
-            "Remove a rule of the start order.",
-            Parameters.none(),
-            this::remove));
+            Verb.DELETE, RULE, "Remove a start order rule.", Parameters.none(), this::remove));
   }
 
   private @Nullable Object add(Call call) {

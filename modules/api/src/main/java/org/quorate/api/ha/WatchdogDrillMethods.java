@@ -19,7 +19,7 @@ public record WatchdogDrillMethods(DrillRequests requests) implements MethodSet 
         new Method(
             Verb.POST,
             "/nodes/{node}/quorate/watchdog-drill",
-            "Let the watchdog reset a node that runs no guests.",
+            "Test the watchdog by letting it reset a node that has no running guests.",
             Parameters.none(),
             Permission.rootOnly(),
             call -> drill()));

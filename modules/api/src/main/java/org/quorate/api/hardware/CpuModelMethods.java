@@ -43,38 +43,41 @@ public final class CpuModelMethods implements MethodSet {
         new Method(
             Verb.GET,
             ALL,
-            "The CPU types that the cluster defines.",
+            "List the cluster's custom CPU models.",
             Parameters.none(),
             Permission.rows(ACCESS + "/{cputype}", SEES),
             call -> models.list()),
         new Method(
             Verb.POST,
             ALL,
-            "Define a CPU type, which VMs name custom-NAME.",
-            traits(Parameters.builder().required("cputype", NAME, "Its name")).build(),
+            "Create a custom CPU model, which VMs refer to as custom-NAME.",
+            traits(Parameters.builder().required("cputype", NAME, "Name of the CPU model")).build(),
             Permission.on(ACCESS, CHANGE),
             this::create),
         new Method(
             Verb.GET,
             ONE,
-            "A CPU type that the cluster defines.",
+            "Get a custom CPU model.",
             Parameters.none(),
             Permission.anyOn(ACCESS + "/{cputype}", SEES),
             call -> models.get(call.path("cputype"))),
         new Method(
             Verb.PUT,
             ONE,
-            "Change a CPU type; VMs have it as it is when they start.",
+            "Update a custom CPU model; the change applies to each VM at its next start.",
             traits(Parameters.builder())
-                .optional("delete", Type.LIST, "Options to go back to their defaults")
-                .optional("digest", Type.text(64), "Only change what the caller has seen")
+                .optional("delete", Type.LIST, "Settings to reset to their defaults")
+                .optional(
+                    "digest",
+                    Type.text(64),
+                    "Reject the change if the configuration no longer has this digest")
                 .build(),
             Permission.on(ACCESS + "/{cputype}", CHANGE),
             this::change),
         new Method(
             Verb.DELETE,
             ONE,
-            "Forget a CPU type.",
+            "Delete a custom CPU model.",
             Parameters.none(),
             Permission.on(ACCESS + "/{cputype}", CHANGE),
             this::delete));
@@ -84,13 +87,24 @@ public final class CpuModelMethods implements MethodSet {
     return to.optional(
             "reported-model",
             Type.matching("[A-Za-z0-9][A-Za-z0-9._-]{0,63}"),
-            "QEMU's type that it begins with (default: kvm64)")
-        .optional("flags", Type.matching("[+-][^\\p{Cntrl}]{1,1024}"), "What differs: +aes;-pcid")
-        .optional("hidden", Type.BOOLEAN, "1: the VM does not see that it runs under KVM")
-        .optional("hv-vendor-id", Type.matching("[A-Za-z0-9]{1,12}"), "What Windows reads there")
+            "QEMU CPU model to use as the base (default: kvm64)")
         .optional(
-            "phys-bits", Type.matching("host|[0-9]{1,2}"), "Width of addresses: 8 to 64, or host")
-        .optional("guest-phys-bits", Type.integer(32, 64), "The width that the VM may use")
+            "flags",
+            Type.matching("[+-][^\\p{Cntrl}]{1,1024}"),
+            "CPU flags to add or remove, such as +aes;-pcid")
+        .optional("hidden", Type.BOOLEAN, "Hide the KVM hypervisor from the guest")
+        .optional(
+            "hv-vendor-id",
+            Type.matching("[A-Za-z0-9]{1,12}"),
+            "Hyper-V vendor ID that is reported to Windows guests")
+        .optional(
+            "phys-bits",
+            Type.matching("host|[0-9]{1,2}"),
+            "Number of physical address bits: 8 to 64, or host")
+        .optional(
+            "guest-phys-bits",
+            Type.integer(32, 64),
+            "Number of physical address bits that the guest may use")
         .optional("level", Type.integer(0, Integer.MAX_VALUE), "The highest CPUID leaf");
   }
 

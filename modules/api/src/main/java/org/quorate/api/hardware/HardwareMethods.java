@@ -33,25 +33,25 @@ public final class HardwareMethods implements MethodSet {
         new Method(
             Verb.GET,
             "/nodes/{node}/hardware/pci",
-            "The node's PCI devices.",
+            "List the node's PCI devices.",
             Parameters.builder()
+                .optional(EXCEPT, Type.LIST, "PCI class codes to exclude (default: 05, 06 and 0b)")
                 .optional(
-                    EXCEPT, Type.LIST, "Classes to leave out, as numbers (default: 05, 06 and 0b)")
-                .optional("verbose", Type.BOOLEAN, "0: only their addresses")
+                    "verbose", Type.BOOLEAN, "Include device details; 0 returns only the addresses")
                 .build(),
             Permission.anyOn("/", "Sys.Audit", "Sys.Modify"),
             this::pci),
         new Method(
             Verb.GET,
             "/nodes/{node}/hardware/pci/{pci-id-or-mapping}/mdev",
-            "The parts that a PCI device can be divided into.",
+            "List the mediated device types of a PCI device.",
             Parameters.none(),
             Permission.anyOn("/", "Sys.Audit", "Sys.Modify"),
             this::parts),
         new Method(
             Verb.GET,
             "/nodes/{node}/hardware/usb",
-            "The node's USB devices.",
+            "List the node's USB devices.",
             Parameters.none(),
             Permission.on("/", "Sys.Modify"),
             call -> devices.usb()));
@@ -61,7 +61,7 @@ public final class HardwareMethods implements MethodSet {
     String address = call.path("pci-id-or-mapping");
     if (!address.matches("[0-9a-f]{4}:[0-9a-f]{2}:[0-9a-f]{2}\\.[0-7]")) {
       throw ApiException.parameter(
-          "pci-id-or-mapping", "Give the device's address, as 0000:01:00.0.");
+          "pci-id-or-mapping", "Specify the PCI address of the device, such as 0000:01:00.0.");
     }
     return devices.parts(address);
   }

@@ -62,20 +62,21 @@ public final class MappingMethods implements MethodSet {
         new Method(
             Verb.GET,
             all,
-            "The names for " + kind.things() + " of the nodes.",
+            "List the resource mappings for " + kind.things() + ".",
             Parameters.builder()
-                .optional(CHECKED, Type.NODE, "Also say what this node lacks of them")
+                .optional(
+                    CHECKED, Type.NODE, "Also check the mappings against this node's hardware")
                 .build(),
             Permission.rows(access + "/{id}", SEES),
             call -> list(kind, call)),
         new Method(
             Verb.POST,
             all,
-            "Give " + kind.things() + " of the nodes a name.",
+            "Create a resource mapping for " + kind.things() + ".",
             options(
                     kind,
                     Parameters.builder()
-                        .required("id", NAME, "The name")
+                        .required("id", NAME, "Mapping ID")
                         .required("map", Type.LIST, kind.form()))
                 .build(),
             Permission.on(access, "Mapping.Modify"),
@@ -83,35 +84,37 @@ public final class MappingMethods implements MethodSet {
         new Method(
             Verb.GET,
             one,
-            "What a name stands for on each node.",
+            "Get a resource mapping.",
             Parameters.none(),
             Permission.anyOn(access + "/{id}", SEES),
             call -> mappings.get(kind, call.path("id"))),
         new Method(
             Verb.PUT,
             one,
-            "Change what a name stands for.",
+            "Update a resource mapping.",
             options(kind, Parameters.builder().optional("map", Type.LIST, kind.form()))
-                .optional("delete", Type.LIST, "Options to go back to their defaults")
-                .optional("digest", Type.text(64), "Only change what the caller has seen")
+                .optional("delete", Type.LIST, "Settings to reset to their defaults")
+                .optional(
+                    "digest",
+                    Type.text(64),
+                    "Reject the change if the configuration no longer has this digest")
                 .build(),
             Permission.on(access + "/{id}", "Mapping.Modify"),
             call -> change(kind, call)),
         new Method(
             Verb.DELETE,
             one,
-            "Forget a name.",
+            "Delete a resource mapping.",
             Parameters.none(),
             Permission.on(access, "Mapping.Modify"),
             call -> delete(kind, call.path("id"))));
   }
 
   private static Parameters.Builder options(MappingKind kind, Parameters.Builder to) {
-    Parameters.Builder all = to.optional("description", NOTES, "What it is for");
+    Parameters.Builder all = to.optional("description", NOTES, "Description of the mapping");
     return kind == MappingKind.PCI
-        ? all.optional("mdev", Type.BOOLEAN, "The devices can be divided among VMs")
-            .optional(
-                "live-migration-capable", Type.BOOLEAN, "The devices can move with a running VM")
+        ? all.optional("mdev", Type.BOOLEAN, "The devices provide mediated devices")
+            .optional("live-migration-capable", Type.BOOLEAN, "The devices support live migration")
         : all;
   }
 

@@ -48,34 +48,42 @@ public final class HistoryMethods implements MethodSet {
         new Method(
             Verb.GET,
             HISTORY,
-            "The changes of a file of /etc/pve, newest first.",
+            "List the changes of a file in /etc/pve, newest first.",
             Parameters.builder()
                 .required(
-                    "path", Type.text(1, 4096), "The file: storage.cfg or /etc/pve/storage.cfg.")
-                .optional("limit", Type.integer(1, 1000), "At most so many changes (default: 20).")
-                .optional("diff", Type.BOOLEAN, "With what each change changed.")
+                    "path",
+                    Type.text(1, 4096),
+                    "File path, such as storage.cfg or /etc/pve/storage.cfg.")
+                .optional(
+                    "limit", Type.integer(1, 1000), "Maximum number of changes (default: 20).")
+                .optional("diff", Type.BOOLEAN, "Include the diff of each change.")
                 .build(),
             audit.and(
                 Permission.guarded(
-                    "the privilege to read the file's object; root@pam for keys and other files (history.md)",
+                    "the privilege to read the file's object; root@pam for keys and other files"
+                        + " ([details](../guide/config-history.md))",
                     this::requireFile)),
             this::list),
         new Method(
             Verb.PUT,
             HISTORY,
-            "Takes a file back to what it was after one of its changes.",
+            "Restore a file to its state after a given change.",
             Parameters.builder()
                 .required(
-                    "path", Type.text(1, 4096), "The file: storage.cfg or /etc/pve/storage.cfg.")
+                    "path",
+                    Type.text(1, 4096),
+                    "File path, such as storage.cfg or /etc/pve/storage.cfg.")
                 .required(
-                    "number", Type.integer(1, Long.MAX_VALUE), "The change, by the list's number.")
+                    "number",
+                    Type.integer(1, Long.MAX_VALUE),
+                    "Number of the change, as shown in the history.")
                 .build(),
             Permission.rootOnly(),
             this::restore),
         new Method(
             Verb.GET,
             "/nodes/{node}/quorate/clusterfs",
-            "How a node's cluster file system stands, and what it wrote in the last hour.",
+            "Get the status of a node's cluster file system and its write statistics for the last hour.",
             Parameters.none(),
             audit,
             call -> status.report()));
@@ -90,7 +98,7 @@ public final class HistoryMethods implements MethodSet {
     }
     if (call.flag("diff", false) && ClusterFileView.content(call, path).isEmpty()) {
       throw ApiException.denied(
-          "differences of '%s' are for root@pam only; omit 'diff'".formatted(Quoted.of(path)));
+          "only root@pam may see diffs of '%s'; omit 'diff'".formatted(Quoted.of(path)));
     }
   }
 

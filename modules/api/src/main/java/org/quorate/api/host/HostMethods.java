@@ -31,20 +31,18 @@ public final class HostMethods implements MethodSet {
         new Method(
             Verb.GET,
             "/version",
-            "The version of the API.",
+            "Get the API version.",
             Parameters.none(),
             Permission.anyUser(),
             call -> ProductVersion.row()),
         ofNode(
-            "version",
-            "The version of a node.",
-            Permission.anyUser(),
-            call -> ProductVersion.row()),
-        ofNode("status", "A node's load, memory and versions.", audit, call -> status()),
+            "version", "Get a node's version.", Permission.anyUser(), call -> ProductVersion.row()),
+        ofNode(
+            "status", "Get a node's status: load, memory and versions.", audit, call -> status()),
         ofNode("time", "A node's clock.", audit, call -> time()),
         ofNode(
             "lxc",
-            "A node's containers: none, but clients that list all guests ask for them.",
+            "List a node's containers. Always empty; provided for clients that list all guests.",
             Permission.anyUser(),
             call -> List.of()));
   }

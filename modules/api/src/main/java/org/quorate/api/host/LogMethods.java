@@ -35,24 +35,32 @@ public final class LogMethods implements MethodSet {
     return List.of(
         get(
             "syslog",
-            "A node's log, numbered.",
+            "Read a node's system log, with line numbers.",
             Parameters.builder()
-                .optional("start", Type.integer(0, LINES_MAX), "Skip so many lines")
-                .optional("limit", Type.integer(0, LINES_MAX), "At most so many, 500 by default")
-                .optional("service", Type.matching("[A-Za-z0-9@_.-]{1,128}"), "Only this unit's")
-                .optional("since", MOMENT, "From this time on: 2026-01-31 12:00")
-                .optional("until", MOMENT, "Up to this time")
+                .optional("start", Type.integer(0, LINES_MAX), "Number of lines to skip")
+                .optional(
+                    "limit", Type.integer(0, LINES_MAX), "Maximum number of lines (default: 500)")
+                .optional(
+                    "service",
+                    Type.matching("[A-Za-z0-9@_.-]{1,128}"),
+                    "Only show entries of this systemd unit")
+                .optional("since", MOMENT, "Show entries since this time, such as 2026-01-31 12:00")
+                .optional("until", MOMENT, "Show entries until this time")
                 .build(),
             this::syslog),
         get(
             "journal",
-            "A node's log, as lines.",
+            "Read a node's journal as plain lines.",
             Parameters.builder()
-                .optional("lastentries", Type.integer(1, LINES_MAX), "Only the last ones")
-                .optional("since", SECONDS, "From this time on, in seconds since 1970")
-                .optional("until", SECONDS, "Up to this time")
-                .optional("startcursor", CURSOR, "Behind this entry")
-                .optional("endcursor", CURSOR, "Up to this entry; the last ones before it")
+                .optional(
+                    "lastentries",
+                    Type.integer(1, LINES_MAX),
+                    "Only show this many of the most recent entries")
+                .optional(
+                    "since", SECONDS, "Show entries since this time, in seconds since the epoch")
+                .optional("until", SECONDS, "Show entries until this time")
+                .optional("startcursor", CURSOR, "Start after this journal cursor")
+                .optional("endcursor", CURSOR, "Show the last entries before this journal cursor")
                 .build(),
             this::journal));
   }

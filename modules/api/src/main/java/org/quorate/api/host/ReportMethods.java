@@ -71,10 +71,12 @@ public final class ReportMethods implements MethodSet {
         new Method(
             Verb.GET,
             "/nodes/{node}/report",
-            "All about a node, as text for whoever is asked for help.",
+            "Generate a system report of a node, for support requests.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.Audit")
-                .and(Permission.partial("the sections that other methods show the caller")),
+                .and(
+                    Permission.partial(
+                        "the sections that the caller may read through other methods")),
             this::report));
   }
 

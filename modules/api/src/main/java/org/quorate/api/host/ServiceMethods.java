@@ -26,11 +26,11 @@ public final class ServiceMethods implements MethodSet {
   @Override
   public List<Method> methods() {
     List<Method> methods = new ArrayList<>();
-    methods.add(get(ALL, "The services that a node of a cluster needs.", call -> units.list()));
+    methods.add(get(ALL, "List the node's cluster services.", call -> units.list()));
     methods.add(
         get(
             ONE,
-            "What there is under a service.",
+            "Directory index.",
             call ->
                 Stream.of("reload", "restart", "start", "state", "stop")
                     .map(name -> Map.of("name", name, "subdir", name))

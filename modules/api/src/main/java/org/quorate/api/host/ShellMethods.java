@@ -32,10 +32,10 @@ public final class ShellMethods implements MethodSet {
         new Method(
             Verb.POST,
             NODE + "/termproxy",
-            "A ticket for a shell of the node, good once and for 40 seconds.",
+            "Create a single-use ticket for a node shell, valid for 40 seconds.",
             Parameters.builder()
-                .optional("cmd", Type.oneOf("login"), "What is started there")
-                .optional("cmd-opts", Type.text(0), "A login has no options")
+                .optional("cmd", Type.oneOf("login"), "Command to run")
+                .optional("cmd-opts", Type.text(0), "Command options; must be empty for 'login'")
                 .build(),
             MAY,
             call -> consoles.offer(call, "", new ConsoleTarget.Shell(getty(call.user())))),

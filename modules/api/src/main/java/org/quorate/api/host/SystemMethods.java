@@ -33,19 +33,19 @@ public final class SystemMethods implements MethodSet {
         new Method(
             Verb.GET,
             NODE + "/dns",
-            "A node's name servers.",
+            "Get a node's DNS settings.",
             Parameters.none(),
             audit,
             call -> settings.dns()),
         new Method(
             Verb.PUT,
             NODE + "/dns",
-            "Change a node's name servers.",
+            "Update a node's DNS settings.",
             Parameters.builder()
-                .required("search", DOMAINS, "The domains of short names")
-                .optional("dns1", ADDRESS, "The first server")
-                .optional("dns2", ADDRESS, "The second one")
-                .optional("dns3", ADDRESS, "The third one")
+                .required("search", DOMAINS, "DNS search domains")
+                .optional("dns1", ADDRESS, "First DNS server")
+                .optional("dns2", ADDRESS, "Second DNS server")
+                .optional("dns3", ADDRESS, "Third DNS server")
                 .build(),
             modify,
             this::changeDns),
@@ -61,8 +61,11 @@ public final class SystemMethods implements MethodSet {
             NODE + "/hosts",
             "Replace a node's /etc/hosts.",
             Parameters.builder()
-                .required("data", Type.text(1, 64 * 1024), "The whole text")
-                .optional("digest", Type.text(64), "Fail unless the file still has this digest")
+                .required("data", Type.text(1, 64 * 1024), "New contents of the file")
+                .optional(
+                    "digest",
+                    Type.text(64),
+                    "Reject the change if the file no longer has this digest")
                 .build(),
             modify,
             this::changeHosts),
@@ -74,14 +77,14 @@ public final class SystemMethods implements MethodSet {
                 .required(
                     "timezone",
                     Type.matching("[A-Za-z0-9_+-]+(/[A-Za-z0-9_+-]+){0,2}"),
-                    "As Europe/Vienna")
+                    "Time zone, such as Europe/Vienna")
                 .build(),
             modify,
             this::changeTimeZone),
         new Method(
             Verb.POST,
             NODE + "/status",
-            "Reboot a node or shut it down; its guests are shut down or moved first.",
+            "Reboot or shut down a node; its guests are shut down or migrated first.",
             Parameters.builder()
                 .required("command", Type.oneOf("reboot", "shutdown"), "Which")
                 .build(),

@@ -44,7 +44,7 @@ final class FrameSession implements CommandSession {
     this.setting = setting;
     argv = texts(command.get("argv"));
     if (argv.isEmpty()) {
-      throw new ApiException(400, "A command has a name");
+      throw new ApiException(400, "The command name is missing");
     }
     cwd = Path.of(command.get("cwd") instanceof String text && text.startsWith("/") ? text : "/");
     tty = Boolean.TRUE.equals(command.get("tty"));
@@ -98,7 +98,7 @@ final class FrameSession implements CommandSession {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int next = in.readSecret(); next != '\n'; next = in.readSecret()) {
       if (next < 0) {
-        throw new EOFException("the input ended before a line");
+        throw new EOFException("unexpected end of input while reading a line");
       }
       line.write(next);
       if (line.size() > MAX_SECRET_BYTES) {

@@ -55,7 +55,7 @@ final class LocalCallHandler {
     Map<?, ?> json = object(call);
     if (!(json.get("method") instanceof String method)
         || !(json.get("path") instanceof String path)) {
-      throw new ApiException(400, "A call has a method and a path");
+      throw new ApiException(400, "A call requires a method and a path");
     }
     Map<String, String> parameters =
         json.get("params") instanceof Map<?, ?> params ? JsonParameters.of(params) : Map.of();

@@ -44,7 +44,7 @@ final class LocalConnection {
           return;
         }
         case ANSWER, STDIN, STDIN_END, STDOUT, STDERR, WINDOW, EXIT ->
-            throw new IOException("a connection cannot start with a frame " + frame.kind());
+            throw new IOException("a connection cannot start with a frame of type " + frame.kind());
       }
     }
   }

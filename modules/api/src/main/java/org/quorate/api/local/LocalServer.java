@@ -111,7 +111,7 @@ public final class LocalServer implements AutoCloseable {
         return;
       } catch (IOException e) {
         places.release();
-        LOG.warn("the local socket: {}", e.getMessage());
+        LOG.warn("local socket error: {}", e.getMessage());
       } catch (InterruptedException stop) {
         return;
       }
@@ -122,7 +122,7 @@ public final class LocalServer implements AutoCloseable {
     try (SocketChannel channel = accepted) {
       UserPrincipal peer = channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user();
       if (!peer.equals(allowed)) {
-        LOG.warn("user {} was refused on {}", peer.getName(), path);
+        LOG.warn("denied access to user {} on {}", peer.getName(), path);
         return;
       }
       new LocalConnection(channel, answers, commands, setting).serve();

@@ -30,20 +30,20 @@ public final class ExportMethods implements MethodSet {
         new Method(
             Verb.GET,
             PATH,
-            "The figures of nodes, guests and storages, one by one.",
+            "Export the metrics of nodes, guests and storages as individual data points.",
             Parameters.builder()
-                .optional("history", Type.BOOLEAN, "Those of the last hour, a minute each")
-                .optional("local-only", Type.BOOLEAN, "Only those of the node that is asked")
-                .optional("node-list", Type.LIST, "Only those of these nodes")
+                .optional("history", Type.BOOLEAN, "Return the last hour, at one-minute resolution")
+                .optional("local-only", Type.BOOLEAN, "Only return the metrics of the local node")
+                .optional("node-list", Type.LIST, "Only return the metrics of these nodes")
                 .optional(
                     "start-time",
                     Type.integer(0, Long.MAX_VALUE / 2),
-                    "Only later ones, in seconds since 1970")
+                    "Only return data points after this time, in seconds since the epoch")
                 .build(),
             Permission.on("/", "Sys.Audit")
                 .and(
                     Permission.partial(
-                        "the figures of what the caller sees in /cluster/resources")),
+                        "the metrics of the resources that the caller sees in /cluster/resources")),
             call -> Map.of("data", visible(call, export.points(query(call))))));
   }
 

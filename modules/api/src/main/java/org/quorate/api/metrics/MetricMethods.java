@@ -38,72 +38,78 @@ public final class MetricMethods implements MethodSet {
         new Method(
             Verb.GET,
             ALL,
-            "The servers that are told the nodes' figures.",
+            "List the metric servers.",
             Parameters.none(),
             MAY_LOOK,
             call -> servers.all().stream().map(one -> row(call, one)).toList()),
         new Method(
             Verb.GET,
             ONE,
-            "A server that is told the nodes' figures.",
+            "Get a metric server's configuration.",
             Parameters.none(),
             MAY_LOOK,
             call -> row(call, servers.get(call.path("id")))),
         new Method(
             Verb.POST,
             ONE,
-            "Tell a server the nodes' figures from now on.",
+            "Add a metric server.",
             options(
                     Parameters.builder()
-                        .required("type", Type.oneOf("influxdb", "graphite"), "What it is")
-                        .required("server", Type.matching("[A-Za-z0-9.:_-]{1,255}"), "Its address")
-                        .required("port", Type.integer(1, 65_535), "Where it listens"))
+                        .required("type", Type.oneOf("influxdb", "graphite"), "Server type")
+                        .required(
+                            "server", Type.matching("[A-Za-z0-9.:_-]{1,255}"), "Server address")
+                        .required("port", Type.integer(1, 65_535), "Server port"))
                 .build(),
             MAY_CHANGE,
             this::create),
         new Method(
             Verb.PUT,
             ONE,
-            "Change how a server is told the nodes' figures.",
+            "Update a metric server's configuration.",
             options(
                     Parameters.builder()
-                        .optional("server", Type.matching("[A-Za-z0-9.:_-]{1,255}"), "Its address")
-                        .optional("port", Type.integer(1, 65_535), "Where it listens")
-                        .optional("delete", Type.LIST, "Options to go back to their defaults")
-                        .optional("digest", Type.text(64), "Only change what the caller has seen"))
+                        .optional(
+                            "server", Type.matching("[A-Za-z0-9.:_-]{1,255}"), "Server address")
+                        .optional("port", Type.integer(1, 65_535), "Server port")
+                        .optional("delete", Type.LIST, "Settings to reset to their defaults")
+                        .optional(
+                            "digest",
+                            Type.text(64),
+                            "Reject the change if the configuration no longer has this digest"))
                 .build(),
             MAY_CHANGE,
             this::change),
         new Method(
             Verb.DELETE,
             ONE,
-            "Tell a server nothing any more.",
+            "Remove a metric server.",
             Parameters.none(),
             MAY_CHANGE,
             this::delete));
   }
 
   private static Parameters.Builder options(Parameters.Builder to) {
-    return to.optional("disable", Type.BOOLEAN, "1: it is told nothing")
-        .optional("mtu", Type.integer(512, 65_536), "The longest packet by UDP (default: 1500)")
-        .optional("timeout", Type.integer(0, 10), "Seconds that it has to answer (default: 1)")
-        .optional("proto", Type.oneOf("udp", "tcp"), "For Graphite (default: udp)")
-        .optional("path", Type.matching("[A-Za-z0-9._-]{1,128}"), "For Graphite: before all names")
-        .optional("influxdbproto", Type.oneOf("udp", "http", "https"), "The way (default: udp)")
-        .optional("organization", WORD, "For InfluxDB by HTTP (default: proxmox)")
-        .optional("bucket", WORD, "For InfluxDB by HTTP, or its database (default: proxmox)")
+    return to.optional("disable", Type.BOOLEAN, "Disable the metric server")
+        .optional("mtu", Type.integer(512, 65_536), "Maximum UDP packet size (default: 1500)")
+        .optional("timeout", Type.integer(0, 10), "Timeout in seconds (default: 1)")
+        .optional("proto", Type.oneOf("udp", "tcp"), "Graphite transport protocol (default: udp)")
+        .optional("path", Type.matching("[A-Za-z0-9._-]{1,128}"), "Graphite path prefix")
+        .optional(
+            "influxdbproto", Type.oneOf("udp", "http", "https"), "InfluxDB protocol (default: udp)")
+        .optional("organization", WORD, "InfluxDB organization, for HTTP (default: proxmox)")
+        .optional("bucket", WORD, "InfluxDB bucket or database, for HTTP (default: proxmox)")
         .optional("api-path-prefix", Type.matching("[A-Za-z0-9/._-]{1,128}"), "Before /api/v2")
-        .optional("token", WORD, "For InfluxDB by HTTP: what lets one write")
+        .optional("token", WORD, "InfluxDB access token, for HTTP")
         .optional(
             "max-body-size",
             Type.integer(1, Integer.MAX_VALUE),
-            "For InfluxDB by HTTP: bytes to send at once (default: 25000000)")
+            "Maximum InfluxDB request size in bytes, for HTTP (default: 25000000)")
         .optional(
             "verify-certificate",
             Type.BOOLEAN,
-            "For InfluxDB by HTTPS: whether its certificate has to be trusted (default: 1)")
+            "Verify the InfluxDB server's TLS certificate (default: 1)")
         .notHere(
-            "there is no OpenTelemetry: use influxdb or graphite, which its collector takes too",
+            "OpenTelemetry is not supported: use influxdb or graphite, which its collector also accepts",
             "otel-compression",
             "otel-headers",
             "otel-max-body-size",

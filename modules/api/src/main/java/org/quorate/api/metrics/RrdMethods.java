@@ -21,8 +21,11 @@ public final class RrdMethods implements MethodSet {
           .required(
               "timeframe",
               Type.oneOf("hour", "day", "week", "month", "year", "decade"),
-              "How far back")
-          .optional("cf", Type.oneOf("AVERAGE", "MAX"), "The mean of each step, or its peak")
+              "Time frame")
+          .optional(
+              "cf",
+              Type.oneOf("AVERAGE", "MAX"),
+              "Consolidation function: the average or the maximum of each interval")
           .build();
 
   private final MetricStore history;
@@ -38,22 +41,22 @@ public final class RrdMethods implements MethodSet {
     return List.of(
         method(
             "/nodes/{node}",
-            "How a node was.",
+            "Get a node's metrics history.",
             Permission.on("/nodes/{node}", "Sys.Audit"),
             call -> history.ofNode(frame(call), peaks(call))),
         method(
             "/nodes/{node}/qemu/{vmid}",
-            "How a guest was, on whatever nodes.",
+            "Get a guest's metrics history across all nodes.",
             Permission.on("/vms/{vmid}", "VM.Audit"),
             call -> guests.everywhere(call.vmid(), frame(call), peaks(call))),
         method(
             "/nodes/{node}/qemu/{vmid}/quorate",
-            "How a guest was on one node, for the others.",
+            "Get a guest's metrics history on one node; used between nodes.",
             Permission.nodesOnly(),
             call -> guests.here(call.vmid(), frame(call), peaks(call))),
         method(
             "/nodes/{node}/storage/{storage}",
-            "How full a storage was.",
+            "Get a storage's usage history.",
             Permission.anyOn("/storage/{storage}", "Datastore.Audit", "Datastore.AllocateSpace"),
             call ->
                 history.ofStorage(new StorageId(call.path("storage")), frame(call), peaks(call))));

@@ -28,15 +28,20 @@ public final class OptionMethods implements MethodSet {
   public OptionMethods(OptionStore store) {
     cluster =
         new OptionParameters(OptionView.DATACENTER, store)
-            .text("bwlimit", "Limits in KiB/s", "default", "clone", "migration", "move", "restore")
-            .plain("consent-text", DESCRIPTION, "Shown before a login")
+            .text(
+                "bwlimit",
+                "Bandwidth limits in KiB/s",
+                "default",
+                "clone",
+                "migration",
+                "move",
+                "restore")
+            .plain("consent-text", DESCRIPTION, "Consent text shown before login")
             .plain(
-                "console",
-                Type.oneOf("applet", "vv", "html5", "xtermjs"),
-                "How clients open consoles")
+                "console", Type.oneOf("applet", "vv", "html5", "xtermjs"), "Default console viewer")
             .parts(
                 "crs",
-                "How the HA manager spreads services",
+                "Cluster resource scheduling settings of the HA manager",
                 "ha",
                 "ha-rebalance-on-start",
                 "ha-auto-rebalance",
@@ -45,47 +50,69 @@ public final class OptionMethods implements MethodSet {
                 "ha-auto-rebalance-method",
                 "ha-auto-rebalance-threshold")
             .plain("description", DESCRIPTION, "Notes about the cluster")
-            .plain("email_from", LINE, "The sender of mails")
-            .plain("fencing", Type.oneOf("watchdog", "hardware", "both"), "How lost nodes end")
-            .parts("ha", "What a node's shutdown means for its services", "shutdown_policy")
-            .plain("http_proxy", LINE, "For downloads")
-            .plain("keyboard", Type.matching("[a-z]{2}(-[a-z]{2})?"), "The layout of consoles")
-            .plain("language", Type.matching("[a-z]{2,3}(_[A-Z]{2})?"), "Of the console")
-            .parts("location", "Where the cluster stands", PLACE)
+            .plain("email_from", LINE, "Sender address for email")
+            .plain("fencing", Type.oneOf("watchdog", "hardware", "both"), "Fencing mode")
+            .parts("ha", "HA settings: the node shutdown policy", "shutdown_policy")
+            .plain("http_proxy", LINE, "HTTP proxy for downloads")
+            .plain(
+                "keyboard",
+                Type.matching("[a-z]{2}(-[a-z]{2})?"),
+                "Default keyboard layout of VNC consoles")
+            .plain(
+                "language",
+                Type.matching("[a-z]{2,3}(_[A-Z]{2})?"),
+                "Default language of the web console")
+            .parts("location", "Location of the cluster", PLACE)
             .plain(
                 "mac_prefix",
                 Type.matching("(?i)[0-9a-f][02468ace](:[0-9a-f]{2}){0,4}:?"),
-                "The beginning of new network cards' addresses")
-            .plain("max_workers", Type.integer(1, 64), "Guests that start or end at once")
-            .parts("migration", "How and where memory travels", "type", "network")
-            .plain("migration_unsecure", Type.BOOLEAN, "An older name of migration=insecure")
-            .parts("next-id", "The numbers of new guests", "lower", "upper")
+                "Prefix of generated MAC addresses")
+            .plain(
+                "max_workers",
+                Type.integer(1, 64),
+                "Maximum number of guests that a bulk action processes in parallel")
+            .parts("migration", "Migration type and network", "type", "network")
+            .plain("migration_unsecure", Type.BOOLEAN, "Deprecated alias of migration=insecure")
+            .parts("next-id", "Range of VMIDs for new guests", "lower", "upper")
             .parts(
                 "notify",
-                "What is told to whom",
+                "Notification settings",
                 "fencing",
                 "package-updates",
                 "replication",
                 "target-fencing",
                 "target-package-updates",
                 "target-replication")
-            .plain("registered-tags", LINE, "Tags that not everyone may give")
-            .parts("replication", "How and where copies travel", "type", "network")
-            .parts("tag-style", "How tags look", "shape", "color-map", "ordering", "case-sensitive")
-            .parts("u2f", "An older second factor", "appid", "origin")
-            .parts("user-tag-access", "Who may give which tags", "user-allow", "user-allow-list")
-            .parts("webauthn", "A second factor", "rp", "id", "origin", "allow-subdomains");
+            .plain("registered-tags", LINE, "Tags that only privileged users may set")
+            .parts("replication", "Replication type and network", "type", "network")
+            .parts(
+                "tag-style",
+                "Tag display style",
+                "shape",
+                "color-map",
+                "ordering",
+                "case-sensitive")
+            .parts("u2f", "U2F settings (deprecated)", "appid", "origin")
+            .parts(
+                "user-tag-access",
+                "Tags that users are allowed to set",
+                "user-allow",
+                "user-allow-list")
+            .parts("webauthn", "WebAuthn settings", "rp", "id", "origin", "allow-subdomains");
     node =
         new OptionParameters(OptionView.NODE, store)
-            .plain("ballooning-target", Type.integer(0, 100), "Percent of memory to be used")
+            .plain(
+                "ballooning-target",
+                Type.integer(0, 100),
+                "Target memory usage for ballooning, in percent")
             .plain("description", DESCRIPTION, "Notes about the node")
-            .parts("location", "Where the node stands", PLACE)
+            .parts("location", "Location of the node", PLACE)
             .plain(
                 "startall-onboot-delay",
                 Type.integer(0, 300),
-                "Seconds before the first guest starts")
-            .text("wakeonlan", "How to wake it", "mac", "bind-interface", "broadcast-address")
-            .kept("acme(domain[0-9])?", "Certificates by ACME; kept, not used");
+                "Delay in seconds before the first guest starts at boot")
+            .text("wakeonlan", "Wake-on-LAN settings", "mac", "bind-interface", "broadcast-address")
+            .kept("acme(domain[0-9])?", "ACME settings; stored but not used");
   }
 
   @Override
@@ -94,7 +121,7 @@ public final class OptionMethods implements MethodSet {
         new Method(
             Verb.GET,
             CLUSTER,
-            "The cluster's options that differ from their defaults.",
+            "Get the datacenter options that differ from their defaults.",
             Parameters.none(),
             Permission.partial(
                 "console, keyboard, language and tag-style; all with Sys.Audit on /"),
@@ -102,7 +129,7 @@ public final class OptionMethods implements MethodSet {
         new Method(
             Verb.PUT,
             CLUSTER,
-            "Change the cluster's options.",
+            "Set datacenter options.",
             cluster.changes(),
             Permission.on("/", "Sys.Modify"),
             call -> cluster.change(call, OptionStore.DATACENTER)),
@@ -110,7 +137,9 @@ public final class OptionMethods implements MethodSet {
             Verb.GET,
             NODE,
             "A node's options.",
-            Parameters.builder().optional("property", Type.text(64), "Only this one").build(),
+            Parameters.builder()
+                .optional("property", Type.text(64), "Only return this option")
+                .build(),
             Permission.on("/", "Sys.Audit"),
             this::ofNode),
         new Method(
@@ -136,7 +165,7 @@ public final class OptionMethods implements MethodSet {
     String only = call.optional("property").orElse("all");
     if (!only.equals("all")) {
       if (!node.has(only)) {
-        throw ApiException.parameter("property", "there is no option '" + only + "'");
+        throw ApiException.parameter("property", "unknown option '" + only + "'");
       }
       all.keySet().retainAll(List.of(only, "digest"));
     }

@@ -80,8 +80,8 @@ final class OptionParameters {
 
   Parameters changes() {
     return parameters
-        .optional(DELETE, Type.LIST, "Options to go back to their defaults")
-        .optional(DIGEST, Type.text(64), "Fail unless the file still has this digest")
+        .optional(DELETE, Type.LIST, "Settings to reset to their defaults")
+        .optional(DIGEST, Type.text(64), "Reject the change if the file no longer has this digest")
         .build();
   }
 
@@ -120,10 +120,11 @@ final class OptionParameters {
     Set<String> gone = new TreeSet<>(call.list(DELETE));
     for (String name : gone) {
       if (!has(name)) {
-        throw ApiException.parameter(DELETE, "there is no option '" + name + "'");
+        throw ApiException.parameter(DELETE, "unknown option '" + name + "'");
       }
       if (set.containsKey(name)) {
-        throw ApiException.parameter(DELETE, "'" + name + "' is set and deleted at once");
+        throw ApiException.parameter(
+            DELETE, "cannot set and delete '" + name + "' at the same time");
       }
     }
     store.update(path, set, gone, call.optional(DIGEST), view::toStore);
@@ -133,7 +134,8 @@ final class OptionParameters {
   private void check(String name, String value) {
     boolean lines = name.equals(OptionFile.DESCRIPTION);
     if (!lines && (value.isBlank() || value.chars().anyMatch(Character::isISOControl))) {
-      throw ApiException.parameter(name, "one line of text is needed; delete takes an option away");
+      throw ApiException.parameter(
+          name, "the value must be one line of text; use 'delete' to remove an option");
     }
     Option option = known.get(name);
     if (option == null || option.parts().isEmpty()) {

@@ -29,7 +29,7 @@ public final class WakeMethods implements MethodSet {
         new Method(
             Verb.POST,
             "/nodes/{node}/wakeonlan",
-            "Wake a node that is off, as its option 'wakeonlan' says.",
+            "Wake a node with Wake-on-LAN, using its 'wakeonlan' option.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.PowerMgmt"),
             Target.ANY_NODE, // the node itself is off and cannot answer

@@ -32,9 +32,10 @@ public final class ChangeMethods implements MethodSet {
         new Method(
             Verb.GET,
             "/cluster/quorate/changes",
-            "Waits, 20 seconds at most, until the cluster's configuration or membership changes.",
+            "Wait up to 20 seconds for a change of the cluster configuration or membership.",
             Parameters.builder()
-                .optional("after", Type.integer(0, Long.MAX_VALUE), "What the last answer said")
+                .optional(
+                    "after", Type.integer(0, Long.MAX_VALUE), "Value returned by the previous call")
                 .build(),
             Permission.anyUser(),
             this::await));

@@ -64,24 +64,27 @@ public final class ClusterMethods implements MethodSet {
     return List.of(
         get(
             "/cluster/status",
-            "The cluster and its nodes.",
+            "Get the status of the cluster and its nodes.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
             call -> status()),
         get(
             "/cluster/resources",
-            "Guests, nodes and storages of the cluster.",
+            "List the cluster's resources: guests, nodes and storages.",
             Parameters.builder()
-                .optional("type", Type.oneOf("vm", "storage", "node", "sdn"), "Only these")
+                .optional(
+                    "type",
+                    Type.oneOf("vm", "storage", "node", "sdn"),
+                    "Only list resources of this type")
                 .build(),
             Permission.partial(
                 "guests with VM.Audit, storages with Datastore.Audit or Datastore.AllocateSpace, pools with Pool.Audit, and a node's usage with Sys.Audit"),
             this::resources),
         get(
             "/cluster/log",
-            "The cluster log, newest first.",
+            "Read the cluster log, newest entry first.",
             Parameters.builder()
-                .optional("max", Type.integer(1, 1000), "At most so many entries")
+                .optional("max", Type.integer(1, 1000), "Maximum number of entries")
                 .build(),
             Permission.partial("the caller's entries, or all with Sys.Syslog on /"),
             call ->
@@ -91,21 +94,22 @@ public final class ClusterMethods implements MethodSet {
                     .toList()),
         get(
             "/cluster/tasks",
-            "The recent tasks of all nodes.",
+            "List the recent tasks of all nodes.",
             Parameters.none(),
-            Permission.partial("the caller's tasks, and all of the nodes with Sys.Audit"),
+            Permission.partial(
+                "the caller's tasks, and all tasks of nodes on which the caller has Sys.Audit"),
             this::tasks),
         get(
             "/cluster/nextid",
-            "The next free guest number.",
+            "Get the next free VMID.",
             Parameters.builder()
-                .optional("vmid", Type.VMID, "Fail unless this number is free")
+                .optional("vmid", Type.VMID, "Check that this VMID is free")
                 .build(),
             Permission.anyUser(),
             this::nextId),
         get(
             "/nodes",
-            "The cluster's nodes.",
+            "List the cluster nodes.",
             Parameters.none(),
             Permission.partial("a node's usage with Sys.Audit on it"),
             call -> ResourceVisibility.nodes(call, resources.nodeRows())));

@@ -49,7 +49,8 @@ public final class NoticeMethods implements MethodSet {
         new Method(
             Verb.GET,
             "/cluster/quorate/notices",
-            "What was skipped, or read with a guess, in the configuration files of /etc/pve.",
+            "List the entries in the configuration files of /etc/pve that were skipped or read"
+                + " with an assumed value.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit")
                 .and(Permission.partial("notices about objects that the caller may read")),

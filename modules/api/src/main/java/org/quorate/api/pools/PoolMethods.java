@@ -54,10 +54,10 @@ public final class PoolMethods implements MethodSet {
         new Method(
             Verb.GET,
             POOLS,
-            "The pools that the caller may see; with poolid that one with its members.",
+            "List the pools that the caller may see, or with 'poolid' one pool and its members.",
             Parameters.builder()
-                .optional("poolid", NAME, "Only this pool")
-                .optional("type", members, "Only members of this kind")
+                .optional("poolid", NAME, "Only list this pool")
+                .optional("type", members, "Only list members of this type")
                 .requires("type", "poolid")
                 .build(),
             PoolRights.LIST,
@@ -67,8 +67,8 @@ public final class PoolMethods implements MethodSet {
             POOLS,
             "Create a pool.",
             Parameters.builder()
-                .required("poolid", NAME, "Its name; a/b for one in another")
-                .optional("comment", COMMENT, "What it is for")
+                .required("poolid", NAME, "Pool ID; use a/b for a nested pool")
+                .optional("comment", COMMENT, "Comment")
                 .build(),
             PoolRights.ALLOCATE,
             this::create),
@@ -89,8 +89,10 @@ public final class PoolMethods implements MethodSet {
         new Method(
             Verb.GET,
             POOL,
-            "A pool and its members.",
-            Parameters.builder().optional("type", members, "Only members of this kind").build(),
+            "Get a pool and its members.",
+            Parameters.builder()
+                .optional("type", members, "Only list members of this type")
+                .build(),
             PoolRights.READ,
             call -> whole(call, editor.get(name(call)))),
         new Method(
@@ -115,11 +117,11 @@ public final class PoolMethods implements MethodSet {
       changes.required("poolid", NAME, "Which");
     }
     return changes
-        .optional("comment", COMMENT, "What it is for")
-        .optional("vms", Type.LIST, "Guests to put in")
-        .optional("storage", Type.LIST, "Storages to put in")
-        .optional("allow-move", Type.BOOLEAN, "Take guests out of the pool they are in")
-        .optional("delete", Type.BOOLEAN, "Take the guests and storages out instead")
+        .optional("comment", COMMENT, "Comment")
+        .optional("vms", Type.LIST, "Guests to add or remove")
+        .optional("storage", Type.LIST, "Storages to add or remove")
+        .optional("allow-move", Type.BOOLEAN, "Allow moving guests from another pool")
+        .optional("delete", Type.BOOLEAN, "Remove the guests and storages instead of adding them")
         .build();
   }
 

@@ -19,9 +19,9 @@ record PoolRights(AccessStore users) {
   Permission change() {
     return ALLOCATE.and(
         Permission.guarded(
-            "Permissions.Modify on each member that is named, or VM.Allocate on a guest and"
-                + " Datastore.Allocate on a storage; with `allow-move`: Pool.Allocate on the"
-                + " guest's present pool",
+            "Permissions.Modify on each specified member, or VM.Allocate on a guest and"
+                + " Datastore.Allocate on a storage; with `allow-move`: Pool.Allocate on the guest's"
+                + " current pool",
             this::requireMembers));
   }
 

@@ -68,7 +68,7 @@ final class AgentCommands {
         new Method(
             Verb.GET,
             AGENT,
-            "What the guest agent can be asked.",
+            "List the guest agent commands.",
             Parameters.none(),
             Permission.anyUser(),
             call -> SIMPLE.stream().map(command -> Map.of("name", command.name())).toList()));
@@ -76,7 +76,7 @@ final class AgentCommands {
         new Method(
             Verb.POST,
             AGENT,
-            "Have the guest agent do something.",
+            "Run a guest agent command.",
             Parameters.builder()
                 .required(
                     "command",
@@ -95,7 +95,7 @@ final class AgentCommands {
           new Method(
               command.verb(),
               AGENT + "/" + command.name(),
-              "Have the guest agent do " + command.name() + ".",
+              "Run the guest agent command " + command.name() + ".",
               Parameters.none(),
               command.name().equals("fsfreeze-status")
                   ? may(AUDIT, FILE_SYSTEMS, ALL)
@@ -114,29 +114,28 @@ final class AgentCommands {
             AGENT + "/exec",
             "Run a program in the guest.",
             Parameters.builder()
-                .required("command", Type.LIST, "The program and its arguments, one each")
-                .optional("input-data", Type.text(64 << 10), "What it reads from standard input")
+                .required("command", Type.LIST, "The program and its arguments, as a list")
+                .optional("input-data", Type.text(64 << 10), "Data to pass to standard input")
                 .build(),
             may(ALL),
             this::exec),
         new Method(
             Verb.GET,
             AGENT + "/exec-status",
-            "How a program that was run in the guest is doing.",
+            "Get the status of a program that was started in the guest.",
             Parameters.builder()
-                .required(
-                    "pid", Type.integer(1, Integer.MAX_VALUE), "Its number, as 'exec' gave it")
+                .required("pid", Type.integer(1, Integer.MAX_VALUE), "PID returned by 'exec'")
                 .build(),
             may(ALL),
             this::execStatus),
         new Method(
             Verb.POST,
             AGENT + "/set-user-password",
-            "Set the password of one of the guest's users.",
+            "Set the password of a user in the guest.",
             Parameters.builder()
-                .required("username", Type.text(1, 256), "The user")
+                .required("username", Type.text(1, 256), "User name")
                 .required("password", Type.text(5, 1024), "The new password")
-                .optional("crypted", Type.BOOLEAN, "It is a hash as crypt(3) makes it")
+                .optional("crypted", Type.BOOLEAN, "The password is a crypt(3) hash")
                 .build(),
             may(ALL),
             call ->
@@ -154,24 +153,26 @@ final class AgentCommands {
         new Method(
             Verb.GET,
             AGENT + "/file-read",
-            "Read a file of the guest, 16 MiB at most.",
+            "Read a file in the guest, up to 16 MiB.",
             Parameters.builder()
-                .required("file", Type.text(1, 4096), "Its path")
-                .optional(
-                    "offset", Type.integer(0, Long.MAX_VALUE / 16), "Bytes to leave out first")
+                .required("file", Type.text(1, 4096), "File path in the guest")
+                .optional("offset", Type.integer(0, Long.MAX_VALUE / 16), "Offset in bytes")
                 .optional("count", Type.integer(1, MAX_FILE), "Bytes to read (default: 16 MiB)")
-                .optional("decode", Type.BOOLEAN, "0: the content is answered as Base64")
+                .optional("decode", Type.BOOLEAN, "Decode the content; 0 returns it as Base64")
                 .build(),
             may("VM.GuestAgent.FileRead", ALL),
             this::read),
         new Method(
             Verb.POST,
             AGENT + "/file-write",
-            "Write a file of the guest.",
+            "Write a file in the guest.",
             Parameters.builder()
-                .required("file", Type.text(1, 4096), "Its path")
-                .required("content", Type.text(60 << 10), "Its text, or Base64 with encode=0")
-                .optional("encode", Type.BOOLEAN, "0 when the content is Base64 already")
+                .required("file", Type.text(1, 4096), "File path in the guest")
+                .required("content", Type.text(60 << 10), "File content; Base64 if encode=0")
+                .optional(
+                    "encode",
+                    Type.BOOLEAN,
+                    "Encode the content as Base64; set to 0 if it is already encoded")
                 .build(),
             may("VM.GuestAgent.FileWrite", ALL),
             this::write));
@@ -184,7 +185,7 @@ final class AgentCommands {
   private Object exec(Call call) throws IOException, InterruptedException {
     List<String> words = call.list("command");
     if (words.isEmpty()) {
-      throw ApiException.parameter("command", "a program and its arguments are needed");
+      throw ApiException.parameter("command", "specify a program and its arguments");
     }
     return agent(call).exec(words, call.optional("input-data"));
   }
@@ -237,7 +238,8 @@ final class AgentCommands {
     } catch (GuestAgent.CommandRejected no) {
       throw ApiException.failed("the guest agent refused " + command + ": " + no.getMessage());
     } catch (AgentChannel.Busy busy) {
-      throw new ApiException(503, "QEMU guest agent was not asked: " + busy.getMessage());
+      throw new ApiException(
+          503, "QEMU guest agent is busy, the command was not sent: " + busy.getMessage());
     } catch (IOException silent) {
       throw ApiException.failed(
           "QEMU guest agent is not running: "

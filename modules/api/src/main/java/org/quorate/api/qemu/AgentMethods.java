@@ -36,12 +36,12 @@ final class AgentMethods {
         new Method(
             Verb.POST,
             QemuMethods.GUEST + "/agent/ping",
-            "Whether the guest agent answers.",
+            "Check whether the guest agent responds.",
             Parameters.builder()
                 .optional(
                     "timeout",
                     Type.integer(1, TIMEOUT_MAX_SECONDS),
-                    "Seconds its answer may take (3)")
+                    "Timeout in seconds (default: 3)")
                 .build(),
             Permission.anyOn("/vms/{vmid}", "VM.GuestAgent.Audit", "VM.GuestAgent.Unrestricted"),
             this::ping));
@@ -53,7 +53,8 @@ final class AgentMethods {
           .agents()
           .ping(call.vmid(), Duration.ofSeconds(call.integer("timeout", TIMEOUT_DEFAULT_SECONDS)));
     } catch (AgentChannel.Busy busy) {
-      throw new ApiException(UNAVAILABLE, "QEMU guest agent was not asked: " + busy.getMessage());
+      throw new ApiException(
+          UNAVAILABLE, "QEMU guest agent is busy, the command was not sent: " + busy.getMessage());
     } catch (IOException silent) {
       throw ApiException.failed("QEMU guest agent is not running: " + silent.getMessage());
     }

@@ -22,8 +22,8 @@ record BandwidthLimit(Guests guests, Supplier<String> datacenter) {
     return to.optional(
         LIMIT,
         Type.integer(0, Integer.MAX_VALUE),
-        "KiB/s; 0 = no limit (default: that of the storages, which only those may exceed who may"
-            + " change them)");
+        "Bandwidth limit in KiB/s; 0 means unlimited (default: the storages' limit, which"
+            + " only users who may modify those storages can exceed)");
   }
 
   /**

@@ -38,12 +38,12 @@ public final class CapabilityMethods implements MethodSet {
     Parameters architecture = architecture().build();
     Parameters both =
         architecture()
-            .optional("accel", Type.oneOf("kvm", "tcg"), "How the guest runs (default: kvm)")
+            .optional("accel", Type.oneOf("kvm", "tcg"), "Accelerator (default: kvm)")
             .build();
     return List.of(
         method(
             PATH + "cpu",
-            "The CPU types that guests can have.",
+            "List the available CPU models.",
             architecture,
             Permission.filtered(
                 "custom models with Sys.Audit on /nodes, or a Mapping privilege on /mapping/cpu/NAME",
@@ -51,25 +51,26 @@ public final class CapabilityMethods implements MethodSet {
             this::types),
         method(
             PATH + "cpu-flags",
-            "CPU flags that guests may change.",
+            "List the CPU flags that can be set for a VM.",
             both,
             Permission.anyUser(),
             CapabilityMethods::flags),
         method(
             PATH + "machines",
-            "The boards that guests can have.",
+            "List the available machine types.",
             architecture,
             Permission.anyUser(),
             this::boards),
         method(
             PATH + "migration",
-            "What a live migration takes along besides memory and disks.",
+            "Get the migration capabilities: the state that a live migration transfers besides"
+                + " memory and disks.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.Audit"),
             call -> Map.of("has-dbus-vmstate", 0)),
         method(
             "/cluster/qemu/cpu-flags",
-            "CPU flags that guests may change.",
+            "List the CPU flags that can be set for a VM.",
             both,
             Permission.on("/nodes", "Sys.Audit").or(Permission.anyOn("/mapping/cpu", MAPPING)),
             CapabilityMethods::flags));
@@ -77,7 +78,7 @@ public final class CapabilityMethods implements MethodSet {
 
   private static Parameters.Builder architecture() {
     return Parameters.builder()
-        .optional("arch", Type.oneOf("x86_64", "aarch64"), "Of the guest (default: x86_64)");
+        .optional("arch", Type.oneOf("x86_64", "aarch64"), "Guest architecture (default: x86_64)");
   }
 
   private static Method method(

@@ -38,28 +38,32 @@ final class CloneMethods implements MethodSet {
         new Method(
             Verb.POST,
             QemuMethods.GUEST + "/clone",
-            "Copy the VM; a template's disks are linked unless told otherwise.",
+            "Clone a VM. A template gets a linked clone by default.",
             BandwidthLimit.declare(PoolPlacement.declare(Parameters.builder()))
-                .required("newid", Type.VMID, "The copy's number")
+                .required("newid", Type.VMID, "VMID of the clone")
                 .optional(
                     "name",
                     Type.matching("[A-Za-z0-9]([A-Za-z0-9.-]{0,61}[A-Za-z0-9])?"),
-                    "The copy's name")
-                .optional("description", Type.text(MAX_DESCRIPTION), "The copy's notes")
-                .optional("snapname", Type.text(40), "The snapshot to copy")
-                .optional("storage", Type.text(100), "Where the copy's disks go")
-                .optional("format", Type.oneOf("raw", "qcow2"), "What the copy's disks are")
-                .optional("target", Type.NODE, "The copy's node, which must see its disks")
+                    "Name of the clone")
+                .optional("description", Type.text(MAX_DESCRIPTION), "Description of the clone")
+                .optional("snapname", Type.text(40), "Snapshot to clone from")
+                .optional("storage", Type.text(100), "Target storage for a full clone")
+                .optional("format", Type.oneOf("raw", "qcow2"), "Disk format for a full clone")
+                .optional("target", Type.NODE, "Target node; must have access to the clone's disks")
                 .optional(
-                    "full", Type.BOOLEAN, "Copy the disks of a template too; other VMs' always are")
+                    "full",
+                    Type.BOOLEAN,
+                    "Make a full clone of a template; clones of other VMs are always full")
                 .build(),
             new CreationRights(guests, pools).copy(),
             this::copy),
         new Method(
             Verb.POST,
             QemuMethods.GUEST + "/template",
-            "Make the VM a template, which is cloned and never started.",
-            Parameters.builder().notHere("a template has all of its disks", "disk").build(),
+            "Convert the VM to a template, which can be cloned but not started.",
+            Parameters.builder()
+                .notHere("all disks of the VM are converted together", "disk")
+                .build(),
             Permission.on("/vms/{vmid}", "VM.Allocate"),
             this::template));
   }
@@ -98,7 +102,7 @@ final class CloneMethods implements MethodSet {
   private void requireMember(NodeName node) {
     if (!guests.migrationConditions().others().contains(node)) {
       throw ApiException.parameter(
-          "target", "Node '" + node + "' is not there: see 'pvecm status'.");
+          "target", "Node '" + node + "' is not online: see 'pvecm status'.");
     }
   }
 
@@ -108,7 +112,7 @@ final class CloneMethods implements MethodSet {
     if (linked && guests.config(vmid).isTemplate()) {
       for (String key : List.of("storage", "format", "snapname")) {
         if (call.optional(key).isPresent()) {
-          throw ApiException.parameter(key, "A linked clone has its template's: use full 1.");
+          throw ApiException.parameter(key, "Not allowed for a linked clone: use --full 1.");
         }
       }
     }

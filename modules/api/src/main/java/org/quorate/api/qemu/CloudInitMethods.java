@@ -37,23 +37,23 @@ final class CloudInitMethods {
         new Method(
             Verb.GET,
             DRIVE,
-            "The options that the VM reads, as its drive has them and as they are now.",
+            "List the cloud-init options with their current and pending values.",
             Parameters.none(),
             MAY_LOOK,
             this::pending),
         new Method(
             Verb.PUT,
             DRIVE,
-            "Write the drive anew; a VM that runs sees its medium change.",
+            "Regenerate the cloud-init drive; a running VM sees a media change.",
             Parameters.none(),
             Permission.on("/vms/{vmid}", "VM.Config.Cloudinit"),
             this::update),
         new Method(
             Verb.GET,
             DRIVE + "/dump",
-            "A file of the drive as it would be written now.",
+            "Get a generated cloud-init configuration file.",
             Parameters.builder()
-                .required("type", Type.oneOf("user", "network", "meta"), "Which one")
+                .required("type", Type.oneOf("user", "network", "meta"), "Configuration type")
                 .build(),
             MAY_LOOK.and(
                 Permission.guarded(

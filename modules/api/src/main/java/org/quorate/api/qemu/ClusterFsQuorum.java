@@ -18,16 +18,18 @@ import org.quorate.model.VmId;
 /** Queries quorate-clusterfs, without caching, whether /etc/pve is in sync with a majority. */
 public final class ClusterFsQuorum implements Quorum {
   private static final String NO_QUORUM =
-      "cluster not ready - no quorum? Another node may run it, and running twice destroys its"
-          + " disks: 'pvecm status' shows which nodes are missing; in an emergency, when they are"
-          + " surely off and stay off, 'pvecm expected 1' lets this node decide alone";
+      "cluster not ready - no quorum? The VM may be running on another node, and a second"
+          + " instance would corrupt its disks. 'pvecm status' shows which nodes are missing; in"
+          + " an emergency, if they are certain to be off and to stay off, 'pvecm expected 1'"
+          + " makes this node quorate on its own";
 
   private static final String APART =
-      "quorate-clusterfs runs apart from the cluster (--local, or not restarted since the node"
-          + " joined), so another node may run it: end it and 'systemctl start quorate-clusterfs'";
+      "quorate-clusterfs is running in local mode (--local, or not restarted since the"
+          + " node joined), so the VM may be running on another node: stop that process and run"
+          + " 'systemctl start quorate-clusterfs'";
 
   private static final String SETTLING =
-      "the members are still finding together, try again: see 'quorate clusterfs status'";
+      "the cluster membership is still forming, try again: see 'quorate clusterfs status'";
 
   private static final View PRESENT = new View(State.PRESENT, "");
 

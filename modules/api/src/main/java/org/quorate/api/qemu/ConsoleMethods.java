@@ -36,25 +36,25 @@ public final class ConsoleMethods implements MethodSet {
         new Method(
             Verb.POST,
             QemuMethods.GUEST + "/vncproxy",
-            "A ticket for the VM's screen, good once and for 40 seconds.",
+            "Create a single-use ticket for the VM's VNC console, valid for 40 seconds.",
             Parameters.builder()
-                .optional("websocket", Type.BOOLEAN, "The screen is always shown over a WebSocket")
+                .optional("websocket", Type.BOOLEAN, "Ignored; the console always uses a WebSocket")
                 .optional(
                     "generate-password",
                     Type.BOOLEAN,
-                    "Also answer a password; the screen asks for none")
+                    "Also return a password, although the VNC server does not require one")
                 .build(),
             MAY,
             this::screen),
         new Method(
             Verb.POST,
             QemuMethods.GUEST + "/termproxy",
-            "A ticket for a serial port of the VM, good once and for 40 seconds.",
+            "Create a single-use ticket for a serial console of the VM, valid for 40 seconds.",
             Parameters.builder()
                 .optional(
                     "serial",
                     Type.oneOf("serial0", "serial1", "serial2", "serial3"),
-                    "Which port; normally the first one")
+                    "Serial port (default: the first one)")
                 .build(),
             MAY,
             this::terminal),
@@ -67,7 +67,7 @@ public final class ConsoleMethods implements MethodSet {
             MAY,
             call -> {
               throw new ApiException(
-                  501, "SPICE is not served to other hosts yet: use the console (vncproxy)");
+                  501, "remote SPICE access is not supported yet: use the VNC console (vncproxy)");
             }));
   }
 
@@ -78,8 +78,8 @@ public final class ConsoleMethods implements MethodSet {
       throw ApiException.failed(
           "VM "
               + call.vmid()
-              + " shows no screen: it has none (vga), or was started by an earlier release; its"
-              + " serial port may answer, see 'qm terminal'");
+              + " has no VNC console: it has no display (vga), or was started by an earlier release;"
+              + " try its serial console with 'qm terminal'");
     }
     Map<String, Object> answer = promised(call, new ConsoleTarget.Screen(socket));
     if (call.flag("generate-password", false)) {
@@ -102,7 +102,7 @@ public final class ConsoleMethods implements MethodSet {
             + vmid
             + " has no such serial port: add one with 'qm set "
             + vmid
-            + " --serial0 socket' and start it anew");
+            + " --serial0 socket' and restart the VM");
   }
 
   private void requireRunning(VmId vmid) throws IOException {

@@ -47,31 +47,46 @@ final class DiskMethods implements MethodSet {
         new Method(
             Verb.POST,
             QemuMethods.GUEST + "/move_disk",
-            "Move a disk to another storage, or change its format, also while the VM runs; or give"
+            "Move a disk to another storage or format, also while the VM is running, or reassign"
                 + " it to another VM.",
             BandwidthLimit.declare(Parameters.builder())
-                .required("disk", Type.matching(ANY_DISK), "The disk's option, as scsi0")
-                .optional("storage", Type.text(100), "Where it goes")
-                .optional("format", Type.oneOf("raw", "qcow2"), "What it becomes")
-                .optional("delete", Type.BOOLEAN, "Free the old volume; else it stays as unused")
-                .optional("digest", Type.text(40), "Refuse unless the configuration has this one")
-                .optional("target-vmid", Type.VMID, "The VM that it is given to")
-                .optional("target-disk", Type.matching(ANY_DISK), "Its option there; as here")
-                .optional("target-digest", Type.text(40), "As digest, of that VM")
+                .required("disk", Type.matching(ANY_DISK), "Disk, such as scsi0")
+                .optional("storage", Type.text(100), "Target storage")
+                .optional("format", Type.oneOf("raw", "qcow2"), "Target format")
+                .optional(
+                    "delete",
+                    Type.BOOLEAN,
+                    "Delete the source volume instead of keeping it as an unused disk")
+                .optional(
+                    "digest",
+                    Type.text(40),
+                    "Reject the change if the configuration no longer has this digest")
+                .optional("target-vmid", Type.VMID, "VM to reassign the disk to")
+                .optional(
+                    "target-disk",
+                    Type.matching(ANY_DISK),
+                    "Disk key in the target VM (default: the same key)")
+                .optional(
+                    "target-digest",
+                    Type.text(40),
+                    "Reject the change if the target VM's configuration no longer has this digest")
                 .build(),
             rights.moveDisk(),
             this::move),
         new Method(
             Verb.PUT,
             QemuMethods.GUEST + "/resize",
-            "Make a disk larger.",
+            "Increase the size of a disk.",
             Parameters.builder()
-                .required("disk", Type.matching(DISK), "The disk's option, as scsi0")
+                .required("disk", Type.matching(DISK), "Disk, such as scsi0")
                 .required(
                     "size",
                     Type.matching("\\+?[0-9]+(\\.[0-9]+)?[KMGT]?"),
-                    "The new size, or with + what is added to it")
-                .optional("digest", Type.text(40), "Refuse unless the configuration has this one")
+                    "New size, or +SIZE to grow by that amount")
+                .optional(
+                    "digest",
+                    Type.text(40),
+                    "Reject the change if the configuration no longer has this digest")
                 .optional("skiplock", Type.BOOLEAN, "Ignore locks; root@pam only")
                 .build(),
             rights.drives("disk").and(GuestRights.SKIPLOCK),
@@ -79,50 +94,53 @@ final class DiskMethods implements MethodSet {
         new Method(
             Verb.PUT,
             QemuMethods.GUEST + "/unlink",
-            "Take disks out of the VM, or free them.",
+            "Detach or delete disks.",
             Parameters.builder()
-                .required("idlist", Type.LIST, "Their options, as unused0")
-                .optional("force", Type.BOOLEAN, "Free them; else they stay as unused")
+                .required("idlist", Type.LIST, "List of disks, such as unused0")
+                .optional(
+                    "force",
+                    Type.BOOLEAN,
+                    "Delete the volumes instead of keeping them as unused disks")
                 .build(),
             rights.drives("idlist"),
             this::unlink),
         new Method(
             Verb.POST,
             QemuMethods.GUEST + "/quorate/import",
-            "Copy an image of the node into a new, unused disk of the VM.",
+            "Import a disk image on the node as an unused disk of the VM.",
             Parameters.builder()
-                .required("source", Type.text(1024), "The file")
-                .required("storage", Type.STORAGE, "Where the disk goes")
-                .optional("format", Type.oneOf("raw", "qcow2"), "What it becomes")
+                .required("source", Type.text(1024), "Path of the disk image")
+                .required("storage", Type.STORAGE, "Target storage")
+                .optional("format", Type.oneOf("raw", "qcow2"), "Target format")
                 .build(),
             Permission.rootOnly(),
             this::take),
         new Method(
             Verb.POST,
             QemuMethods.GUEST + "/quorate/importovf",
-            "Make a VM from an OVF descriptor of the node, with the images beside it.",
+            "Create a VM from an OVF descriptor on the node and the disk images in its directory.",
             Parameters.builder()
-                .required("manifest", Type.text(1024), "The descriptor")
-                .required("storage", Type.STORAGE, "Where the disks go")
-                .optional("format", Type.oneOf("raw", "qcow2"), "What they become")
-                .optional("dryrun", Type.BOOLEAN, "Only tell what the VM would be")
+                .required("manifest", Type.text(1024), "Path of the OVF descriptor")
+                .required("storage", Type.STORAGE, "Target storage")
+                .optional("format", Type.oneOf("raw", "qcow2"), "Target format")
+                .optional("dryrun", Type.BOOLEAN, "Only show the resulting configuration")
                 .build(),
             Permission.rootOnly(),
             this::descriptor),
         new Method(
             Verb.POST,
             QemuMethods.GUEST + "/quorate/rescan",
-            "Note the VM's disks and their sizes as they are on the storages.",
+            "Rescan the storages and update the VM's disk sizes and unused disks.",
             Parameters.none(),
             Permission.on("/vms/{vmid}", "VM.Config.Disk"),
             this::rescan),
         new Method(
             Verb.POST,
             "/nodes/{node}/quorate/rescan",
-            "Note the disks of the node's VMs and their sizes as they are on the storages.",
+            "Rescan the storages and update the disk sizes and unused disks of the node's VMs.",
             Parameters.builder()
-                .optional("vmid", Type.VMID, "Only of this VM")
-                .optional("dryrun", Type.BOOLEAN, "Only tell what would be noted")
+                .optional("vmid", Type.VMID, "Only rescan this VM")
+                .optional("dryrun", Type.BOOLEAN, "Only show what would change")
                 .build(),
             Permission.rootOnly(),
             this::rescanAll));
@@ -136,7 +154,7 @@ final class DiskMethods implements MethodSet {
       return give(call, taker.get());
     }
     if (call.optional("storage").isEmpty()) {
-      throw ApiException.parameter("storage", "Say where the disk goes: a storage, or a VM.");
+      throw ApiException.parameter("storage", "Specify a target storage or a target VM.");
     }
     StorageId storage = new StorageId(call.string("storage"));
     Optional<DiskFormat> format = call.optional("format").map(DiskFormat::parse);
@@ -162,7 +180,7 @@ final class DiskMethods implements MethodSet {
     for (String other : List.of("storage", "format", "delete", "bwlimit")) {
       if (call.optional(other).isPresent()) {
         throw ApiException.parameter(
-            other, "A disk that is given to another VM stays on its storage: leave it out.");
+            other, "A reassigned disk stays on its storage: omit this option.");
       }
     }
 
@@ -207,7 +225,7 @@ final class DiskMethods implements MethodSet {
     VmId vmid = call.vmid();
     Path file = Path.of(call.string("source"));
     if (!file.isAbsolute()) {
-      throw ApiException.parameter("source", "Give the file's whole path.");
+      throw ApiException.parameter("source", "The path must be absolute.");
     }
     StorageId storage = new StorageId(call.string("storage"));
     Optional<DiskFormat> format = call.optional("format").map(DiskFormat::parse);
@@ -227,7 +245,7 @@ final class DiskMethods implements MethodSet {
     VmId vmid = call.vmid();
     Path file = Path.of(call.string("manifest"));
     if (!file.isAbsolute()) {
-      throw ApiException.parameter("manifest", "Give the file's whole path.");
+      throw ApiException.parameter("manifest", "The path must be absolute.");
     }
     OvfMachine machine = guests.ovf().read(file);
     if (call.flag("dryrun", false)) {

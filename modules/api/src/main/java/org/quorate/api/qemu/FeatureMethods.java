@@ -32,11 +32,11 @@ final class FeatureMethods implements MethodSet {
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/feature",
-            "Whether the VM's disks can have snapshots, linked clones or copies, and on which"
-                + " nodes.",
+            "Check whether the VM's disks support snapshots, linked clones or full clones, and"
+                + " on which nodes.",
             Parameters.builder()
-                .required("feature", Type.oneOf("snapshot", "clone", "copy"), "What is wanted")
-                .optional("snapname", Type.text(40), "Of this snapshot")
+                .required("feature", Type.oneOf("snapshot", "clone", "copy"), "Feature to check")
+                .optional("snapname", Type.text(40), "Snapshot name")
                 .build(),
             Permission.on("/vms/{vmid}", "VM.Audit"),
             this::feature));

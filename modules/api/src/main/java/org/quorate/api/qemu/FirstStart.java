@@ -22,8 +22,8 @@ record FirstStart(boolean start, boolean managed) {
   private static final String MANAGED = "ha-managed";
 
   static Parameters.Builder declare(Parameters.Builder to) {
-    return to.optional("start", Type.BOOLEAN, "Start it when it is made")
-        .optional(MANAGED, Type.BOOLEAN, "Put it under HA management when it is made");
+    return to.optional("start", Type.BOOLEAN, "Start the VM after it is created")
+        .optional(MANAGED, Type.BOOLEAN, "Add the VM as an HA resource after it is created");
   }
 
   static FirstStart of(Call call) {
@@ -35,7 +35,8 @@ record FirstStart(boolean start, boolean managed) {
     if (managed) {
       ServiceId sid = GuestType.VM.service(vmid);
       ha.manage(sid, start);
-      log.line(sid + " is under HA management, to be " + (start ? "started" : "stopped"));
+      log.line(
+          sid + " is under HA management, with requested state " + (start ? "started" : "stopped"));
     } else if (start) {
       guests.driver().start(vmid, StartOptions.DEFAULT, log);
     }

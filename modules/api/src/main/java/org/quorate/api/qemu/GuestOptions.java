@@ -23,7 +23,7 @@ final class GuestOptions {
 
   /** Adds every option to a method's schema. */
   static Parameters.Builder declare(Parameters.Builder schema) {
-    schema.optional(CDROM, Type.STRING, "Another name of ide2");
+    schema.optional(CDROM, Type.STRING, "Alias of ide2");
     for (VmOption option : VmOption.all()) {
       String description = "Option '" + option.name() + "' of the VM's configuration";
       if (option.family() == 0) {

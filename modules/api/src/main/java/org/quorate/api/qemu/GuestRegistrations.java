@@ -55,7 +55,7 @@ public final class GuestRegistrations {
     try {
       pools().preallocatedDisks().forget(vmid);
     } catch (IOException | ApiException | Refused resists) {
-      log.warn("the record of who allocated its disks was left: " + resists.getMessage());
+      log.warn("cannot remove the allocation record of its disks: " + resists.getMessage());
     }
     for (String file : List.of("firewall/" + vmid + ".fw", VmidClaims.path(vmid))) {
       try {
@@ -64,7 +64,7 @@ public final class GuestRegistrations {
           log.line("removed " + file);
         }
       } catch (IOException resists) {
-        log.warn(file + " was left: " + resists.getMessage());
+        log.warn("cannot remove " + file + ": " + resists.getMessage());
       }
     }
   }
@@ -87,7 +87,7 @@ public final class GuestRegistrations {
       } catch (InterruptedException ending) {
         throw ending;
       } catch (Exception resists) {
-        log.warn(file + " still names VM " + vmid + ": " + resists.getMessage());
+        log.warn("cannot remove VM " + vmid + " from " + file + ": " + resists.getMessage());
       }
     }
   }

@@ -98,7 +98,7 @@ public record GuestRights(Guests guests) {
 
   static Permission targetStorages() {
     return Permission.guarded(
-            "Datastore.AllocateSpace on the storages that it names",
+            "Datastore.AllocateSpace on the storages that it uses",
             call -> {
               TargetStorages targets = TargetStorages.parse(call.string("targetstorage"));
               targets.pairs().values().forEach(to -> VolumeRights.requireSpace(call, to));

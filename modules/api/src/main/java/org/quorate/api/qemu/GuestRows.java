@@ -38,11 +38,11 @@ final class GuestRows {
         "misplaced",
         "VM "
             + vmid
-            + " runs on this node, and its configuration is "
+            + " is running on this node, but its configuration is "
             + owner.map(node -> "on node '" + node + "'").orElse("gone")
-            + ": 'qm stop "
+            + ": stop it here with 'qm stop "
             + vmid
-            + "' ends it here");
+            + "'");
     return row;
   }
 

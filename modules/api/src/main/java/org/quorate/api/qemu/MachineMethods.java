@@ -40,14 +40,15 @@ final class MachineMethods {
         new Method(
             Verb.POST,
             QemuMethods.GUEST + "/status/suspend",
-            "Stop the VM's processors; with todisk save its memory and end it.",
+            "Pause the VM, or hibernate it with todisk.",
             Parameters.builder()
                 .optional("skiplock", Type.BOOLEAN, LOCK)
-                .optional("todisk", Type.BOOLEAN, "The next start goes on where the VM was")
+                .optional(
+                    "todisk", Type.BOOLEAN, "Suspend to disk; the VM resumes at its next start")
                 .optional(
                     "statestorage",
                     Type.text(1, 100),
-                    "Where to, with todisk (default: the option vmstatestorage, else the storage of"
+                    "Storage for the VM state, with todisk (default: vmstatestorage, else the storage of"
                         + " the first disk)")
                 .build(),
             new GuestRights(guests).suspend(),
@@ -55,7 +56,7 @@ final class MachineMethods {
         new Method(
             Verb.POST,
             QemuMethods.GUEST + "/status/resume",
-            "Let a suspended VM go on.",
+            "Resume a suspended VM.",
             Parameters.builder()
                 .optional("skiplock", Type.BOOLEAN, LOCK)
                 .optional("nocheck", Type.BOOLEAN, "Has no effect")
@@ -65,9 +66,9 @@ final class MachineMethods {
         new Method(
             Verb.PUT,
             QemuMethods.GUEST + "/sendkey",
-            "Press keys of the VM's keyboard.",
+            "Send a key combination to the VM.",
             Parameters.builder()
-                .required("key", Type.text(1, 100), "QEMU's names of them: ctrl-alt-delete")
+                .required("key", Type.text(1, 100), "QEMU key names, such as ctrl-alt-delete")
                 .optional("skiplock", Type.BOOLEAN, LOCK)
                 .build(),
             Permission.on("/vms/{vmid}", "VM.Console").and(GuestRights.SKIPLOCK),
@@ -75,16 +76,16 @@ final class MachineMethods {
         new Method(
             Verb.POST,
             QemuMethods.GUEST + "/monitor",
-            "Have QEMU's monitor carry out a line.",
+            "Run a QEMU monitor command.",
             Parameters.builder()
-                .required("command", Type.text(1, 4096), "The line: info status")
+                .required("command", Type.text(1, 4096), "Monitor command, such as 'info status'")
                 .build(),
             MonitorRights.RULE,
             call -> guests.machines().monitor(call.vmid(), call.string("command"))),
         new Method(
             Verb.POST,
             QemuMethods.GUEST + "/quorate/cleanup",
-            "Remove what the VM left on the node when it ended.",
+            "Clean up the host resources of a stopped VM.",
             Parameters.builder()
                 .optional("clean-shutdown", Type.BOOLEAN, "Has no effect")
                 .optional("guest-requested", Type.BOOLEAN, "Has no effect")
@@ -94,19 +95,20 @@ final class MachineMethods {
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/quorate/sockets",
-            "Where the node serves the VM's screen and serial ports.",
+            "Get the paths of the VM's VNC and serial sockets on the node.",
             Parameters.none(),
             Permission.rootOnly(),
             this::sockets),
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/quorate/command",
-            "The command line with which the VM would be started, a word each.",
+            "Get the QEMU command line that would start the VM, as a list of arguments.",
             Parameters.builder()
                 .optional(
                     "missing",
                     Type.BOOLEAN,
-                    "Answer the words as 'words', beside what this node lacks as 'missing'")
+                    "Return the arguments as 'words', and the requirements that this node does not meet"
+                        + " as 'missing'")
                 .build(),
             Permission.on("/vms/{vmid}", "VM.Audit"),
             this::command));
@@ -189,7 +191,7 @@ final class MachineMethods {
   private @Nullable Object press(Call call) throws IOException, InterruptedException {
     String keys = call.string("key");
     if (!KEYS.matcher(keys).matches()) {
-      throw ApiException.parameter("key", "Use QEMU's names of keys: ctrl-alt-delete, ret, a.");
+      throw ApiException.parameter("key", "Use QEMU key names, such as ctrl-alt-delete, ret or a.");
     }
     guests.machines().press(call.vmid(), List.of(keys.split("-")), QemuMethods.ignoreLock(call));
     return null;

@@ -65,16 +65,21 @@ final class MigrateMethods {
         new Method(
             Verb.GET,
             MIGRATE,
-            "Where the VM could move, and what keeps it from the other nodes.",
-            Parameters.builder().optional("target", Type.NODE, "Only this node").build(),
+            "Check the migration preconditions: the possible target nodes, and what rules out the others.",
+            Parameters.builder()
+                .optional("target", Type.NODE, "Only check this target node")
+                .build(),
             MAY,
             this::preconditions),
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/quorate/obstacles",
-            "What this node lacks to run a VM of any node.",
+            "List the requirements of a VM on any node that this node does not meet.",
             Parameters.builder()
-                .optional("running", Type.BOOLEAN, "It runs, and needs its memory here at once")
+                .optional(
+                    "running",
+                    Type.BOOLEAN,
+                    "The VM is running, so its memory must be available on this node immediately")
                 .build(),
             MAY,
             call ->
@@ -84,59 +89,63 @@ final class MigrateMethods {
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/quorate/volume",
-            "What this node has under the name of a volume of a VM of any node.",
-            Parameters.builder().required("volume", Type.text(1024), "The volume's ID").build(),
+            "Look up a VM's volume on this node; the VM may be on any node.",
+            Parameters.builder().required("volume", Type.text(1024), "Volume ID").build(),
             MAY,
             this::findVolume),
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/quorate/migration-forecast",
-            "How much of its memory a running VM changes, and how long moving it would take.",
+            "Measure a running VM's dirty page rate and estimate the migration time.",
             Parameters.none(),
             MAY,
             this::forecast),
         new Method(
             Verb.GET,
             "/nodes/{node}/quorate/cpu-baseline",
-            "The best CPU type that all nodes have.",
+            "Get the best CPU model that all nodes support.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.Audit"),
             call -> baseline()),
         new Method(
             Verb.POST,
             MIGRATE,
-            "Move the VM to another node.",
+            "Migrate the VM to another node.",
             Parameters.builder()
-                .required("target", Type.NODE, "The node to move it to")
-                .optional("online", Type.BOOLEAN, "While it runs")
+                .required("target", Type.NODE, "Target node")
+                .optional("online", Type.BOOLEAN, "Use live migration if the VM is running")
                 .optional(
-                    "bwlimit", Type.integer(0, Integer.MAX_VALUE), "KiB/s to send; 0 = no limit")
-                .optional(
-                    "migration_network", Type.text(64), "The network (CIDR) to send it through")
+                    "bwlimit",
+                    Type.integer(0, Integer.MAX_VALUE),
+                    "Bandwidth limit in KiB/s; 0 means unlimited")
+                .optional("migration_network", Type.text(64), "Migration network (CIDR)")
                 .optional(
                     TYPE,
                     Type.oneOf("secure", "insecure"),
-                    "secure: encrypted; insecure: as it is, which only root may choose (default:"
-                        + " what datacenter.cfg says, else secure)")
-                .optional("compressed", Type.BOOLEAN, "Compress the memory, for a slow network")
+                    "secure: encrypted; insecure: unencrypted, root only (default: the setting in"
+                        + " datacenter.cfg, else secure)")
+                .optional(
+                    "compressed", Type.BOOLEAN, "Compress the memory stream, for slow networks")
                 .optional(
                     "auto-converge",
                     Type.BOOLEAN,
-                    "Slow a VM down that changes its memory faster than it is sent (default: 1)")
+                    "Auto-converge: throttle a VM that dirties its memory faster than it is transferred"
+                        + " (default: 1)")
                 .optional(
                     "post-copy",
                     Type.BOOLEAN,
-                    "Let it go over after one pass, the rest of its memory following; the loss of either node meanwhile ends it")
-                .optional("with-local-disks", Type.BOOLEAN, "Copy disks on local storages too")
+                    "Use post-copy: switch over after one pass and transfer the remaining memory"
+                        + " afterwards; the VM crashes if either node fails meanwhile")
+                .optional("with-local-disks", Type.BOOLEAN, "Also migrate disks on local storage")
                 .optional(
                     "targetstorage",
                     Type.text(1024),
-                    "Where copied disks go: FROM:TO,FROM:TO, one storage for all, or 1 for those of"
-                        + " the same name (default)")
-                .notHere("a device of this host cannot go along: remove it first", "force")
+                    "Target storages for local disks: FROM:TO,FROM:TO, one storage for all, or 1 to keep"
+                        + " the storage IDs (default)")
                 .notHere(
-                    "what a host's own firewall knows of connections stays there",
-                    "with-conntrack-state")
+                    "a VM with a local device cannot be migrated: remove the device first", "force")
+                .notHere(
+                    "the host's connection tracking state is not migrated", "with-conntrack-state")
                 .optional("skiplock", Type.BOOLEAN, "Ignore locks; root@pam only")
                 .optional("ha", Type.BOOLEAN, "The call comes from the HA manager; root@pam only")
                 .build(),
@@ -195,7 +204,9 @@ final class MigrateMethods {
       if (plan.copiesDisks()) {
         throw ApiException.parameter(
             "with-local-disks",
-            "VM " + vmid + " is under HA, whose disks every node must have: move them first.");
+            "VM "
+                + vmid
+                + " is managed by HA, so its disks must be available on every node: move them first.");
       }
       return task(call, "hamigrate", log -> request(vmid, target, log));
     }
@@ -226,8 +237,8 @@ final class MigrateMethods {
     if (insecure && !MigrationOptions.isInsecure(datacenter.get())) {
       throw ApiException.parameter(
           TYPE,
-          "Only root may send the memory without encryption: set 'migration: type=insecure' in"
-              + " datacenter.cfg to permit it to all.");
+          "Only root may use unencrypted migration: set 'migration: type=insecure' in"
+              + " datacenter.cfg to allow it for all users.");
     }
   }
 
@@ -246,20 +257,21 @@ final class MigrateMethods {
             option,
             "VM "
                 + vmid
-                + " is moved by the HA manager, by the settings of datacenter.cfg: leave the option"
-                + " out.");
+                + " is migrated by the HA manager, with the settings in datacenter.cfg: omit this option.");
       }
     }
   }
 
   private void request(VmId vmid, NodeName target, Progress log) throws IOException {
     ServiceId sid = GuestType.VM.service(vmid);
-    log.line("requesting HA to move " + sid + " to node '" + target + "'");
+    log.line("requesting HA to migrate " + sid + " to node '" + target + "'");
     for (ServiceId other : ha.move(sid, target)) {
-      log.line(other + " stays with it and moves too");
+      log.line(other + " has a positive affinity with it and is also migrated");
     }
     log.line(
-        "it moves in a task of its own: see 'ha-manager status' or 'ha-manager why " + sid + "'");
+        "the migration runs in a separate task: see 'ha-manager status' or 'ha-manager why "
+            + sid
+            + "'");
   }
 
   private MigrationOptions transferOptions(Call call, VmConfig config) {

@@ -68,75 +68,76 @@ final class MigrationTargetMethods {
         method(
             Verb.POST,
             INCOMING,
-            "Start a QEMU that waits for a VM of another node; used between nodes.",
+            "Start QEMU for an incoming migration; used between nodes.",
             identified()
-                .required("source", Type.NODE, "The node that the VM leaves")
-                .required("machine", Type.text(40), "The machine type it runs with")
-                .required("kvm", Type.BOOLEAN, "Whether it runs with KVM")
-                .required("memory", Type.integer(1, 1L << 32), "Its RAM in KiB")
-                .optional("network", Type.text(64), "The network (CIDR) to listen in")
-                .optional("compressed", Type.BOOLEAN, "Whether its memory comes compressed")
+                .required("source", Type.NODE, "Source node")
+                .required("machine", Type.text(40), "Machine type of the running VM")
+                .required("kvm", Type.BOOLEAN, "Whether the VM uses KVM")
+                .required("memory", Type.integer(1, 1L << 32), "Memory size in KiB")
+                .optional("network", Type.text(64), "Network (CIDR) to listen on")
+                .optional("compressed", Type.BOOLEAN, "Whether the memory stream is compressed")
                 .optional(
-                    MULTIFD, Type.BOOLEAN, "Whether its memory may come on several connections")
+                    MULTIFD,
+                    Type.BOOLEAN,
+                    "Whether the migration may use several connections (multifd)")
+                .optional("post-copy", Type.BOOLEAN, "Whether the migration may use post-copy")
                 .optional(
-                    "post-copy", Type.BOOLEAN, "Whether it may run before all of that is here")
+                    ENCRYPTED, Type.BOOLEAN, "Whether the memory stream is encrypted (default: 1)")
                 .optional(
-                    ENCRYPTED, Type.BOOLEAN, "Whether its memory comes encrypted (default: 1)")
+                    "mtus", Type.text(512), "MTUs of the running network devices: net0=9000,net1=…")
                 .optional(
-                    "mtus", Type.text(512), "What its network cards were told: net0=9000,net1=…")
-                .optional(
-                    EJECTED, Type.text(512), "CD drives that run without their image: ide2,sata1")
+                    EJECTED, Type.text(512), "CD-ROM drives whose image is ejected: ide2,sata1")
                 .optional(
                     "arrangement",
                     Type.text(8192),
-                    "How its machine is put together: generation=2,dimms=512,scsihw1=pci.1/0x7.0"),
+                    "Device layout of the running VM: generation=2,dimms=512,scsihw1=pci.1/0x7.0"),
             this::prepare),
         method(
             Verb.POST,
             INCOMING + "/disks",
-            "Make room for a VM's disks that only its node has; used between nodes.",
+            "Allocate the target volumes for a VM's local disks; used between nodes.",
             identified()
-                .required("source", Type.NODE, "The node that the VM leaves")
-                .required("disks", Type.text(2048), "Their sizes in bytes: scsi0=4294967296,…")
+                .required("source", Type.NODE, "Source node")
+                .required("disks", Type.text(2048), "Disk sizes in bytes: scsi0=4294967296,…")
                 .optional(
                     "storages",
                     Type.text(8192),
-                    "Where they go, unless to the storage of the same name: scsi0=fast,…"),
+                    "Target storages that differ from the source: scsi0=fast,…"),
             this::allocateDisks),
         method(
             Verb.POST,
             INCOMING + "/open",
-            "Let a VM's node write to its disks here; used between nodes.",
-            identified().required("source", Type.NODE, "The node that the VM leaves"),
+            "Export the target volumes to the source node over NBD; used between nodes.",
+            identified().required("source", Type.NODE, "Source node"),
             call -> Map.of("port", migrations.openDisks(migration(call)))),
         method(
             Verb.GET,
             INCOMING + "/zeroed",
-            "List a VM's new disks here that read as zeros; used between nodes.",
-            identified().required("source", Type.NODE, "The node that the VM leaves"),
+            "List the target volumes that are zero-initialized; used between nodes.",
+            identified().required("source", Type.NODE, "Source node"),
             call -> Map.of("disks", List.copyOf(migrations.zeroedDisks(migration(call))))),
         method(
             Verb.PUT,
             INCOMING,
-            "Tell that the migration goes on; used between nodes.",
+            "Send a keepalive for a migration; used between nodes.",
             identified(),
             this::tell),
         method(
             Verb.POST,
             INCOMING + "/resume",
-            "Let a VM run whose migration arrived; used between nodes.",
+            "Resume a VM after its incoming migration; used between nodes.",
             identified(),
             this::resume),
         method(
             Verb.DELETE,
             INCOMING,
-            "End a QEMU that waits for a VM of another node; used between nodes.",
+            "Abort an incoming migration and stop its QEMU process; used between nodes.",
             identified(),
             this::drop));
   }
 
   private static Parameters.Builder identified() {
-    return Parameters.builder().required("id", ID, "The migration");
+    return Parameters.builder().required("id", ID, "Migration ID");
   }
 
   private static Method method(
@@ -159,7 +160,8 @@ final class MigrationTargetMethods {
         .forEach(
             (disk, bytes) -> {
               if (!bytes.matches("[0-9]{1,15}")) {
-                throw ApiException.parameter("disks", "'" + bytes + "' is no number of bytes.");
+                throw ApiException.parameter(
+                    "disks", "'" + bytes + "' is not a valid size in bytes.");
               }
               Optional<StorageId> to = Optional.ofNullable(storages.get(disk)).map(StorageId::new);
               rooms.put(disk, new DiskRequest(Long.parseLong(bytes), to));
@@ -172,7 +174,7 @@ final class MigrationTargetMethods {
     Map<String, String> values = new TreeMap<>();
     for (String disk : text.isEmpty() ? new String[0] : text.split(",")) {
       if (!disk.matches("[a-z]{2,10}[0-9]{1,2}=[A-Za-z0-9_.-]{1,100}")) {
-        throw ApiException.parameter(parameter, "Write it as scsi0=…,virtio1=….");
+        throw ApiException.parameter(parameter, "Use the format scsi0=…,virtio1=….");
       }
       int equals = disk.indexOf('=');
       values.put(disk.substring(0, equals), disk.substring(equals + 1));
@@ -233,7 +235,7 @@ final class MigrationTargetMethods {
     Map<String, Integer> mtus = new TreeMap<>();
     for (String card : text.isEmpty() ? new String[0] : text.split(",")) {
       if (!card.matches("net[0-9]{1,2}=[0-9]{1,5}")) {
-        throw ApiException.parameter("mtus", "Write it as net0=9000,net1=1400.");
+        throw ApiException.parameter("mtus", "Use the format net0=9000,net1=1400.");
       }
       int equals = card.indexOf('=');
       mtus.put(card.substring(0, equals), Integer.parseInt(card.substring(equals + 1)));
@@ -245,7 +247,7 @@ final class MigrationTargetMethods {
     if (!protection.covers(vmid)) {
       throw new ApiException(
           NOT_YET,
-          "this node's quorate-ha does not answer for vm:"
+          "quorate-ha on this node is not ready to manage vm:"
               + vmid
               + ": it needs its lock and a watchdog, see 'ha-manager status'");
     }

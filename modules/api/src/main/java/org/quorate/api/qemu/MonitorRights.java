@@ -11,8 +11,7 @@ final class MonitorRights {
       Permission.anyOn(GuestRights.VM, "Sys.Audit", "Sys.Modify")
           .and(
               Permission.guarded(
-                  "commands other than `help` and `info`: Sys.Modify; those that reach the host:"
-                      + " root@pam",
+                  "commands other than `help` and `info`: Sys.Modify; commands that access the host: root@pam",
                   MonitorRights::require));
 
   private static final Set<String> READING = Set.of("?", "help", "info");

@@ -33,7 +33,7 @@ final class PoolPlacement {
   }
 
   static Parameters.Builder declare(Parameters.Builder to) {
-    return to.optional(POOL, Type.text(1, 128), "The pool that it belongs to");
+    return to.optional(POOL, Type.text(1, 128), "Pool to add the VM to");
   }
 
   /**
@@ -91,7 +91,11 @@ final class PoolPlacement {
     try {
       pools.assign(vmid, wanted.get());
     } catch (Refused refused) {
-      log.warn("VM " + vmid + " is in no pool: " + String.valueOf(refused.getMessage()).strip());
+      log.warn(
+          "VM "
+              + vmid
+              + " was not added to the pool: "
+              + String.valueOf(refused.getMessage()).strip());
     }
   }
 }

@@ -32,15 +32,14 @@ final class PowerMethods {
   private static final int SHUTDOWN_SECONDS = 60;
   private static final Type SECONDS = Type.integer(0, 86_400);
   private static final String BETWEEN_NODES =
-      "nodes tell each other by other means that a VM comes: use 'migrate'";
-  private static final String KEPT =
-      "Taken for the sake of clients that send it: a VM's volumes stay active";
+      "incoming migrations use a separate API: use 'migrate'";
+  private static final String KEPT = "Accepted for compatibility: a VM's volumes stay active";
   private static final Permission POWER = Permission.on(GuestRights.VM, "VM.PowerMgmt");
   private static final String MACHINE = "machine";
   private static final String FORCE_CPU = "force-cpu";
   private static final String TIMEOUT = "timeout";
   private static final String OWN_LIMIT =
-      "Taken for the sake of clients that send it: starting has limits of its own";
+      "Accepted for compatibility: a start has its own timeouts";
 
   private final Guests guests;
   private final HaRequests ha;
@@ -55,7 +54,7 @@ final class PowerMethods {
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/start-check",
-            "What keeps a VM of any node from starting on this node now.",
+            "List the reasons why a VM on any node cannot start on this node now.",
             Parameters.none(),
             Permission.on(GuestRights.VM, "VM.Audit"),
             this::startCheck),
@@ -66,16 +65,13 @@ final class PowerMethods {
                 .optional(
                     "recovered",
                     Type.BOOLEAN,
-                    "The VM comes from a lost node and is proven gone there: image locks that it"
-                        + " left do not count; the HA manager only")
-                .optional(
-                    MACHINE,
-                    Type.text(200),
-                    "The machine type of this run, instead of the VM's option")
+                    "The VM is recovered from a fenced node, so its stale image locks are ignored; HA"
+                        + " manager only")
+                .optional(MACHINE, Type.text(200), "Override the machine type for this start")
                 .optional(
                     FORCE_CPU,
                     Type.text(1000),
-                    "What QEMU's -cpu says in this run, instead of the VM's option; root@pam only")
+                    "Override QEMU's -cpu argument for this start; root@pam only")
                 .optional(TIMEOUT, SECONDS, OWN_LIMIT)
                 .notHere(
                     BETWEEN_NODES,
@@ -92,37 +88,38 @@ final class PowerMethods {
             this::start),
         power(
             "stop",
-            "Stop the VM at once, like pulling its plug.",
+            "Stop the VM immediately, without a guest shutdown.",
             locked()
                 .optional(
-                    TIMEOUT, SECONDS, "How many seconds a QEMU that hangs gets before it is killed")
+                    TIMEOUT,
+                    SECONDS,
+                    "Timeout in seconds before an unresponsive QEMU process is killed")
                 .optional(
                     "overrule-shutdown",
                     Type.BOOLEAN,
-                    "Taken for the sake of clients that send it: a stop always overtakes a shutdown"
-                        + " that waits")
+                    "Accepted for compatibility: a stop always overrules a pending shutdown")
                 .optional("keepActive", Type.BOOLEAN, KEPT)
                 .notHere(BETWEEN_NODES, "migratedfrom"),
             POWER.and(Permission.rootParameters("skiplock", "ha")),
             this::stop),
         power(
             "shutdown",
-            "Shut the VM down, through its guest agent or else by its power button.",
+            "Shut down the VM through its guest agent, or else through ACPI.",
             locked()
-                .optional("timeout", SECONDS, "How many seconds to wait")
-                .optional("forceStop", Type.BOOLEAN, "Stop it when the time is up")
+                .optional("timeout", SECONDS, "Timeout in seconds")
+                .optional("forceStop", Type.BOOLEAN, "Stop the VM by force after the timeout")
                 .optional("keepActive", Type.BOOLEAN, KEPT),
             POWER.and(Permission.rootParameters("skiplock", "ha")),
             this::shutdown),
         power(
             "reboot",
             "Shut the VM down and start it again.",
-            Parameters.builder().optional("timeout", SECONDS, "How many seconds to wait"),
+            Parameters.builder().optional("timeout", SECONDS, "Timeout in seconds"),
             POWER,
             this::reboot),
         power(
             "reset",
-            "Press the VM's reset button.",
+            "Reset the VM.",
             Parameters.builder().optional("skiplock", Type.BOOLEAN, "Ignore locks; root@pam only"),
             POWER.and(GuestRights.SKIPLOCK),
             this::reset));
@@ -171,9 +168,10 @@ final class PowerMethods {
     if (forHa(vmid, fromHa)) {
       if (!once.equals(StartOverrides.NOTHING)) {
         throw ApiException.failed(
-            "HA starts VM "
+            "VM "
                 + vmid
-                + " as its options say: change them with 'qm set', or take it out of HA first");
+                + " is managed by HA, which starts it with its configured options: change them with"
+                + " 'qm set', or remove the VM from HA first");
       }
       return requestStart(call);
     }
@@ -185,7 +183,7 @@ final class PowerMethods {
     }
     Optional<String> obstacle = fromHa ? Optional.empty() : ha.obstacle(GuestType.VM.service(vmid));
     if (obstacle.isPresent()) {
-      throw ApiException.failed("VM " + vmid + " is not started: " + obstacle.get());
+      throw ApiException.failed("cannot start VM " + vmid + ": " + obstacle.get());
     }
     return task(
         call,

@@ -43,7 +43,7 @@ public final class QemuMethods implements MethodSet {
   private static final String CONFIG = GUEST + "/config";
   private static final int MAX_DELAY_SECONDS = 30;
   private static final String WITHOUT_EFFECT =
-      "Taken for the sake of clients that send it: images are read where they lie";
+      "Accepted for compatibility: images are read in place";
 
   private static final Permission MAY_LOOK = Permission.on("/vms/{vmid}", "VM.Audit");
   private static final Permission MAY_ALLOCATE = Permission.on("/vms/{vmid}", "VM.Allocate");
@@ -103,16 +103,16 @@ public final class QemuMethods implements MethodSet {
         new Method(
             Verb.GET,
             GUESTS,
-            "The node's VMs.",
+            "List the node's VMs.",
             Parameters.builder()
-                .optional("full", Type.BOOLEAN, "Ask QEMU for the full status of running VMs")
+                .optional("full", Type.BOOLEAN, "Query QEMU for the full status of running VMs")
                 .build(),
             Permission.rows(GuestRights.VM, "VM.Audit"),
             this::list),
         new Method(
             Verb.GET,
             GUEST,
-            "What there is under a VM.",
+            "Directory index.",
             Parameters.none(),
             Permission.anyUser(),
             call ->
@@ -138,24 +138,25 @@ public final class QemuMethods implements MethodSet {
         new Method(
             Verb.GET,
             CONFIG,
-            "The VM's configuration, pending changes applied.",
+            "Get the VM's configuration, with pending changes applied.",
             Parameters.builder()
-                .optional("current", Type.BOOLEAN, "Without pending changes")
-                .optional("snapshot", Type.text(40), "That of a snapshot")
+                .optional(
+                    "current", Type.BOOLEAN, "Return the current values, without pending changes")
+                .optional("snapshot", Type.text(40), "Return the configuration of this snapshot")
                 .build(),
             MAY_LOOK,
             this::config),
         new Method(
             Verb.GET,
             GUEST + "/pending",
-            "The VM's configuration with its pending changes apart.",
+            "Get the VM's configuration with current and pending values listed separately.",
             Parameters.none(),
             MAY_LOOK,
             this::pending),
         new Method(
             Verb.GET,
             GUEST + "/status",
-            "What there is under a VM's status.",
+            "Directory index.",
             Parameters.none(),
             Permission.anyUser(),
             call ->
@@ -171,7 +172,7 @@ public final class QemuMethods implements MethodSet {
         new Method(
             Verb.GET,
             GUEST + "/status/current",
-            "How the VM is doing.",
+            "Get the VM's status.",
             Parameters.none(),
             MAY_LOOK,
             this::current));
@@ -186,13 +187,18 @@ public final class QemuMethods implements MethodSet {
             GuestOptions.declare(
                     FirstStart.declare(
                             BandwidthLimit.declare(PoolPlacement.declare(Parameters.builder())))
-                        .required("vmid", Type.VMID, "The VM's number")
-                        .optional("archive", Type.text(1024), "The backup that it is made from")
-                        .optional("force", Type.BOOLEAN, "Replace a VM of that number")
-                        .optional("storage", Type.STORAGE, "Where the backup's disks go")
-                        .optional("unique", Type.BOOLEAN, "With addresses of its own")
+                        .required("vmid", Type.VMID, "ID of the VM")
+                        .optional("archive", Type.text(1024), "Backup to restore")
+                        .optional("force", Type.BOOLEAN, "Overwrite an existing VM with this ID")
+                        .optional("storage", Type.STORAGE, "Target storage for the restored disks")
+                        .optional(
+                            "unique",
+                            Type.BOOLEAN,
+                            "Generate new unique addresses for the restored VM")
                         .optional("import-working-storage", Type.STORAGE, WITHOUT_EFFECT)
-                        .notHere("a restored VM starts when its disks are whole", "live-restore")
+                        .notHere(
+                            "a VM can start only after its disks are fully restored",
+                            "live-restore")
                         .requires("force", "archive")
                         .requires("storage", "archive")
                         .requires("unique", "archive"))
@@ -202,19 +208,19 @@ public final class QemuMethods implements MethodSet {
         new Method(
             Verb.PUT,
             CONFIG,
-            "Change the VM's configuration and wait until it is done.",
+            "Update the VM's configuration synchronously.",
             change().build(),
             new GuestRights(guests).change(),
             this::changeNow),
         new Method(
             Verb.POST,
             CONFIG,
-            "Change the VM's configuration in a task.",
+            "Update the VM's configuration asynchronously, in a task.",
             change()
                 .optional(
                     "background_delay",
                     Type.integer(1, MAX_DELAY_SECONDS),
-                    "Wait so many seconds for the task, and answer nothing if it is done by then")
+                    "Time in seconds to wait for the task; returns null if it finishes in time")
                 .optional("import-working-storage", Type.STORAGE, WITHOUT_EFFECT)
                 .build(),
             new GuestRights(guests).change(),
@@ -228,11 +234,11 @@ public final class QemuMethods implements MethodSet {
                 .optional(
                     "destroy-unreferenced-disks",
                     Type.BOOLEAN,
-                    "Also the VM's disks that its configuration does not name")
+                    "Also destroy the VM's disks that its configuration does not reference")
                 .optional(
                     "purge",
                     Type.BOOLEAN,
-                    "Also take the VM out of HA, and out of jobs of backup and replication")
+                    "Also remove the VM from HA and from backup and replication jobs")
                 .build(),
             MAY_ALLOCATE.and(GuestRights.SKIPLOCK),
             this::destroy));
@@ -241,10 +247,16 @@ public final class QemuMethods implements MethodSet {
   private static Parameters.Builder change() {
     return GuestOptions.declare(
         Parameters.builder()
-            .optional("delete", Type.LIST, "Options to take away")
-            .optional("revert", Type.LIST, "Pending changes to forget")
-            .optional("digest", Type.text(40), "Refuse unless the configuration has this digest")
-            .optional("force", Type.BOOLEAN, "Free a deleted disk instead of keeping it as unused")
+            .optional("delete", Type.LIST, "Settings to delete")
+            .optional("revert", Type.LIST, "Pending changes to revert")
+            .optional(
+                "digest",
+                Type.text(40),
+                "Reject the change if the configuration no longer has this digest")
+            .optional(
+                "force",
+                Type.BOOLEAN,
+                "Destroy a deleted disk's volume instead of keeping it as an unused disk")
             .optional("skiplock", Type.BOOLEAN, "Ignore locks; root@pam only"));
   }
 

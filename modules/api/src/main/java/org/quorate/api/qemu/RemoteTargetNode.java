@@ -88,7 +88,7 @@ final class RemoteTargetNode implements TargetNode {
       answer = call(Verb.GET, url, Map.of()).get("obstacles");
     } catch (Refused failed) {
       throw new Refused(
-          "cannot ask node '%s' for the disks of VM %s, which an earlier release does not tell: %s"
+          "cannot query node '%s' for the disks of VM %s (earlier releases do not report them): %s"
               .formatted(node, vmid, failed.getMessage()),
           failed);
     }
@@ -161,7 +161,8 @@ final class RemoteTargetNode implements TargetNode {
           !Flag.isOff(String.valueOf(answer.get(MigrationTargetMethods.ENCRYPTED))),
           Flag.isOn(String.valueOf(answer.get(MigrationTargetMethods.MULTIFD))));
     } catch (InvalidInput | NumberFormatException wrong) {
-      throw new IOException("node '" + node + "' answered: " + wrong.getMessage(), wrong);
+      throw new IOException(
+          "invalid response from node '" + node + "': " + wrong.getMessage(), wrong);
     }
   }
 
@@ -214,7 +215,7 @@ final class RemoteTargetNode implements TargetNode {
     if (answer.get("port") instanceof Number port) {
       return port.intValue();
     }
-    throw new IOException("node '" + node + "' answered something else");
+    throw new IOException("unexpected response from node '" + node + "'");
   }
 
   @Override
@@ -242,14 +243,14 @@ final class RemoteTargetNode implements TargetNode {
         return resumption;
       }
     }
-    throw new IOException("node '" + node + "' answered something else");
+    throw new IOException("unexpected response from node '" + node + "'");
   }
 
   @Override
   public boolean drop(Migration migration) throws IOException {
     Object gone = ask(Verb.DELETE, "", migration, Map.of()).get("gone");
     return Flag.parse(String.valueOf(gone))
-        .orElseThrow(() -> new IOException("node '" + node + "' answered something else"));
+        .orElseThrow(() -> new IOException("unexpected response from node '" + node + "'"));
   }
 
   private Map<?, ?> ask(Verb verb, String path, Migration migration, Map<String, String> more)

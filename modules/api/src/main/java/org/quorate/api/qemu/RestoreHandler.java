@@ -19,7 +19,8 @@ record RestoreHandler(Guests guests, HaRequests ha, PoolPlacement pools, Bandwid
   Object start(Call call) throws IOException {
     if (!GuestOptions.given(call).isEmpty()) {
       throw ApiException.parameter(
-          "archive", "A restored VM is as it was saved: change it afterwards, with 'qm set'.");
+          "archive",
+          "VM options cannot be set during a restore: change them afterwards with 'qm set'.");
     }
     VmId vmid = call.vmid();
     Path archive = archive(call);

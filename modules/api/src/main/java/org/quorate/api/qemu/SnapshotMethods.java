@@ -40,25 +40,25 @@ final class SnapshotMethods implements MethodSet {
         new Method(
             Verb.GET,
             SNAPSHOTS,
-            "The VM's snapshots, and its present state as 'current'.",
+            "List the VM's snapshots, including its present state as 'current'.",
             Parameters.none(),
             Permission.on("/vms/{vmid}", "VM.Audit"),
             this::list),
         new Method(
             Verb.POST,
             SNAPSHOTS,
-            "Keep the VM's disks and configuration as they are.",
+            "Create a snapshot of the VM's disks and configuration.",
             Parameters.builder()
-                .required("snapname", Type.text(40), "The snapshot's name")
-                .optional("description", Type.text(MAX_DESCRIPTION), "What is special about it")
-                .optional("vmstate", Type.BOOLEAN, "The memory of a running VM, too")
+                .required("snapname", Type.text(40), "Snapshot name")
+                .optional("description", Type.text(MAX_DESCRIPTION), "Snapshot description")
+                .optional("vmstate", Type.BOOLEAN, "Include the RAM of a running VM")
                 .build(),
             MAY_TAKE,
             this::take),
         new Method(
             Verb.GET,
             SNAPSHOT,
-            "What there is under a snapshot.",
+            "Directory index.",
             Parameters.none(),
             Permission.anyUser(),
             call -> List.of(Map.of("cmd", "rollback"), Map.of("cmd", "config"))),
@@ -67,31 +67,36 @@ final class SnapshotMethods implements MethodSet {
             SNAPSHOT,
             "Delete a snapshot.",
             Parameters.builder()
-                .optional("force", Type.BOOLEAN, "Also when a disk does not let go of it")
+                .optional(
+                    "force",
+                    Type.BOOLEAN,
+                    "Remove the snapshot from the configuration even if a disk snapshot cannot be deleted")
                 .build(),
             MAY_TAKE,
             this::delete),
         new Method(
             Verb.GET,
             SNAPSHOT + "/config",
-            "The VM's configuration as a snapshot keeps it.",
+            "Get a snapshot's configuration.",
             Parameters.none(),
             Permission.anyOn("/vms/{vmid}", "VM.Snapshot", "VM.Snapshot.Rollback", "VM.Audit"),
             this::config),
         new Method(
             Verb.PUT,
             SNAPSHOT + "/config",
-            "Change what is said about a snapshot.",
+            "Update a snapshot's description.",
             Parameters.builder()
-                .optional("description", Type.text(MAX_DESCRIPTION), "What is special about it")
+                .optional("description", Type.text(MAX_DESCRIPTION), "Snapshot description")
                 .build(),
             MAY_TAKE,
             this::describe),
         new Method(
             Verb.POST,
             SNAPSHOT + "/rollback",
-            "Put the VM back to a snapshot; with its memory, it runs on from there.",
-            Parameters.builder().optional("start", Type.BOOLEAN, "Start it afterwards").build(),
+            "Roll the VM back to a snapshot. If the snapshot includes RAM, the VM resumes from it.",
+            Parameters.builder()
+                .optional("start", Type.BOOLEAN, "Start the VM after the rollback")
+                .build(),
             new GuestRights(guests).rollback(),
             this::rollback));
   }

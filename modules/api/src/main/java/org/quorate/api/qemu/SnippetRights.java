@@ -27,7 +27,7 @@ record SnippetRights(Call call, OptionRights.Configs configs) {
       String storage = "/storage/" + snippet.storage();
       if (!call.may(storage, VolumeRights.ALLOCATE) && isForeign(snippet)) {
         throw ApiException.denied(
-            "%s, %s: '%s' is the data of a guest that you cannot see. Use a copy of your own"
+            "%s, %s: '%s' belongs to a guest that you cannot access. Use your own copy"
                 .formatted(storage, VolumeRights.ALLOCATE, snippet));
       }
     }

@@ -35,24 +35,30 @@ public final class NodeReplicationMethods implements MethodSet {
         method(
             Verb.GET,
             ALL,
-            "How the replication of this node's guests is doing.",
-            Parameters.builder().optional("guest", Type.VMID, "Only this guest's"),
+            "List the status of the replication jobs on this node.",
+            Parameters.builder().optional("guest", Type.VMID, "Only list the jobs of this guest"),
             ReplicationRights.LIST,
             this::list),
         method(
             Verb.GET,
             ONE + "/status",
-            "How a replication job is doing.",
+            "Get the status of a replication job.",
             Parameters.builder(),
             ReplicationRights.READ,
             this::status),
         method(
             Verb.GET,
             ONE + "/log",
-            "What a replication job said when it last ran.",
+            "Read the log of a replication job's last run.",
             Parameters.builder()
-                .optional("start", Type.integer(0, Integer.MAX_VALUE), "The first line, from 0")
-                .optional("limit", Type.integer(0, Integer.MAX_VALUE), "So many lines; 0: all"),
+                .optional(
+                    "start",
+                    Type.integer(0, Integer.MAX_VALUE),
+                    "First line to return, starting at 0")
+                .optional(
+                    "limit",
+                    Type.integer(0, Integer.MAX_VALUE),
+                    "Maximum number of lines; 0 returns all"),
             ReplicationRights.LOG,
             this::log),
         method(

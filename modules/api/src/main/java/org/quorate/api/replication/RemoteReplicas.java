@@ -57,7 +57,8 @@ public final class RemoteReplicas implements ReplicaHost {
           disks(answer, "disks"),
           disks(answer, "next"));
     } catch (IllegalArgumentException wrong) {
-      throw new IOException("node '" + node + "' answered: " + wrong.getMessage(), wrong);
+      throw new IOException(
+          "invalid response from node '" + node + "': " + wrong.getMessage(), wrong);
     }
   }
 
@@ -88,7 +89,7 @@ public final class RemoteReplicas implements ReplicaHost {
         && answer.get("port") instanceof Number port) {
       return new Mirrors.Peer(address, port.intValue(), node.value());
     }
-    throw new IOException("node '" + node + "' answered something else");
+    throw new IOException("unexpected response from node '" + node + "'");
   }
 
   @Override
@@ -122,7 +123,8 @@ public final class RemoteReplicas implements ReplicaHost {
             throw new Refused(failed.sentence(), new TargetUnreachable(failed.sentence()));
         case ANSWER_FAILED -> throw new IOException(failed.sentence(), failed);
         case NO_SUCH_METHOD ->
-            throw new Refused("node '" + node + "' is too old to keep replicas: update it");
+            throw new Refused(
+                "the release on node '" + node + "' does not support replication: upgrade it");
         default -> throw new Refused(failed.sentence());
       }
     }

@@ -43,35 +43,39 @@ public final class ReplicaHostMethods implements MethodSet {
         method(
             Verb.GET,
             REPLICA,
-            "What this node has of another node's VM; used between nodes.",
+            "Get this node's replica of another node's VM; used between nodes.",
             Parameters.builder(),
             call -> answer(replication.holding(call.vmid()))),
         method(
             Verb.POST,
             REPLICA,
-            "Make room for a VM's disks as they were at one moment; used between nodes.",
+            "Allocate the volumes for a point-in-time copy of a VM's disks; used between nodes.",
             identified()
-                .required("source", Type.NODE, "The VM's node")
-                .required("job", Type.integer(0, Integer.MAX_VALUE), "Which of the VM's jobs")
+                .required("source", Type.NODE, "Source node")
+                .required("job", Type.integer(0, Integer.MAX_VALUE), "Replication job number")
                 .required("disks", Type.text(1 << 15), "VOLUME FORMAT BYTES BASIS,…")
-                .optional("network", Type.text(64), "The network (CIDR) to listen in"),
+                .optional("network", Type.text(64), "Network (CIDR) to listen on"),
             this::open),
         method(
             Verb.PUT,
             REPLICA,
-            "Say how the copy of a VM's disks ended; used between nodes.",
-            identified().required("complete", Type.BOOLEAN, "0: it was broken off, to go on later"),
+            "Report the result of a replication transfer; used between nodes.",
+            identified()
+                .required(
+                    "complete",
+                    Type.BOOLEAN,
+                    "Whether the transfer is complete; 0 means that it was interrupted and resumes later"),
             this::end),
         method(
             Verb.DELETE,
             REPLICA,
-            "Remove the copies of another node's VM; used between nodes.",
+            "Remove the replica of another node's VM; used between nodes.",
             Parameters.builder(),
             this::remove));
   }
 
   private static Parameters.Builder identified() {
-    return Parameters.builder().required("point", Type.text(40), "The moment: ID SECONDS");
+    return Parameters.builder().required("point", Type.text(40), "Recovery point: ID SECONDS");
   }
 
   private static Method method(
@@ -112,7 +116,7 @@ public final class ReplicaHostMethods implements MethodSet {
   static SyncPoint point(String text) {
     String[] words = text.split(" ", -1);
     if (words.length != 2 || !words[1].matches("[0-9]{1,12}")) {
-      throw new InvalidInput("a moment is written 'ID SECONDS'");
+      throw new InvalidInput("a recovery point must have the form 'ID SECONDS'");
     }
     return new SyncPoint(words[0], Long.parseLong(words[1]));
   }

@@ -37,26 +37,29 @@ public final class ReplicationMethods implements MethodSet {
         method(
             Verb.GET,
             ALL,
-            "The replication jobs.",
+            "List the replication jobs.",
             Parameters.builder(),
             ReplicationRights.LIST,
             call -> config.list().stream().map(ReplicationConfig::row).toList()),
         method(
             Verb.POST,
             ALL,
-            "Have a guest's disks copied to another node again and again.",
+            "Create a replication job, which periodically copies a guest's disks to another node.",
             options(
                 Parameters.builder()
                     .required("id", Type.text(30), "GUEST-NUMBER: 100-0")
-                    .required("type", Type.oneOf(ReplicationJob.TYPE), "Within the cluster")
-                    .required("target", Type.NODE, "The node that gets them")
-                    .optional(REMOVE, Type.oneOf("local", "full"), "End the job again")),
+                    .required(
+                        "type",
+                        Type.oneOf(ReplicationJob.TYPE),
+                        "Job type; 'local' replicates within the cluster")
+                    .required("target", Type.NODE, "Target node")
+                    .optional(REMOVE, Type.oneOf("local", "full"), "Mark the job for removal")),
             ReplicationRights.CHANGE,
             this::create),
         method(
             Verb.GET,
             ONE,
-            "A replication job.",
+            "Get a replication job.",
             Parameters.builder(),
             ReplicationRights.READ,
             this::read),
@@ -66,18 +69,24 @@ public final class ReplicationMethods implements MethodSet {
             "Change a replication job.",
             options(
                 Parameters.builder()
-                    .optional("delete", Type.LIST, "Options to take away")
-                    .optional("digest", Type.text(64), "Only if the file is still this one")
-                    .optional(REMOVE, Type.oneOf("local", "full"), "End the job")),
+                    .optional("delete", Type.LIST, "Settings to delete")
+                    .optional(
+                        "digest",
+                        Type.text(64),
+                        "Reject the change if the configuration no longer has this digest")
+                    .optional(REMOVE, Type.oneOf("local", "full"), "Mark the job for removal")),
             ReplicationRights.CHANGE,
             this::change),
         method(
             Verb.DELETE,
             ONE,
-            "End a replication job; its copies are removed first.",
+            "Delete a replication job; its replica is removed first.",
             Parameters.builder()
-                .optional("keep", Type.BOOLEAN, "Keep the copies")
-                .optional("force", Type.BOOLEAN, "Forget the job at once, copies stay"),
+                .optional("keep", Type.BOOLEAN, "Keep the replica on the target node")
+                .optional(
+                    "force",
+                    Type.BOOLEAN,
+                    "Delete the job immediately, without removing the replica"),
             ReplicationRights.CHANGE,
             this::delete));
   }
@@ -93,11 +102,12 @@ public final class ReplicationMethods implements MethodSet {
   }
 
   private static Parameters.Builder options(Parameters.Builder to) {
-    return to.optional("schedule", Type.text(128), "When, as 'mon..fri 02:00' (default: */15)")
-        .optional("rate", Type.NUMBER, "MB/s to send at most")
-        .optional("disable", Type.BOOLEAN, "1: it rests")
-        .optional("comment", Type.text(4096), "What it is for")
-        .optional(SOURCE, Type.NODE, "The guest's node; kept up to date by itself");
+    return to.optional(
+            "schedule", Type.text(128), "Schedule, such as 'mon..fri 02:00' (default: */15)")
+        .optional("rate", Type.NUMBER, "Bandwidth limit in MB/s")
+        .optional("disable", Type.BOOLEAN, "Disable the job")
+        .optional("comment", Type.text(4096), "Comment")
+        .optional(SOURCE, Type.NODE, "Source node; updated automatically");
   }
 
   private Object read(Call call) throws IOException {

@@ -97,7 +97,7 @@ final class ConsoleUpgrade implements Http1Upgrader {
       }
       return new ConsoleConnection(context, console, () -> identification.isLockedOut(caller));
     } catch (ApiException | Refused | IOException refused) {
-      LOG.atLevel(level).log("console not opened: {}", refused.getMessage());
+      LOG.atLevel(level).log("cannot open the console: {}", refused.getMessage());
       return null;
     }
   }

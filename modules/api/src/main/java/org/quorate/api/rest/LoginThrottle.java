@@ -39,7 +39,8 @@ final class LoginThrottle {
    */
   void enter(String address) throws InterruptedException {
     if (!of(address).tryAcquire(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-      throw new ApiException(429, "Too many logins at once from " + address + ": try again later");
+      throw new ApiException(
+          429, "Too many concurrent logins from " + address + ": try again later");
     }
   }
 

@@ -152,7 +152,7 @@ final class RestHandler implements Handler {
     String query = request.prologue().query().rawValue();
     long length = request.headers().contentLength().orElse(0);
     if (length == 0) {
-      throw new ApiException(501, "An upload needs its Content-Length");
+      throw new ApiException(501, "An upload requires a Content-Length header");
     }
     try (InputStream in = request.content().inputStream()) {
       try {

@@ -90,7 +90,7 @@ public final class RestServer implements AutoCloseable {
             .build();
     server.start();
     if (!server.isRunning()) {
-      throw new IOException("port " + listen.port() + " cannot be opened: see the log");
+      throw new IOException("cannot listen on port " + listen.port() + ": see the log");
     }
     return new RestServer(server);
   }
@@ -102,11 +102,11 @@ public final class RestServer implements AutoCloseable {
       probe.bind(new InetSocketAddress(listen.address(), listen.port()));
     } catch (BindException inUse) {
       throw new IOException(
-          "port "
+          "cannot listen on port "
               + listen.port()
-              + " cannot be opened ("
+              + " ("
               + inUse.getMessage()
-              + "): stop the program that holds it, see 'ss -ltnp'",
+              + "): stop the program that uses it, see 'ss -ltnp'",
           inUse);
     }
   }

@@ -142,7 +142,8 @@ public final class ServerTls {
     }
 
     private static UnsupportedOperationException serverOnly() {
-      return new UnsupportedOperationException("the server's TLS context makes no client sockets");
+      return new UnsupportedOperationException(
+          "the server's TLS context cannot create client sockets");
     }
   }
 }

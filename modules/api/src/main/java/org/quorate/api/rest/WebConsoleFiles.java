@@ -68,7 +68,7 @@ final class WebConsoleFiles implements Handler {
           request,
           response,
           ReplyFormat.JSON,
-          new ApiException(404, "the console has no such file"));
+          new ApiException(404, "no such file in the web console"));
       return;
     }
     ConsoleFile file = found.get();

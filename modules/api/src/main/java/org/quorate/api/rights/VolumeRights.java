@@ -146,7 +146,7 @@ public final class VolumeRights {
     Optional<Long> claimed = call.claimed(guest.get());
     return unless(
         claimed.isEmpty() || written.seconds() >= claimed.get(),
-        storage + ", " + ALLOCATE + ": the backup is of an earlier guest with this VMID");
+        storage + ", " + ALLOCATE + ": the backup belongs to a former guest with this VMID");
   }
 
   private static boolean belongs(VolumeId volume, VmId guest) {

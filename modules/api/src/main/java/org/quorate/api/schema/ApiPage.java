@@ -22,8 +22,8 @@ public final class ApiPage {
       """
       # REST API
 
-      Every node answers on port 8006, in Proxmox VE's paths, parameters and words; a call for another node is passed on to it.
-      This page is made from the table of methods that the daemon itself checks calls against.
+      Every node serves the API on port 8006, with Proxmox VE's paths, parameters and field names. A call for another node is forwarded to that node.
+      This page is generated from the method table that the daemon uses to validate calls.
 
           curl -H 'Authorization: PVEAPIToken=anna@pve!ci=SECRET' https://node1:8006/api2/json/cluster/resources
           pvesh get /cluster/resources --type vm --output-format json
@@ -31,19 +31,19 @@ public final class ApiPage {
 
       ## Calls
 
-      * Parameters come as a form, as JSON or in the query. Booleans are `1` and `0`, and `true`, `yes` and `on` are understood.
-      * An answer is `{"data": …}`. An error has `message`, for status 400 also `errors` with a reason for each parameter; the status line carries the message too.
-      * Programs use an [API token](../guide/access.md#api-tokens). People log in with `POST /access/ticket`: the ticket is the cookie `PVEAuthCookie`, and what is not a GET also needs the header `CSRFPreventionToken`.
-      * What takes long answers with the id of a task (`UPID:…`): `GET /nodes/{node}/tasks/{upid}/status` says `running`, then `stopped` with `exitstatus`.
-      * Status 501 says that Quorate does not have a method, and what to use instead.
+      * Send parameters as a form, as JSON or in the query string. Booleans are `1` and `0`; `true`, `yes` and `on` are also accepted.
+      * A response has the form `{"data": …}`. An error response has `message` and, for status 400, `errors` with a reason for each parameter. The HTTP status line also contains the message.
+      * Programs use an [API token](../guide/access.md#api-tokens). Users log in with `POST /access/ticket` and send the ticket in the cookie `PVEAuthCookie`; every request other than GET also needs the header `CSRFPreventionToken`.
+      * A long-running operation returns a task ID (`UPID:…`). `GET /nodes/{node}/tasks/{upid}/status` reports `running`, then `stopped` with `exitstatus`.
+      * Status 501 means that Quorate does not implement the method; the message names an alternative.
 
-      `pvesh` calls the same methods as root, without a login: `get`, `set`, `create` and `delete` for GET, PUT, POST and DELETE, `ls` for what lies below a path, `usage` for what a method takes.
-      `quorate api schema` prints the table as an OpenAPI document for programs, `quorate api coverage` how much of what Proxmox VE's clients know is there.
+      `pvesh` calls the same methods as root, without a login: `get`, `set`, `create` and `delete` for GET, PUT, POST and DELETE, `ls` to list the children of a path, and `usage` to show a method's parameters.
+      `quorate api schema` prints the table as an OpenAPI document, and `quorate api coverage` shows which of the methods known to Proxmox VE's clients are implemented.
 
       ## Methods
 
-      In bold: parameters that are needed.
-      With an ellipsis: there are more; `pvesh usage PATH --verbose` has all of them with their types.
+      Required parameters are in bold.
+      An ellipsis means that there are more parameters; `pvesh usage PATH --verbose` lists all of them with their types.
       """;
 
   private ApiPage() {}
@@ -63,7 +63,8 @@ public final class ApiPage {
     parts.forEach(
         (part, methods) -> {
           page.append("\n### ").append(part).append("\n\n");
-          page.append("| method | does | parameters | who may |\n| --- | --- | --- | --- |\n");
+          page.append(
+              "| method | description | parameters | permissions |\n| --- | --- | --- | --- |\n");
           methods.sort(Comparator.comparing(Method::path).thenComparing(Method::verb));
           methods.forEach(method -> page.append(row(method)));
         });

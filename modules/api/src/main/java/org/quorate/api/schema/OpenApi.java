@@ -79,7 +79,7 @@ public final class OpenApi {
     if (!inPath.isEmpty()) {
       operation.put("parameters", inPath);
     }
-    operation.put("responses", Map.of("200", Map.of("description", "The answer, as \"data\".")));
+    operation.put("responses", Map.of("200", Map.of("description", "The result, in \"data\".")));
     operation.put(
         "security",
         method.permission() instanceof Permission.World

@@ -55,10 +55,10 @@ final class ContentMethods implements MethodSet {
         new Method(
             Verb.GET,
             CONTENT,
-            "The volumes of a storage.",
+            "List the volumes on a storage.",
             Parameters.builder()
-                .optional("content", Type.text(20), "Only of this kind")
-                .optional("vmid", Type.VMID, "Only this guest's")
+                .optional("content", Type.text(20), "Only list volumes of this content type")
+                .optional("vmid", Type.VMID, "Only list volumes of this guest")
                 .build(),
             StorageMethods.MAY_LOOK.and(StorageRights.VISIBLE_VOLUMES),
             this::list),
@@ -67,29 +67,33 @@ final class ContentMethods implements MethodSet {
             CONTENT,
             "Allocate an empty disk.",
             Parameters.builder()
-                .required("vmid", Type.VMID, "Whose it is")
+                .required("vmid", Type.VMID, "ID of the guest that owns the volume")
                 .required(
-                    "filename", Type.text(200), "vm-ID-NAME; empty for the next free vm-ID-disk-N")
+                    "filename",
+                    Type.text(200),
+                    "Volume name (vm-ID-NAME); empty for the next free vm-ID-disk-N")
                 .required(
-                    "size", Type.matching("[0-9]+[KMGT]?"), "In KiB, or with the unit M, G or T")
-                .optional("format", Type.oneOf("raw", "qcow2"), "Of a file; raw by default")
+                    "size",
+                    Type.matching("[0-9]+[KMGT]?"),
+                    "Size in KiB, or with the suffix M, G or T")
+                .optional("format", Type.oneOf("raw", "qcow2"), "Image format (default: raw)")
                 .build(),
             Permission.on("/storage/{storage}", "Datastore.AllocateSpace"),
             this::allocate),
         new Method(
             Verb.GET,
             VOLUME,
-            "A volume: its path, size and format.",
+            "Get a volume's path, size and format.",
             Parameters.none(),
             rights.view(ContentMethods::volume),
             this::read),
         new Method(
             Verb.PUT,
             VOLUME,
-            "Write something down about a backup, or protect it.",
+            "Set a backup's notes or protection.",
             Parameters.builder()
-                .optional("notes", Type.text(16_384), "What is written down")
-                .optional("protected", Type.BOOLEAN, "Whether it must not be removed")
+                .optional("notes", Type.text(16_384), "Notes for the backup")
+                .optional("protected", Type.BOOLEAN, "Protect the backup from pruning and removal")
                 .build(),
             rights.backup(ContentMethods::volume),
             this::change),
@@ -98,18 +102,22 @@ final class ContentMethods implements MethodSet {
             VOLUME,
             "Remove a volume.",
             Parameters.builder()
-                .optional("delay", Type.integer(1, 30), "Wait so many seconds for the task")
-                .optional("force", Type.BOOLEAN, "Also a stale copy of another node's local disk")
+                .optional(
+                    "delay", Type.integer(1, 30), "Time in seconds to wait for the task to finish")
+                .optional(
+                    "force",
+                    Type.BOOLEAN,
+                    "Allow removing a stale copy of another node's local disk")
                 .build(),
             rights.removal(ContentMethods::volume),
             this::delete),
         new Method(
             Verb.POST,
             StorageMethods.ONE + "/activation",
-            "Make a disk's path usable on this node, or release it unless it is open.",
+            "Activate a volume on this node, or deactivate it unless it is in use.",
             Parameters.builder()
                 .required("volume", Type.text(300), "STORAGE:NAME")
-                .required("active", Type.BOOLEAN, "Whether to activate it")
+                .required("active", Type.BOOLEAN, "1 activates the volume, 0 deactivates it")
                 .build(),
             Permission.rootOnly(),
             this::activation));
@@ -193,7 +201,7 @@ final class ContentMethods implements MethodSet {
     String size = call.string("size");
     DiskSize bytes = DiskSize.parse(size.matches("[0-9]+") ? size + "K" : size);
     if (bytes.bytes() == 0) {
-      throw ApiException.parameter("size", "A disk needs a size above 0.");
+      throw ApiException.parameter("size", "The size must be greater than 0.");
     }
     DiskFormat format = format(call, typed);
     Volume made =
@@ -213,7 +221,7 @@ final class ContentMethods implements MethodSet {
             ? Optional.of(DiskFormat.parse(typed.replaceFirst(".*\\.", "")))
             : Optional.empty();
     if (wanted.isPresent() && named.isPresent() && !wanted.equals(named)) {
-      throw ApiException.parameter("format", "The file's name says another one.");
+      throw ApiException.parameter("format", "The format does not match the file name extension.");
     }
     return wanted.or(() -> named).orElse(DiskFormat.RAW);
   }
@@ -228,7 +236,7 @@ final class ContentMethods implements MethodSet {
     StorageId storage = new StorageId(call.path("storage"));
     VolumeId volume = text.indexOf(':') < 0 ? new VolumeId(storage, text) : VolumeId.parse(text);
     if (!volume.storage().equals(storage)) {
-      throw ApiException.parameter("volume", "It is on another storage than the path says.");
+      throw ApiException.parameter("volume", "The volume is not on the storage given in the path.");
     }
     return volume;
   }

@@ -66,44 +66,48 @@ final class DefinitionMethods implements MethodSet {
         new Method(
             Verb.GET,
             ALL,
-            "The storages that are defined.",
-            Parameters.builder().optional("type", Type.text(20), "Only of this type").build(),
+            "List the storage configurations.",
+            Parameters.builder()
+                .optional("type", Type.text(20), "Only list storages of this type")
+                .build(),
             Permission.rows("/storage/{storage}", "Datastore.Audit", "Datastore.AllocateSpace"),
             this::list),
         new Method(
             Verb.POST,
             ALL,
-            "Define a storage.",
+            "Add a storage.",
             DefinitionParameters.defining(
                     Parameters.builder()
-                        .required("type", Type.text(20), "dir, nfs, lvmthin, rbd, …")
-                        .required("storage", Type.STORAGE, "Its name"))
+                        .required("type", Type.text(20), "Storage type: dir, nfs, lvmthin, rbd, …")
+                        .required("storage", Type.STORAGE, "Storage ID"))
                 .build(),
             MAY_CHANGE,
             this::create),
         new Method(
             Verb.GET,
             ONE,
-            "What is defined of a storage.",
+            "Get a storage's configuration.",
             Parameters.none(),
             Permission.on(ONE, "Datastore.Allocate"),
             call -> row(call, definition(call), file.digest())),
         new Method(
             Verb.PUT,
             ONE,
-            "Change what is defined of a storage.",
+            "Update a storage's configuration.",
             DefinitionParameters.changing(
                     Parameters.builder()
-                        .optional("delete", Type.LIST, "Properties to take away")
+                        .optional("delete", Type.LIST, "Settings to delete")
                         .optional(
-                            "digest", Type.text(64), "Refuse unless storage.cfg has this one"))
+                            "digest",
+                            Type.text(64),
+                            "Reject the change if storage.cfg no longer has this digest"))
                 .build(),
             MAY_CHANGE,
             this::change),
         new Method(
             Verb.DELETE,
             ONE,
-            "Forget a storage. What lies on it stays.",
+            "Remove a storage from the configuration. Its data is not deleted.",
             Parameters.none(),
             MAY_CHANGE,
             this::delete));

@@ -48,15 +48,15 @@ public final class ImportMethods implements MethodSet {
             StorageMethods.ONE + "/content/{volume}",
             "Copy a volume that no running guest uses.",
             Parameters.builder()
-                .required("target", Type.text(250), "STORAGE:NAME of the copy")
-                .optional("target_node", Type.NODE, "This node: others see shared storages anyway")
+                .required("target", Type.text(250), "Target volume: STORAGE:NAME")
+                .optional("target_node", Type.NODE, "Target node; only the local node is supported")
                 .build(),
             Permission.rootOnly(),
             this::copy),
         new Method(
             Verb.GET,
             StorageMethods.ONE + "/import-metadata",
-            "What a guest made of an OVF descriptor would be, for 'create'.",
+            "Get the parameters for creating a guest from an OVF descriptor.",
             Parameters.builder()
                 .required("volume", Type.text(250), "import/NAME.ovf or .ova on that storage")
                 .build(),
@@ -74,7 +74,8 @@ public final class ImportMethods implements MethodSet {
         .filter(name -> !name.equals(call.node().value()))
         .isPresent()) {
       throw ApiException.parameter(
-          "target_node", "Volumes go to other nodes on shared storages, or with their guest.");
+          "target_node",
+          "To copy a volume to another node, use a shared storage or migrate its guest.");
     }
     copies.check(from, to);
     return call.tasks()
@@ -98,7 +99,7 @@ public final class ImportMethods implements MethodSet {
 
     if (!volume.name().matches("import/.+\\.ov[fa]")) {
       throw ApiException.parameter(
-          "volume", "It is no OVF descriptor, as import/web.ovf would be.");
+          "volume", "The volume is not an OVF descriptor, such as import/web.ovf.");
     }
     OvfMachine machine;
     try (FileRange file = storages.files(volume.storage()).openImport(volume)) {

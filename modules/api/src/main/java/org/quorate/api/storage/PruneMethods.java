@@ -40,25 +40,25 @@ final class PruneMethods implements MethodSet {
             .optional(
                 "prune-backups",
                 Type.text(200),
-                "What stays, keep-last=3; the storage's when not given")
+                "Retention options, such as keep-last=3 (default: the storage's retention)")
             .optional(
                 "type",
                 Type.oneOf(GuestType.VM.apiName(), GuestType.CONTAINER.apiName()),
-                "Only of VMs or of containers")
-            .optional("vmid", Type.VMID, "Only this guest's")
+                "Only consider backups of this guest type")
+            .optional("vmid", Type.VMID, "Only list the jobs of this guest")
             .build();
     return List.of(
         new Method(
             Verb.GET,
             PRUNE,
-            "Which backups would stay.",
+            "Preview which backups a prune would keep or remove.",
             which,
             StorageMethods.MAY_LOOK.and(StorageRights.VISIBLE_VOLUMES),
             this::marks),
         new Method(
             Verb.DELETE,
             PRUNE,
-            "Remove the backups that need not stay.",
+            "Prune backups according to the retention options.",
             which,
             StorageRights.PRUNE,
             this::prune));
@@ -71,7 +71,8 @@ final class PruneMethods implements MethodSet {
             .orElseThrow(
                 () ->
                     ApiException.parameter(
-                        "prune-backups", "The storage has none: say what stays, keep-last=3."));
+                        "prune-backups",
+                        "The storage has no retention options: specify them, such as keep-last=3."));
     return Retention.parse(text);
   }
 

@@ -28,12 +28,12 @@ final class ScanMethods implements MethodSet {
 
   @Override
   public List<Method> methods() {
-    Parameters server = Parameters.builder().required("server", SERVER, "Its address").build();
+    Parameters server = Parameters.builder().required("server", SERVER, "Server address").build();
     return List.of(
         new Method(
             Verb.GET,
             SCAN,
-            "What can be looked for.",
+            "List the available scan methods.",
             Parameters.none(),
             Permission.anyUser(),
             call -> {
@@ -43,29 +43,37 @@ final class ScanMethods implements MethodSet {
               }
               return rows;
             }),
-        of("nfs", "What an NFS server exports.", server, call -> scan.nfs(call.string("server"))),
+        of(
+            "nfs",
+            "List the exports of an NFS server.",
+            server,
+            call -> scan.nfs(call.string("server"))),
         of(
             "cifs",
-            "What a CIFS server shares.",
+            "List the shares of a CIFS server.",
             Parameters.builder()
-                .required("server", SERVER, "Its address")
-                .optional("username", Type.text(100), "Who asks; a guest when not given")
-                .optional("password", Type.text(256), "His password")
-                .optional("domain", Type.text(100), "His domain")
+                .required("server", SERVER, "Server address")
+                .optional("username", Type.text(100), "User name (default: guest access)")
+                .optional("password", Type.text(256), "Password")
+                .optional("domain", Type.text(100), "SMB domain")
                 .build(),
             this::cifs),
         of(
             "iscsi",
-            "The targets of an iSCSI portal.",
-            Parameters.builder().required("portal", SERVER, "Its address").build(),
+            "List the targets of an iSCSI portal.",
+            Parameters.builder().required("portal", SERVER, "Server address").build(),
             call -> scan.iscsi(call.string("portal"))),
-        of("lvm", "The node's volume groups.", Parameters.none(), call -> scan.lvm()),
+        of("lvm", "List the node's LVM volume groups.", Parameters.none(), call -> scan.lvm()),
         of(
             "lvmthin",
-            "The thin pools of a volume group.",
-            Parameters.builder().required("vg", Type.text(127), "The group").build(),
+            "List the thin pools of a volume group.",
+            Parameters.builder().required("vg", Type.text(127), "Volume group name").build(),
             call -> scan.lvmThin(call.string("vg"))),
-        of("zfs", "The node's ZFS pools and datasets.", Parameters.none(), call -> scan.zfs()));
+        of(
+            "zfs",
+            "List the node's ZFS pools and datasets.",
+            Parameters.none(),
+            call -> scan.zfs()));
   }
 
   private static Method of(String name, String what, Parameters parameters, Handler handler) {

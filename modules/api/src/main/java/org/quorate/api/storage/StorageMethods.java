@@ -36,11 +36,13 @@ import org.quorate.storage.usage.PreallocatedDisks;
 public final class StorageMethods implements MethodSet {
   private static final Parameters FILTER =
       Parameters.builder()
-          .optional("content", Type.LIST, "Only storages that take one of these kinds")
-          .optional("enabled", Type.BOOLEAN, "Only storages that are not disabled")
-          .optional("storage", Type.STORAGE, "Only this one")
-          .optional("target", Type.NODE, "Only those that this node shares with the other one")
-          .optional("format", Type.BOOLEAN, "1: with the formats that disks can have there")
+          .optional(
+              "content", Type.LIST, "Only list storages that support one of these content types")
+          .optional("enabled", Type.BOOLEAN, "Only list enabled storages")
+          .optional("storage", Type.STORAGE, "Only list this storage")
+          .optional(
+              "target", Type.NODE, "Only list storages that this node shares with the target node")
+          .optional("format", Type.BOOLEAN, "Include the supported disk formats")
           .build();
 
   private static final String[] MAY_SEE = {"Datastore.Audit", "Datastore.AllocateSpace"};
@@ -77,7 +79,7 @@ public final class StorageMethods implements MethodSet {
         new Method(
             Verb.GET,
             "/nodes/{node}/storage",
-            "The storages of a node and how full they are.",
+            "List a node's storages and their usage.",
             FILTER,
             Permission.rows("/storage/{storage}", MAY_SEE),
             this::list));
@@ -85,7 +87,7 @@ public final class StorageMethods implements MethodSet {
         new Method(
             Verb.GET,
             ONE,
-            "What there is under a storage.",
+            "Directory index.",
             Parameters.none(),
             MAY_LOOK,
             call ->
@@ -96,7 +98,7 @@ public final class StorageMethods implements MethodSet {
         new Method(
             Verb.GET,
             ONE + "/status",
-            "How full a storage is.",
+            "Get a storage's status and usage.",
             Parameters.none(),
             MAY_LOOK,
             this::status));
@@ -104,7 +106,7 @@ public final class StorageMethods implements MethodSet {
         new Method(
             Verb.GET,
             ONE + "/identity",
-            "What tells a storage from others.",
+            "Get a storage's unique identity.",
             Parameters.none(),
             MAY_LOOK,
             call -> {

@@ -51,26 +51,36 @@ final class TransferMethods implements MethodSet {
         new Method(
             Verb.POST,
             StorageMethods.ONE + "/upload",
-            "Take in a CD's image, a template or a disk's image, sent as a form with a file.",
+            "Upload an ISO image, a template or a disk image as a multipart form.",
             withChecksum(
                     Parameters.builder()
-                        .required("content", KIND, "What it is")
-                        .required("filename", Type.text(255), "The file, as the form's last part")
-                        .notHere("the file comes as the form's last part", "tmpfilename"))
+                        .required("content", KIND, "Content type")
+                        .required(
+                            "filename",
+                            Type.text(255),
+                            "The file; must be the last part of the form")
+                        .notHere(
+                            "send the file as the last part of the multipart form", "tmpfilename"))
                 .build(),
             new StorageRights(storages).upload(),
             this::upload),
         new Method(
             Verb.POST,
             StorageMethods.ONE + "/download-url",
-            "Fetch a CD's image, a template or a disk's image from a web server.",
+            "Download an ISO image, a template or a disk image from a URL.",
             withChecksum(
                     Parameters.builder()
-                        .required("content", KIND, "What it is")
-                        .required("filename", Type.text(255), "What it will be called")
-                        .required("url", Type.text(2048), "Where it is")
-                        .optional("compression", Type.oneOf("gz"), "Unpack it on the way")
-                        .optional("verify-certificates", Type.BOOLEAN, "0 trusts whoever answers"))
+                        .required("content", KIND, "Content type")
+                        .required("filename", Type.text(255), "Name of the file to create")
+                        .required("url", Type.text(2048), "URL of the file")
+                        .optional(
+                            "compression",
+                            Type.oneOf("gz"),
+                            "Decompress the download with this algorithm")
+                        .optional(
+                            "verify-certificates",
+                            Type.BOOLEAN,
+                            "Verify the server's TLS certificate (default: 1)"))
                 .build(),
             Permission.on("/storage/{storage}", "Datastore.AllocateTemplate")
                 .and(StorageRights.FETCH),
@@ -78,10 +88,13 @@ final class TransferMethods implements MethodSet {
         new Method(
             Verb.GET,
             "/nodes/{node}/query-url-metadata",
-            "How large a file on a web server is, and what it is called.",
+            "Get the size and name of the file at a URL.",
             Parameters.builder()
-                .required("url", Type.text(2048), "Where it is")
-                .optional("verify-certificates", Type.BOOLEAN, "0 trusts whoever answers")
+                .required("url", Type.text(2048), "URL of the file")
+                .optional(
+                    "verify-certificates",
+                    Type.BOOLEAN,
+                    "Verify the server's TLS certificate (default: 1)")
                 .build(),
             StorageRights.FETCH,
             this::metadata));
@@ -112,11 +125,12 @@ final class TransferMethods implements MethodSet {
   }
 
   private static Parameters.Builder withChecksum(Parameters.Builder to) {
-    return to.optional("checksum", Type.matching("[0-9A-Fa-f]{32,128}"), "What the file must have")
+    return to.optional(
+            "checksum", Type.matching("[0-9A-Fa-f]{32,128}"), "Expected checksum of the file")
         .optional(
             "checksum-algorithm",
             Type.oneOf("md5", "sha1", "sha224", "sha256", "sha384", "sha512"),
-            "Of the checksum")
+            "Checksum algorithm")
         .requires("checksum", "checksum-algorithm")
         .requires("checksum-algorithm", "checksum");
   }
@@ -136,7 +150,8 @@ final class TransferMethods implements MethodSet {
         call.file()
             .orElseThrow(
                 () ->
-                    ApiException.parameter("filename", "Send the file itself, as a form's part."));
+                    ApiException.parameter(
+                        "filename", "Send the file as a part of a multipart form."));
     FileTransfers.Stored stored = transfers.upload(file, target(call), checksum(call));
     String told = "'" + stored.id() + "' was uploaded, " + stored.bytes() + " bytes";
     return call.tasks().start("imgcopy", "", call.user(), log -> log.line(told)).toString();

@@ -45,26 +45,33 @@ public final class TaskMethods implements MethodSet {
 
   private static final Parameters FILTER =
       Parameters.builder()
-          .optional("start", COUNT, "Skip so many")
-          .optional("limit", COUNT, "At most so many, 50 by default")
-          .optional("source", Type.oneOf("archive", "active", "all"), "Ended, running, or both")
-          .optional("userfilter", Type.text(64), "Only users whose id contains this")
+          .optional("start", COUNT, "Number of tasks to skip")
+          .optional("limit", COUNT, "Maximum number of tasks (default: 50)")
+          .optional(
+              "source",
+              Type.oneOf("archive", "active", "all"),
+              "List finished tasks, active tasks or both")
+          .optional(
+              "userfilter", Type.text(64), "Only list tasks of users whose ID contains this text")
           .optional("typefilter", Type.text(64), "Only tasks of this type")
           .optional("vmid", Type.VMID, "Only tasks of this guest")
           .optional("errors", Type.BOOLEAN, "Only tasks that failed")
-          .optional("statusfilter", Type.LIST, "Only these ends: ok, warning, error, unknown")
+          .optional(
+              "statusfilter",
+              Type.LIST,
+              "Only list tasks with these statuses: ok, warning, error, unknown")
           .optional("since", TIME, "Only tasks started at this time or later")
           .optional("until", TIME, "Only tasks started at this time or earlier")
           .build();
   private static final Parameters LINES =
       Parameters.builder()
-          .optional("start", COUNT, "The first line, from 0")
-          .optional("limit", COUNT, "At most so many lines, 50 by default; 0 for all")
-          .optional("download", Type.BOOLEAN, "The whole log as a text file")
+          .optional("start", COUNT, "First line to return, starting at 0")
+          .optional("limit", COUNT, "Maximum number of lines (default: 50); 0 returns all")
+          .optional("download", Type.BOOLEAN, "Download the whole log as a text file")
           .optional(
               "wait",
               Type.integer(0, 10_000),
-              "How many milliseconds to wait for a line after 'start', or the task's end")
+              "Time in milliseconds to wait for a line after 'start', or for the task to finish")
           .build();
 
   private final TaskList tasks;
@@ -80,14 +87,14 @@ public final class TaskMethods implements MethodSet {
         method(
             Verb.GET,
             "/nodes/{node}/tasks",
-            "The tasks of a node.",
+            "List a node's tasks.",
             FILTER,
             TaskRights.LIST,
             this::list),
         method(
             Verb.GET,
             task,
-            "What can be asked of a task.",
+            "Directory index.",
             Parameters.none(),
             Permission.anyUser(),
             this::index),

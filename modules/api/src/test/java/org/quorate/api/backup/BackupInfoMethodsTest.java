@@ -117,7 +117,8 @@ class BackupInfoMethodsTest {
     assertThat(answer("/cluster/backup/job0/included_volumes", "vmid 100"))
         .asString()
         .contains("id=100", "id=scsi0, name=local:100/vm-100-disk-0.raw, included=1")
-        .contains("id=scsi1, name=local:100/vm-100-disk-1.raw, included=0, reason=it has backup=0")
+        .contains(
+            "id=scsi1, name=local:100/vm-100-disk-1.raw, included=0, reason=excluded by backup=0")
         .contains("id=sata0, name=local:iso/a.iso, included=0")
         .doesNotContain("id=101", "ide2");
   }

@@ -155,7 +155,7 @@ class BackupMethodsTest {
   void whatCannotBeDoneIsRefused() {
     assertThatThrownBy(() -> call(Verb.POST, VZDUMP, Map.of())).hasMessageContaining("--all 1");
     assertThatThrownBy(() -> call(Verb.POST, VZDUMP, Map.of("vmid", "100", "dumpdir", "/tmp")))
-        .hasMessageContaining("give --storage");
+        .hasMessageContaining("specify --storage");
     assertThatThrownBy(() -> call(Verb.POST, VZDUMP, Map.of("vmid", "999")))
         .hasMessageContaining("999 is not on this node");
   }
@@ -209,10 +209,10 @@ class BackupMethodsTest {
             });
     assertThat(jobs.look(seen, tasks)).isEqualTo(now);
     assertThat(log)
-        .contains("ERROR: job 'wrong': bwlimit: 'fast' is no number of KiB/s")
+        .contains("ERROR: job 'wrong': bwlimit: 'fast' is not a valid number of KiB/s")
         .contains("INFO: Finished Backup of VM 100")
         .last()
-        .isEqualTo("TASK ERROR: bwlimit: 'fast' is no number of KiB/s");
+        .isEqualTo("TASK ERROR: bwlimit: 'fast' is not a valid number of KiB/s");
     assertThat(log).noneMatch(line -> line.contains("unclear"));
     assertThat(call(Verb.GET, "/cluster/backup", Map.of()))
         .asString()

@@ -265,8 +265,9 @@ class BulkMethodsTest {
         .containsExactly("node2", "node3", "node1", "node1");
     assertThat(asked).containsExactly("vm:102 to node2");
     assertThat(log)
-        .anyMatch(line -> line.startsWith("WARN: VM 103 stays: VM 103 is locked (backup)"))
-        .contains("2 VMs are still here");
+        .anyMatch(
+            line -> line.startsWith("WARN: VM 103 was not migrated: VM 103 is locked (backup)"))
+        .contains("2 VMs remain on this node");
     call("migrateall", Map.of("vms", "102,103", "target", "node4"));
     assertThat(asked).contains("vm:102 to node4");
   }
@@ -322,7 +323,7 @@ class BulkMethodsTest {
     create(102, "onboot", "1");
     forgetLocks();
     boot();
-    String held = "VM 102: waiting to start: VM 100 is before it in the start order";
+    String held = "VM 102: waiting to start: VM 100 precedes it in the start order";
     await().atMost(LIMIT).until(() -> log.contains(held));
     assertThat(running()).isEmpty();
     assertThat(guests.bootQueue().reason(new VmId(100)).orElseThrow())
@@ -442,12 +443,12 @@ class BulkMethodsTest {
     call("stopall", Map.of());
     assertThat(running()).containsExactly(103);
     assertThat(log)
-        .contains("VM 103 is left to HA and its shutdown policy")
+        .contains("skipping VM 103: the HA shutdown policy applies to it")
         .containsSubsequence(
-            "VM 101: power button pressed, it has 1 s",
-            "WARN: VM 101 did not shut down within 1 s: ended by force",
-            "VM 102: power button pressed, it has 0 s")
-        .contains("VM 100: power button pressed, it has 1 s", "stopall ended");
+            "VM 101: ACPI shutdown requested, timeout 1 s",
+            "WARN: VM 101 did not shut down within 1 s: stopped by force",
+            "VM 102: ACPI shutdown requested, timeout 0 s")
+        .contains("VM 100: ACPI shutdown requested, timeout 1 s", "stopall ended");
   }
 
   @Test
@@ -462,7 +463,7 @@ class BulkMethodsTest {
     call("stopall", Map.of());
     assertThat(running()).isEmpty();
     assertThat(asked).isEmpty();
-    assertThat(log).contains("WARN: VM 100 did not shut down within 0 s: ended by force");
+    assertThat(log).contains("WARN: VM 100 did not shut down within 0 s: stopped by force");
   }
 
   @Test
@@ -475,8 +476,7 @@ class BulkMethodsTest {
     assertThat(running()).containsExactly(101);
     assertThat(log).contains("WARN: VM 999 is not on this node");
     call("suspendall", Map.of("vms", "100,101", "to-disk", "0"));
-    assertThat(log)
-        .contains("VM 100 does not run on this node", "VM 101: its processors are stopped");
+    assertThat(log).contains("VM 100 is not running on this node", "VM 101: paused");
     Files.writeString(
         dir.resolve("pve/storage.cfg"),
         "dir: local\n\tpath " + dir.resolve("local") + "\n\tcontent images\n");
@@ -493,7 +493,7 @@ class BulkMethodsTest {
     assertThatThrownBy(() -> call("stopall", Map.of("vms", " "))).isInstanceOf(ApiException.class);
     quorum = Quorum.State.MISSING;
     assertThatThrownBy(() -> call("startall", Map.of()))
-        .hasMessageContaining("guests are not started: no quorum");
+        .hasMessageContaining("cannot start guests: no quorum");
     assertThat(log).isEmpty();
   }
 }

@@ -105,6 +105,6 @@ class ClusterBulkMethodsTest {
     assertThatThrownBy(() -> call("start", Map.of("vms", "100,999")))
         .isInstanceOfSatisfying(
             ApiException.class,
-            refused -> assertThat(refused.errors()).containsEntry("vms", "there is no VM 999"));
+            refused -> assertThat(refused.errors()).containsEntry("vms", "VM 999 does not exist"));
   }
 }

@@ -106,7 +106,9 @@ class ClusterShutdownTest {
     shutDown();
     assertThat(asked)
         .containsExactly("PUT node1 quorate/shutdown", "POST node2 status", "POST node1 status");
-    assertThat(log).anyMatch(line -> line.startsWith("WARN: node 'node2' takes no part"));
+    assertThat(log)
+        .anyMatch(
+            line -> line.startsWith("WARN: node 'node2' is excluded from the ordered shutdown"));
   }
 
   @Test

@@ -87,7 +87,7 @@ class CephStoragesTest {
   void aStoragesKeyGoesWithIt() {
     Path key = pve.resolve("priv/ceph/shared.secret");
     var made = table.answer(Verb.POST, FILE_SYSTEM, Map.of("add-storage", "1"), tasks());
-    assertThat(log).endsWith("defined storage 'shared'", "TASK OK");
+    assertThat(log).endsWith("added storage 'shared'", "TASK OK");
     assertThat(key).hasContent("AQBsecret==");
     assertThat(pve.resolve("storage.cfg")).content().contains("cephfs: shared");
     var removed = table.answer(Verb.DELETE, FILE_SYSTEM, Map.of("remove-storages", "1"), tasks());

@@ -164,7 +164,7 @@ class CertificateAuthorityMethodsTest {
     }
     takeUp();
     everyoneAsksTheOther();
-    assertThat(said).containsExactly("made a new authority; each node learns to trust it");
+    assertThat(said).containsExactly("created a new CA; adding it to each node's trusted CAs");
     assertThat(Files.readString(etcPve.resolve("pve-root-ca.pem")))
         .hasSameSizeAs(before)
         .isNotEqualTo(before);
@@ -173,7 +173,7 @@ class CertificateAuthorityMethodsTest {
         .isNotEqualTo(Files.readString(kept.resolve("authkey.pub")));
     assertThatThrownBy(() -> ask(removed, NODE1))
         .isInstanceOf(ApiException.class)
-        .hasMessageFindingMatch("No ticket|not of this cluster");
+        .hasMessageFindingMatch("No ticket|not issued by this cluster's CA");
     assertThat(nodes.getFirst().tls.isNode(new Certificate[] {itsIdentity.certificate()}))
         .isFalse();
   }

@@ -241,14 +241,14 @@ class JoiningTest {
   @Test
   void aWrongPasswordIsSaid() throws Exception {
     assertThatThrownBy(() -> join(NODE2, fingerprint(), "guess"))
-        .hasMessageContaining("the password is not that of root on 127.0.0.1");
+        .hasMessageContaining("incorrect root password for 127.0.0.1");
     assertNothingChanged();
   }
 
   @Test
   void aNameThatTheClusterHasIsRefused() throws Exception {
     assertThatThrownBy(() -> join(NODE1, fingerprint(), TestNode.PASSWORD))
-        .hasMessageContaining("has a node 'node1' already");
+        .hasMessageContaining("node 'node1' already exists in the cluster");
     assertNothingChanged();
   }
 
@@ -276,7 +276,7 @@ class JoiningTest {
   void whenCorosyncDoesNotComeUpTheNodeStandsAloneAndTheClusterForgetsIt() throws Exception {
     host.corosyncStarts = false;
     assertThatThrownBy(() -> join(NODE2, fingerprint(), TestNode.PASSWORD))
-        .hasMessageContaining("is as it was before, and the cluster does not know it");
+        .hasMessageContaining("was rolled back on this node and in the cluster");
     assertThat(own.database().resolve("config.db")).hasContent("my own");
     assertThat(own.localConf()).doesNotExist();
     assertThat(own.authKey()).doesNotExist();
@@ -298,7 +298,7 @@ class JoiningTest {
   void aGuestThatExistsTwiceIsNamedBeforeAnythingChanges() throws Exception {
     guest(100);
     assertThatThrownBy(() -> join(NODE2, fingerprint(), TestNode.PASSWORD))
-        .hasMessageContaining("the guests 100 exist here and in the cluster")
+        .hasMessageContaining("the guests 100 exist both on this node and in the cluster")
         .hasMessageContaining("Nothing was changed");
     assertNothingChanged();
   }
@@ -307,7 +307,7 @@ class JoiningTest {
   void aNetworkOnWhichNobodyAnswersIsNamedBeforeAnythingChanges() throws Exception {
     network.silent.add("10.0.1.1");
     assertThatThrownBy(() -> join(NODE2, fingerprint(), TestNode.PASSWORD))
-        .hasMessageContaining("nobody answers 10.0.1.2 on link 0 (10.0.1.1)");
+        .hasMessageContaining("nobody responds to 10.0.1.2 on link 0 (10.0.1.1)");
     assertNothingChanged();
   }
 
@@ -324,7 +324,7 @@ class JoiningTest {
 
     host.corosyncStarts = false;
     assertThatThrownBy(() -> join(NODE2, fingerprint(), TestNode.PASSWORD))
-        .hasMessageContaining("as it was before");
+        .hasMessageContaining("was rolled back on this node");
     assertThat(own.localConf()).hasBinaryContent(old);
     host.corosyncStarts = true;
     join(NODE2, fingerprint(), TestNode.PASSWORD);

@@ -52,7 +52,7 @@ class ConsolesTest {
     assertThat(consoles.take(GUEST, UserId.ROOT, port, console.ticket().reveal()))
         .isSameAs(console);
     assertThatThrownBy(() -> consoles.take(GUEST, UserId.ROOT, port, console.ticket().reveal()))
-        .hasMessageContaining("ask for a new one");
+        .hasMessageContaining("request a new one");
     ConsoleTicket late = consoles.issue(GUEST, UserId.ROOT, SCREEN);
     now.addAndGet(ConsoleTickets.LIFE.toNanos() + 1);
     assertThatThrownBy(

@@ -147,7 +147,7 @@ class ApiDaemonTest {
         ApiDaemon daemon = new ApiDaemon(settings(holder.getLocalPort()))) {
       assertThatThrownBy(daemon::serve)
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("port " + holder.getLocalPort() + " cannot be opened")
+          .hasMessageContaining("cannot listen on port " + holder.getLocalPort())
           .hasMessageContaining("ss -ltnp");
     }
   }

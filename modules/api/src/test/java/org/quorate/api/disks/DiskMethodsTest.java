@@ -131,7 +131,7 @@ class DiskMethodsTest {
         .asString()
         .contains("devpath=/dev/sda", "model=QEMU HARDDISK", "osdid=4", "osdid-list=[4]");
     says.put("lsblk", "lsblk: failed");
-    assertThatThrownBy(() -> call(Verb.GET, "list")).hasMessageContaining("no JSON");
+    assertThatThrownBy(() -> call(Verb.GET, "list")).hasMessageContaining("invalid JSON");
   }
 
   @Test
@@ -164,11 +164,12 @@ class DiskMethodsTest {
     Map<String, String> used =
         Map.of(
             "/dev/sda", "'/dev/sda1' is in use: mounted at '/'",
-            "/dev/nvme0n1", "'/dev/mapper/ceph--a-b' is in use: it is made of '/dev/nvme0n1'",
+            "/dev/nvme0n1",
+                "'/dev/mapper/ceph--a-b' is in use: it is a device on top of '/dev/nvme0n1'",
             "/dev/sdc", "'/dev/sdc' is in use: it belongs to a ZFS pool",
             "/dev/sdd", "'/dev/sdd' is in use: it belongs to volume group 'data'",
-            "/dev/nosuch", "is no disk of this node",
-            "/dev/mapper/ceph--a-b", "is no disk of this node");
+            "/dev/nosuch", "is not a disk of this node",
+            "/dev/mapper/ceph--a-b", "is not a disk of this node");
     used.forEach(
         (disk, why) -> {
           assertThatThrownBy(() -> call(Verb.PUT, "wipedisk", "disk", disk))
@@ -186,7 +187,7 @@ class DiskMethodsTest {
         });
     says.put("wipefs --noheadings", "ext4\n");
     assertThatThrownBy(() -> call(Verb.POST, "lvm", "name", "new", "device", "/dev/sdb"))
-        .hasMessageContaining("is not empty, it holds ext4");
+        .hasMessageContaining("is not empty, it contains ext4");
     assertThat(ran).isEmpty();
   }
 
@@ -206,7 +207,7 @@ class DiskMethodsTest {
     assertThat(storages()).contains("nodes node2").doesNotContain("node1");
     says.put("lvs", "  fast|fast|thin,pool|\n  fast|vm-100-disk-0|thin,sparse|fast\n");
     assertThatThrownBy(() -> call(Verb.DELETE, "lvmthin/fast", "volume-group", "fast"))
-        .hasMessageContaining("still holds vm-100-disk-0");
+        .hasMessageContaining("still contains vm-100-disk-0");
   }
 
   @Test
@@ -217,7 +218,7 @@ class DiskMethodsTest {
     assertThat(ran.getLast()).isEqualTo("systemctl enable --now mnt-pve-big\\x2d1.mount");
     assertThat(call(Verb.GET, "directory")).asString().contains("path=/mnt/pve/big-1");
     assertThatThrownBy(() -> call(Verb.POST, "directory", "name", "big-1", "device", "/dev/sdb"))
-        .hasMessageContaining("another disk's place");
+        .hasMessageContaining("already used by another disk");
     call(Verb.DELETE, "directory/big-1", "cleanup-config", "1");
     assertThat(unit).doesNotExist();
     assertThat(storages()).doesNotContain("big-1");
@@ -233,7 +234,7 @@ class DiskMethodsTest {
         .contains("name=/dev/sdx, state=UNAVAIL, read=0, write=3, cksum=0, msg=was /dev/sdx1");
     says.put("zfs list", "tank\ntank/vm-100-disk-0\n");
     assertThatThrownBy(() -> call(Verb.DELETE, "zfs/tank"))
-        .hasMessageContaining("still holds tank/vm-100-disk-0");
+        .hasMessageContaining("still contains tank/vm-100-disk-0");
     assertThatThrownBy(() -> call(Verb.DELETE, "zfs/other")).hasMessageContaining("no ZFS pool");
     assertThat(ZfsLayout.of("raid10", "", List.of("a", "b", "c", "d")))
         .containsExactly("mirror", "a", "b", "mirror", "c", "d");

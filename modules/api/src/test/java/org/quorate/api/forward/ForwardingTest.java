@@ -202,7 +202,7 @@ class ForwardingTest {
     Request request = new Request(Verb.GET, "/nodes/two/who", Map.of(), Caller.LOCAL_ROOT);
     assertThatThrownBy(() -> others.ask(two.name, request))
         .isInstanceOf(ApiException.class)
-        .hasMessageContaining("not of this cluster");
+        .hasMessageContaining("not issued by this cluster's CA");
   }
 
   @Test
@@ -210,7 +210,7 @@ class ForwardingTest {
     one.peers.put(new NodeName("three"), two.address());
     var reply = client.get("/api2/json/nodes/three/who");
     assertThat(reply.status()).isEqualTo(596);
-    assertThat(reply.reason()).contains("not of node three");
+    assertThat(reply.reason()).contains("does not belong to node three");
   }
 
   @Test

@@ -218,7 +218,7 @@ class FencingMethodsTest extends HaStory {
     offline.add("node3");
     refused(Verb.POST, OF_NODE2 + command, Map.of(), "the cluster would lose quorum");
     refused(Verb.POST, ROOT + "/node1/" + command, Map.of(), "run the command on another node");
-    refused(Verb.POST, ROOT + "/node9/" + command, Map.of(), "there is no node 'node9'");
+    refused(Verb.POST, ROOT + "/node9/" + command, Map.of(), "node 'node9' is not in this cluster");
     quorate = false;
     refused(Verb.POST, OF_NODE2 + command, Map.of(), "this node has no quorum");
     assertThat(switched).isEmpty();

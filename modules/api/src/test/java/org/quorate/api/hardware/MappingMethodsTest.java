@@ -122,7 +122,7 @@ class MappingMethodsTest {
     call(Verb.PUT, all + "/gpu", Map.of("map", GPU.replace("2204", "1eb8"), "delete", "mdev"));
     assertThat(call(Verb.GET, all, Map.of("check-node", "node1")))
         .asString()
-        .contains("at 0000:01:00.0 is 10de:2204, not 10de:1eb8");
+        .contains("at 0000:01:00.0 has ID 10de:2204, not 10de:1eb8");
     call(Verb.DELETE, all + "/gpu", Map.of());
     assertThat(file("mapping/pci.cfg")).isEmpty();
     assertThatThrownBy(() -> call(Verb.GET, all + "/gpu", Map.of()))
@@ -142,7 +142,7 @@ class MappingMethodsTest {
         Map.of("id", "media", "map", "node=node1,path=/no/such"));
     assertThat(call(Verb.GET, "/cluster/mapping/dir", Map.of("check-node", "node1")))
         .asString()
-        .contains("there is no directory /no/such");
+        .contains("directory /no/such does not exist");
   }
 
   @Test

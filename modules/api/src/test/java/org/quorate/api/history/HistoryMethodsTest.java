@@ -147,10 +147,10 @@ class HistoryMethodsTest {
 
   @Test
   void whatCannotBeRestoredIsRefusedAndNothingChanges() {
-    refused("storage.cfg", 3, "after change 3 there is no file storage.cfg");
+    refused("storage.cfg", 3, "storage.cfg did not exist after change 3");
     refused("storage.cfg", 4, "there is no change 4");
-    refused("corosync.conf", 1, "corosync.conf is not restored");
-    refused("nodes/gone/x", 1, "nodes/gone/x cannot be written (its directory is not there)");
+    refused("corosync.conf", 1, "cannot restore corosync.conf");
+    refused("nodes/gone/x", 1, "cannot write nodes/gone/x (its directory does not exist)");
     assertThat(logged).isEmpty();
   }
 

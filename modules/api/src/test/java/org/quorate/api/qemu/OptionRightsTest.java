@@ -173,8 +173,8 @@ class OptionRightsTest {
           own@pve   | scsi0=shared:0,import-from=shared:snippets/theirs.yml | not an import
           own@pve   | cicustom=user=shared:200/vm-200-disk-0.raw       | snippet
           own@pve   | cicustom=meta=shared:snippets/a.yml,user=shared:iso/a.iso | snippet
-          own@pve   | cicustom=vendor=shared:snippets/theirs.yml       | a guest that you cannot see
-          own@pve   | cicustom=user=shared:snippets/hook.sh            | a guest that you cannot see
+          own@pve   | cicustom=vendor=shared:snippets/theirs.yml       | a guest that you cannot access
+          own@pve   | cicustom=user=shared:snippets/hook.sh            | a guest that you cannot access
           own@pve   | cicustom=vendor=shared:snippets/common.yml       | yes
           admin@pve | cicustom=user=shared:snippets/theirs.yml         | yes
           own@pve   | vmstatestorage=other                             | (/storage/other, Datastore.AllocateSpace)

@@ -308,7 +308,7 @@ class QemuMethodsTest {
     assertThat(map(GUESTS + "/102/config"))
         .containsEntry("scsi0", "local:102/vm-102-disk-0.raw,size=11M");
     assertThatThrownBy(() -> call(Verb.POST, clone, Map.of("newid", "101")))
-        .hasMessage("VM 101 already exists: choose another number");
+        .hasMessage("VM 101 already exists: choose another VMID");
     assertThatThrownBy(
             () -> call(Verb.POST, clone, Map.of("newid", "103", "full", "0", "storage", "local")))
         .isInstanceOfSatisfying(
@@ -399,7 +399,8 @@ class QemuMethodsTest {
     assertThat(log).last().isEqualTo("TASK ERROR: bridge 'nobr9' does not exist on this node");
     assertThatThrownBy(
             () -> call(Verb.POST, GUESTS + "/100/status/start", Map.of("machine", "q35")))
-        .hasMessageContaining("HA starts VM 100 as its options say");
+        .hasMessageContaining(
+            "VM 100 is managed by HA, which starts it with its configured options");
     assertThatThrownBy(
             () -> call(Verb.POST, GUESTS + "/100/status/start", Map.of("recovered", "1")))
         .as("nobody else has the proof")
@@ -471,7 +472,9 @@ class QemuMethodsTest {
         .asString()
         .contains(":hamigrate:100:");
     assertThat(requests).containsExactly("vm:100 to node2");
-    assertThat(log).contains("vm:101 stays with it and moves too").endsWith("TASK OK");
+    assertThat(log)
+        .contains("vm:101 has a positive affinity with it and is also migrated")
+        .endsWith("TASK OK");
     assertThatThrownBy(
             () ->
                 call(Verb.POST, GUESTS + "/100/migrate", Map.of("target", "node2", "bwlimit", "9")))
@@ -480,7 +483,7 @@ class QemuMethodsTest {
 
     call(Verb.POST, GUESTS + "/100/migrate", Map.of("target", "node2", "ha", "1"));
     assertThat(requests).hasSize(1);
-    assertThat(log).anyMatch(line -> line.equals("VM 100 is on node 'node2' now"));
+    assertThat(log).anyMatch(line -> line.equals("migrated VM 100 to node 'node2'"));
   }
 
   @Test
@@ -489,7 +492,7 @@ class QemuMethodsTest {
     managed.add(ServiceId.parse("vm:100"));
     leftAlone = true;
     assertThatThrownBy(() -> call(Verb.POST, GUESTS + "/100/status/start", Map.of()))
-        .hasMessage("VM 100 is not started: nobody was told");
+        .hasMessage("cannot start VM 100: nobody was told");
     unguarded = true;
     assertThat(call(Verb.POST, GUESTS + "/100/status/start", Map.of()))
         .asString()
@@ -526,7 +529,7 @@ class QemuMethodsTest {
     assertThat(answer.get("local_disks")).asString().contains("local:100/vm-100-disk-0.raw");
     Map<String, String> there = Map.of("target", "node2", "online", "1");
     assertThat(call(Verb.POST, GUESTS + "/100/migrate", there)).asString().contains(":qmigrate:");
-    assertThat(log).last().isEqualTo("TASK ERROR: there is no node 'node2'");
+    assertThat(log).last().isEqualTo("TASK ERROR: node 'node2' does not exist");
     Map<String, String> plain = Map.of("target", "node2", "migration_type", "insecure");
     assertThat(call(Verb.POST, GUESTS + "/100/migrate", plain)).asString().contains(":qmigrate:");
     MethodTable forAll =
@@ -580,7 +583,7 @@ class QemuMethodsTest {
     ServiceId sid = new ServiceId("vm", "101");
     managed.add(sid);
     assertThatThrownBy(() -> call(Verb.POST, GUESTS + "/101/incoming", ARRIVAL))
-        .hasMessageContaining("quorate-ha does not answer for vm:101")
+        .hasMessageContaining("quorate-ha on this node is not ready to manage vm:101")
         .isInstanceOfSatisfying(
             ApiException.class,
             error -> assertThat(error.status()).isEqualTo(MigrationTargetMethods.NOT_YET));

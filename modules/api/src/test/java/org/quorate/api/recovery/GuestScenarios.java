@@ -394,7 +394,7 @@ final class GuestScenarios {
         },
         (node, phase) -> {
           assertThat(node.settings.run()).isEmptyDirectory();
-          assertThat(node.findings).containsExactly(VM + ": it does not run");
+          assertThat(node.findings).containsExactly(VM + ": it is stopped");
         });
   }
 

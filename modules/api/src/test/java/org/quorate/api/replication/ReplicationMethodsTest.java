@@ -158,9 +158,9 @@ class ReplicationMethodsTest {
     create("100-0", "node2");
     assertThatThrownBy(() -> create("100-0", "node3")).hasMessageContaining("already exists");
     assertThatThrownBy(() -> create("100-1", "node2"))
-        .hasMessageContaining("'100-0' copies VM 100");
-    assertThat(refusal("node1")).contains("on 'node1' itself");
-    assertThat(refusal("node9")).contains("no node 'node9'");
+        .hasMessageContaining("'100-0' already replicates VM 100");
+    assertThat(refusal("node1")).contains("is on node 'node1': choose another target");
+    assertThat(refusal("node9")).contains("'node9' does not exist");
     assertThatThrownBy(() -> create("102-0", "node2")).hasMessageContaining("does not exist");
     assertThatThrownBy(() -> create("web", "node2")).hasMessageContaining("100-0");
     assertThatThrownBy(() -> call(Verb.PUT, JOBS + "/100-0", Map.of("schedule", "soon")))

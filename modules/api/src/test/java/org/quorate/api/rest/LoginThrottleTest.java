@@ -15,7 +15,7 @@ class LoginThrottleTest {
     logins.enter("192.0.2.1");
     assertThatThrownBy(() -> logins.enter("192.0.2.1"))
         .isInstanceOf(ApiException.class)
-        .hasMessage("Too many logins at once from 192.0.2.1: try again later");
+        .hasMessage("Too many concurrent logins from 192.0.2.1: try again later");
     logins.enter("192.0.2.2");
     logins.leave("192.0.2.1");
     logins.enter("192.0.2.1");

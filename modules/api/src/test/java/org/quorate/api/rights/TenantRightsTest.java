@@ -234,9 +234,9 @@ class TenantRightsTest {
     String own = backUp(BERT);
 
     assertThat(volumes(BERT, "GET " + CONTENT)).containsExactly(own);
-    denied(BERT, "GET /vzdump/extractconfig volume=" + old, "earlier guest");
-    denied(BERT, "DELETE " + CONTENT + "/" + old, "earlier guest");
-    denied(BERT, "POST /qemu vmid=110 force=1 archive=" + old, "earlier guest");
+    denied(BERT, "GET /vzdump/extractconfig volume=" + old, "former guest");
+    denied(BERT, "DELETE " + CONTENT + "/" + old, "former guest");
+    denied(BERT, "POST /qemu vmid=110 force=1 archive=" + old, "former guest");
     call(BERT, "POST /qemu vmid=110 force=1 archive=" + own);
     call(BERT, "DELETE /storage/local/prunebackups vmid=110 prune-backups=keep-last=1");
     assertThat(volumes(BERT, "GET " + CONTENT)).containsExactly(own);

@@ -68,7 +68,7 @@ class ImportMethodsTest {
     assertThat(dir.resolve("b/template/iso/y.iso")).hasContent("abc");
     assertThat(log).containsExactly("copied 'local:iso/x.iso' to 'other:iso/y.iso'", "TASK OK");
     assertThatThrownBy(() -> copy("iso%2Fx.iso", "other:iso/y.iso"))
-        .hasMessageContaining("exists already");
+        .hasMessageContaining("already exists");
     assertThatThrownBy(() -> copy("iso%2Fx.iso", "local:101/vm-101-disk-0.raw"))
         .hasMessageContaining("Parameter verification failed");
   }

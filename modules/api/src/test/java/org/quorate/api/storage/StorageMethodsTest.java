@@ -214,7 +214,7 @@ class StorageMethodsTest {
         .containsExactlyInAnyOrder("keep", "remove", "protected", "renamed");
     assertThat(client.send("DELETE", prune, null).status()).isEqualTo(200);
     await().until(() -> rows(prune).size() == 3);
-    assertThat(client.get(LOCAL + "/prunebackups").body()).contains("say what stays");
+    assertThat(client.get(LOCAL + "/prunebackups").body()).contains("has no retention options");
     assertThat(Optional.ofNullable(client.get(LOCAL + "/status").data())).isPresent();
   }
 

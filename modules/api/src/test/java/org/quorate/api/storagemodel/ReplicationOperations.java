@@ -84,7 +84,9 @@ final class ReplicationOperations {
           // end, and the scheduler repeats it.
           boolean yielded = true;
           for (int run = 0; yielded && run < MAX_RUNS; run++) {
-            yielded = run(c, job, path).stream().anyMatch(line -> line.contains("goes first"));
+            yielded =
+                run(c, job, path).stream()
+                    .anyMatch(line -> line.contains("preempted by another operation"));
           }
           Object row = c.cluster().call(node, Verb.GET, path + "/status", options());
           Observation.Job after = Observation.Job.of(node, (Map<?, ?>) row);

@@ -141,7 +141,7 @@ class TaskListTest {
     assertThat(status(lost).get("exitstatus")).isEqualTo("unexpected status");
     assertThat(status(done).get("exitstatus")).isEqualTo("OK");
     tasks.found(new VmId(100), "it runs");
-    tasks.found(new VmId(101), "it does not run");
+    tasks.found(new VmId(101), "it is stopped");
     tasks.report(done, "undone");
     assertThat(Files.readString(directory.resolve("0").resolve(lost.toString())))
         .startsWith("began\ninterrupted: quorate-api stopped")

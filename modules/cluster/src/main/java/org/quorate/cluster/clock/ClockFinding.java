@@ -13,7 +13,7 @@ import org.quorate.model.NodeName;
  * @param node the node whose clock is wrong, judged by the others
  */
 public record ClockFinding(NodeName node, ClockOffset.Level level, String sentence) {
-  private static final String REMEDY = "set it by NTP there ('timedatectl set-ntp true')";
+  private static final String REMEDY = "enable NTP on that node ('timedatectl set-ntp true')";
 
   /**
    * Evaluates the cluster's clocks from one node's view. If most others have the same offset, this

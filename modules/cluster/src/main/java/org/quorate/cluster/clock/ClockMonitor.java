@@ -101,7 +101,10 @@ public final class ClockMonitor {
           best = Optional.of(best.map(offset::orBetter).orElse(offset));
         }
       } catch (IOException away) {
-        LOG.debug("the clock of {}: {}", node, away.getMessage()); // an older or a foreign node
+        LOG.debug(
+            "cannot read the clock of {}: {}",
+            node,
+            away.getMessage()); // an older or a foreign node
         return best;
       }
     }
@@ -118,7 +121,7 @@ public final class ClockMonitor {
     }
     said.keySet().stream()
         .filter(node -> !now.containsKey(node))
-        .forEach(node -> log.accept(ClockOffset.Level.OK, "the clock of " + node + " is right"));
+        .forEach(node -> log.accept(ClockOffset.Level.OK, "the clock of " + node + " is in sync"));
     said = now;
   }
 
@@ -169,7 +172,7 @@ public final class ClockMonitor {
               try {
                 check();
               } catch (Refused away) {
-                LOG.debug("clocks are not compared: {}", away.getMessage());
+                LOG.debug("cannot compare the nodes' clocks: {}", away.getMessage());
               }
             });
   }

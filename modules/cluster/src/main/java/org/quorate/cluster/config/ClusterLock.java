@@ -37,9 +37,9 @@ public final class ClusterLock implements AutoCloseable {
       } catch (FileAlreadyExistsException held) {
         if (System.nanoTime() > end) {
           throw new IOException(
-              "another change holds the lock "
+              "lock "
                   + name
-                  + "; it ends by itself, try again in a minute",
+                  + " is held by another operation and is released automatically: try again in a minute",
               held);
         }
         askToExpire(directory);

@@ -84,7 +84,7 @@ public final class ClusterState {
       throws IOException, InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     long nextWord = System.nanoTime() + PROGRESS_INTERVAL.toNanos();
-    String last = "quorate-clusterfs does not answer";
+    String last = "quorate-clusterfs is not responding";
     while (System.nanoTime() < end) {
       try {
         ClusterInfo info = source.info();
@@ -99,7 +99,7 @@ public final class ClusterState {
                 + ", synced "
                 + info.synced();
       } catch (IOException down) {
-        last = "quorate-clusterfs does not answer";
+        last = "quorate-clusterfs is not responding";
       }
       if (System.nanoTime() > nextWord) {
         log.line("waiting until " + what + " (" + last + ")");
@@ -108,13 +108,13 @@ public final class ClusterState {
       Thread.sleep(POLL);
     }
     throw new IOException(
-        "waited "
+        "timed out after "
             + limit.toSeconds()
-            + " s until "
+            + " s waiting until "
             + what
-            + "; last seen: "
+            + "; last state: "
             + last
-            + ". Look at the logs of corosync and quorate-clusterfs, and whether the link addresses"
-            + " reach the other nodes");
+            + ". Check the logs of corosync and quorate-clusterfs, and that the other nodes are"
+            + " reachable on the link addresses");
   }
 }

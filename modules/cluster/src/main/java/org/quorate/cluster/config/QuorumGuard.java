@@ -75,8 +75,8 @@ public final class QuorumGuard {
     boolean overridden = !Votes.parse(before.text()).count(online, voting).isQuorate();
     if (!offline.isEmpty() && !overridden) {
       throw new Refused(
-          ("cannot change the cluster's votes: %s. Bring %s back first; remove a node that is gone"
-                  + " for good with 'pvecm delnode %s'")
+          ("cannot change the cluster's votes: %s. Bring %s back online first; remove a"
+                  + " permanently failed node with 'pvecm delnode %s'")
               .formatted(loss, names(offline), offline.getFirst()));
     }
     if (hasHaGuests(online)) {

@@ -28,7 +28,8 @@ public final class SharedConfiguration implements CorosyncConfiguration {
   public CorosyncConf read() throws IOException {
     return files
         .conf()
-        .orElseThrow(() -> new Refused("this node is in no cluster: 'pvecm create' makes one"));
+        .orElseThrow(
+            () -> new Refused("this node is not in a cluster: create one with 'pvecm create'"));
   }
 
   @Override

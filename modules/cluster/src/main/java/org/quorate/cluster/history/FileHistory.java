@@ -175,8 +175,8 @@ public final class FileHistory {
     return text.length() <= DIFFERENCE_MAX
         ? text
         : text.substring(0, text.lastIndexOf('\n', DIFFERENCE_MAX) + 1)
-            + "(the rest of "
+            + "(truncated; "
             + text.length()
-            + " characters is left out)\n";
+            + " characters in total)\n";
   }
 }

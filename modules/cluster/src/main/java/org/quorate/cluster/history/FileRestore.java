@@ -36,9 +36,9 @@ public final class FileRestore {
   public String restore(String path, long number, String user) {
     if (path.equals("corosync.conf")) {
       throw new Refused(
-          "corosync.conf is not restored: an old one may name other nodes. See it with 'quorate"
-              + " history corosync.conf --diff', and write what you need with a higher"
-              + " config_version");
+          "cannot restore corosync.conf: an old version may list different nodes. View it with"
+              + " 'quorate history corosync.conf --diff', and apply the settings you need with a"
+              + " higher config_version");
     }
     try {
       HistoryContent then = clusterFs.historyContent(path, number);
@@ -47,14 +47,13 @@ public final class FileRestore {
               .orElseThrow(
                   () ->
                       new Refused(
-                          "after change "
+                          path
+                              + " did not exist after change "
                               + number
-                              + " there is no file "
-                              + path
-                              + ": restore an earlier one, or remove the file with rm"));
+                              + ": restore an earlier change, or remove the file with rm"));
       String state = path + " as it was after change " + number + " (" + told(then.entry()) + ")";
       if (isNow(path, content)) {
-        return "Nothing to do: " + state + " is what it is now.";
+        return "Nothing to do: " + state + " is identical to the current file.";
       }
       List<HistoryEntry> before = clusterFs.history(path, 1);
       DurableFile.writeReplicated(etcPve.resolve(path), content);
@@ -68,9 +67,10 @@ public final class FileRestore {
     } catch (FileSystemException refused) {
       String reason = refused.getReason();
       throw new Refused(
-          path
-              + " cannot be written ("
-              + (reason == null ? "its directory is not there" : reason)
+          "cannot write "
+              + path
+              + " ("
+              + (reason == null ? "its directory does not exist" : reason)
               + "): nothing was changed");
     } catch (IOException failed) {
       throw new Refused(String.valueOf(failed.getMessage()));

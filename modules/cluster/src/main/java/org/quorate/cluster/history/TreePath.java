@@ -29,8 +29,7 @@ public final class TreePath {
     for (String name : path.split("/", -1)) {
       if (name.isEmpty() || name.equals(".") || name.equals("..")) {
         throw Refused.parameter(
-            "path",
-            "'" + Quoted.of(typed) + "' is not a file below /etc/pve: storage.cfg, for example");
+            "path", "'" + Quoted.of(typed) + "' is not a file in /etc/pve, such as storage.cfg");
       }
     }
     String first = path.split("/", 2)[0];

@@ -79,8 +79,7 @@ public record JoinCheck(
           found,
           "the guests "
               + text(twice)
-              + " exist here and in the cluster: give those of this node other numbers, or remove"
-              + " them");
+              + " exist both on this node and in the cluster: change their VMIDs on this node, or remove them");
     }
     return found;
   }
@@ -89,11 +88,11 @@ public record JoinCheck(
     if (cluster.apiVersion() != API_VERSION) {
       refuse(
           found,
-          "the cluster speaks version "
+          "the cluster uses join API version "
               + cluster.apiVersion()
-              + " of the join procedure and this node version "
+              + " and this node uses version "
               + API_VERSION
-              + ": update "
+              + ": upgrade "
               + (cluster.apiVersion() > API_VERSION ? "this node" : "the cluster"));
     }
   }
@@ -104,10 +103,10 @@ public record JoinCheck(
         if (!newcomer.replaces()) {
           refuse(
               found,
-              "the cluster has a node '"
+              "node '"
                   + newcomer.name()
-                  + "' already: give this host another name or, if that node is gone for good, take"
-                  + " its place with --force");
+                  + "' already exists in the cluster: rename this host or, if that node has failed"
+                  + " permanently, replace it with --force");
         }
         continue;
       }
@@ -118,21 +117,21 @@ public record JoinCheck(
           .isPresent()) {
         refuse(
             found,
-            "the node id "
+            "node ID "
                 + member.nodeId()
-                + " is that of "
+                + " is already used by "
                 + member.name()
-                + ": leave --nodeid out");
+                + ": omit --nodeid");
       }
       for (LinkAddress address : newcomer.links().values()) {
         if (member.links().containsValue(address.value())) {
           refuse(
               found,
-              "the address "
+              "address "
                   + address
-                  + " is that of "
+                  + " is already used by "
                   + member.name()
-                  + ": give one of this host");
+                  + ": specify an address of this host");
         }
       }
     }
@@ -143,9 +142,9 @@ public record JoinCheck(
     if (!theirs.keySet().equals(newcomer.links().keySet())) {
       refuse(
           found,
-          "the cluster has the links "
+          "the cluster uses the links "
               + text(theirs.keySet())
-              + ": give this host's address on each of them, and on no other");
+              + ": specify this host's address for exactly these links");
       return;
     }
     newcomer
@@ -158,8 +157,8 @@ public record JoinCheck(
                 found.add(
                     new Finding(
                         all,
-                        (all ? "nobody" : "not everybody")
-                            + " answers "
+                        (all ? "nobody" : "not every node")
+                            + " responds to "
                             + own
                             + " on link "
                             + link
@@ -167,7 +166,7 @@ public record JoinCheck(
                             + String.join(", ", new TreeSet<>(away))
                             + (all
                                 ? "): check the cable, the addresses and the firewall"
-                                : "): are those nodes off?")));
+                                : "): check whether those nodes are online")));
               }
             });
   }
@@ -187,7 +186,7 @@ public record JoinCheck(
               clock.level() == ClockOffset.Level.ERROR,
               "the cluster's clock is "
                   + clock.than("this node's")
-                  + ": set both by NTP ('timedatectl set-ntp true')"));
+                  + ": enable NTP on both ('timedatectl set-ntp true')"));
     }
   }
 

@@ -54,7 +54,7 @@ public record JoinInformation(String host, Fingerprint fingerprint, Optional<Sec
               Base64.getDecoder()
                   .decode(text.replaceAll("\\s", "").replace('-', '+').replace('_', '/')));
     } catch (IllegalArgumentException | JacksonException cut) {
-      throw new InvalidInput("the join information is damaged: copy all of it");
+      throw new InvalidInput("the join information is corrupt or incomplete: copy all of it");
     }
     JsonNode member = preferred(block);
     String host = block.path("ipAddress").asString(member.path("pve_addr").asString(""));

@@ -67,7 +67,7 @@ public final class ClusterLinks {
         connected = report.links();
         latencies = report.latenciesMs();
       } catch (IOException | Refused away) {
-        LOG.debug("the links of {}: {}", node.name(), away.getMessage());
+        LOG.debug("link status of {}: {}", node.name(), away.getMessage());
       }
       for (var link : node.links().entrySet()) {
         Map<String, Object> row = new LinkedHashMap<>();

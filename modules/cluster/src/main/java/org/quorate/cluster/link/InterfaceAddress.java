@@ -42,7 +42,7 @@ public record InterfaceAddress(String text, int prefix) {
                             : "several addresses (" + String.join(", ", fitting) + ")")
                         + " in the network of "
                         + String.join(", ", there)
-                        + ": give it with --link"
+                        + ": specify one with --link"
                         + link);
               }
               links.put(link, new LinkAddress(fitting.getFirst()));
@@ -63,10 +63,10 @@ public record InterfaceAddress(String text, int prefix) {
     if (candidates.size() != 1) {
       throw new InvalidInput(
           candidates.isEmpty()
-              ? "this host has no address but its own loopback's: give it one first"
+              ? "this host has only a loopback address: configure a network address first"
               : "this host has several addresses ("
                   + String.join(", ", candidates)
-                  + "): say with --link0 on which the nodes talk to each other");
+                  + "): select the one for cluster traffic with --link0");
     }
     return new LinkAddress(candidates.getFirst());
   }
@@ -92,7 +92,8 @@ public record InterfaceAddress(String text, int prefix) {
   }
 
   private static InvalidInput notOne(String text) {
-    return new InvalidInput("'" + Quoted.of(text) + "' is not a network: write 10.0.1.0/24");
+    return new InvalidInput(
+        "'" + Quoted.of(text) + "' is not a valid network: use CIDR notation, such as 10.0.1.0/24");
   }
 
   @Override

@@ -50,7 +50,7 @@ public final class LinkChange {
   public void add(int link, InterfaceAddress network, Progress log)
       throws IOException, InterruptedException {
     if (links().contains(link)) {
-      throw new Refused("there is a link " + link + ": change it, or take another number");
+      throw new Refused("link " + link + " already exists: change it, or use another number");
     }
     SortedMap<NodeName, LinkAddress> addresses = addresses(network, reports());
     requireFree(addresses);
@@ -64,7 +64,7 @@ public final class LinkChange {
     Map<NodeName, LinkReport> reports = reports();
     SortedMap<NodeName, LinkAddress> after = addresses(network, reports);
     if (after.equals(before)) {
-      log.line("link " + link + " is in that network already");
+      log.line("link " + link + " already uses that network");
       return;
     }
     requireFree(after);
@@ -73,7 +73,7 @@ public final class LinkChange {
     try {
       put(link, after, log);
     } catch (IOException | RuntimeException failed) {
-      log.warn("link " + link + " goes back to where it was");
+      log.warn("reverting link " + link + " to its previous addresses");
       put(link, before, log);
       throw failed;
     }
@@ -95,7 +95,7 @@ public final class LinkChange {
       take(link, log);
       throw new IOException(
           silent.getMessage()
-              + ". It was taken back: check cables and firewalls (UDP, ports 5405 to 5412)",
+              + ". The change was rolled back: check cables and firewalls (UDP ports 5405 to 5412)",
           silent);
     }
     log.line("all nodes are connected on link " + link);
@@ -104,7 +104,7 @@ public final class LinkChange {
   private void take(int link, Progress log) throws IOException, InterruptedException {
     configuration.change(conf -> conf.withoutLink(link));
     await("no node uses link " + link, report -> !report.links().containsKey(link));
-    log.line("no node uses link " + link + " any more");
+    log.line("link " + link + " is removed on all nodes");
   }
 
   /** Waits until the condition holds on all nodes, with the newest configuration. */
@@ -124,9 +124,9 @@ public final class LinkChange {
       }
       if (System.nanoTime() > end) {
         throw new IOException(
-            "waited "
+            "timed out after "
                 + LIMIT.toSeconds()
-                + " s until "
+                + " s waiting until "
                 + what
                 + "; missing: "
                 + String.join(", ", missing));
@@ -150,7 +150,7 @@ public final class LinkChange {
       try {
         reports.put(node.name(), nodes.report(node.name()));
       } catch (IOException | Refused away) {
-        throw new Refused("all nodes have to be there when links change: " + away.getMessage());
+        throw new Refused("all nodes must be online to change links: " + away.getMessage());
       }
     }
     return reports;
@@ -175,7 +175,7 @@ public final class LinkChange {
                     + (fitting.isEmpty() ? "no address" : "several addresses")
                     + " in "
                     + network
-                    + ": give each node one there");
+                    + ": configure exactly one address per node in that network");
           }
           addresses.put(node, new LinkAddress(fitting.getFirst()));
         });
@@ -187,7 +187,12 @@ public final class LinkChange {
       for (Map.Entry<Integer, LinkAddress> link : node.links().entrySet()) {
         if (addresses.containsValue(link.getValue())) {
           throw new Refused(
-              "link " + link.getKey() + " uses " + link.getValue() + " of " + node.name());
+              "link "
+                  + link.getKey()
+                  + " already uses address "
+                  + link.getValue()
+                  + " of "
+                  + node.name());
         }
       }
     }
@@ -200,9 +205,9 @@ public final class LinkChange {
             .anyMatch(other -> reports.values().stream().allMatch(r -> r.isConnected(other)));
     if (!carried) {
       throw new Refused(
-          "no other link connects all nodes: without link "
+          "no other link connects all nodes: removing link "
               + link
-              + " the cluster would fall apart. Add another one first, with 'pvecm link add'");
+              + " would partition the cluster. Add another link first, with 'pvecm link add'");
     }
   }
 
@@ -219,7 +224,7 @@ public final class LinkChange {
     for (ConfNode node : conf.nodes()) {
       LinkAddress address = node.links().get(link);
       if (address == null) {
-        throw new Refused("there is no link " + link + ": the cluster has " + links());
+        throw new Refused("link " + link + " does not exist: the cluster has " + links());
       }
       addresses.put(node.name(), address);
     }

@@ -31,7 +31,7 @@ public final class LinkOptions {
                                   + name
                                   + " '"
                                   + text
-                                  + "' has no address: write --"
+                                  + "' has no address: use, for example, --"
                                   + name
                                   + " 10.0.1.1"));
           links.put(Integer.parseInt(name.substring("link".length())), new LinkAddress(address));
@@ -51,7 +51,7 @@ public final class LinkOptions {
                     + number
                     + " "
                     + address.value()
-                    + " is no address of this host: 'ip address' lists those it has");
+                    + " is not an address of this host: see 'ip address'");
           }
         });
   }

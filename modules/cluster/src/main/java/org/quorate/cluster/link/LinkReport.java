@@ -83,9 +83,10 @@ public record LinkReport(
         }
         return new LinkReport(own, Long.parseUnsignedLong(version), connected, latencies);
       } catch (IllegalArgumentException garbled) {
-        throw new Refused(node + " tells nothing of its links: " + garbled.getMessage());
+        throw new Refused(node + " sent an invalid link status: " + garbled.getMessage());
       }
     }
-    throw new Refused(node + " tells nothing of its links: is it older, or Proxmox VE's?");
+    throw new Refused(
+        node + " does not report its link status: it may run an older release or Proxmox VE");
   }
 }

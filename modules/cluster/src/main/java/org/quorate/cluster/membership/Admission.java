@@ -106,7 +106,8 @@ public final class Admission {
     return files
         .conf()
         .orElseThrow(
-            () -> new Refused("this node is in no cluster: make one with 'pvecm create NAME'"));
+            () ->
+                new Refused("this node is not in a cluster: create one with 'pvecm create NAME'"));
   }
 
   /**
@@ -136,7 +137,7 @@ public final class Admission {
     var unused = requireCluster();
     if (!state.now().quorate()) {
       throw new Refused(
-          "the cluster is not quorate: no node can be added until a majority of its votes is back");
+          "the cluster is not quorate: no node can be added until quorum is restored");
     }
     try (ClusterLock lock = ClusterLock.take(files.etcPve(), QuorumGuard.LOCK)) {
       List<String> notes = new ArrayList<>();
@@ -185,7 +186,7 @@ public final class Admission {
       throw new Refused(
           "node "
               + name
-              + " still runs: shut it down first, and never start it again in this network");
+              + " is still online: shut it down first, and never start it again in this network");
     }
   }
 
@@ -193,7 +194,7 @@ public final class Admission {
   public void withdraw(NodeName name, Secret secret) throws IOException, InterruptedException {
     if (pendingJoins.isExpected(name, secret)) {
       state.await(
-          "node " + name + " has left",
+          "node " + name + " was removed from the cluster",
           LEAVE_LIMIT,
           info -> info.node(name).filter(ClusterNode::member).isEmpty());
       requireQuorum();
@@ -227,8 +228,7 @@ public final class Admission {
   private void requireQuorum() throws IOException {
     if (!state.now().quorate()) {
       throw new Refused(
-          "the cluster is not quorate: no node can be removed until a majority of its votes is"
-              + " back");
+          "the cluster is not quorate: no node can be removed until quorum is restored");
     }
   }
 

@@ -43,7 +43,7 @@ public final class ClusterCreation {
     try {
       Optional<FormationState.Work> before = formation.work(FormationState.Kind.CREATE);
       if (before.isPresent()) {
-        log.line("an earlier '" + before.get() + "' did not end");
+        log.line("an earlier '" + before.get() + "' was interrupted");
         if (before.get().target().equals(conf.clusterName()) && isMember()) {
           complete(log);
           return;
@@ -68,7 +68,7 @@ public final class ClusterCreation {
       log.line("Restart corosync and cluster filesystem");
       services.restart(Services.COROSYNC);
       services.restart(Services.CLUSTERFS);
-      state.awaitMember("the cluster of one node is quorate", LIMIT, log);
+      state.awaitMember("the single-node cluster is quorate", LIMIT, log);
       complete(log);
     } catch (IOException failed) {
       undo(log);
@@ -96,14 +96,18 @@ public final class ClusterCreation {
       services.stop(Services.COROSYNC);
       files.removeLocal();
       services.restart(Services.CLUSTERFS);
-      state.await("the file system works alone again", LIMIT, log, ClusterInfo::quorate);
+      state.await(
+          "the cluster file system runs in standalone mode again",
+          LIMIT,
+          log,
+          ClusterInfo::quorate);
       Files.deleteIfExists(files.sharedConf());
       files.removeLocal(); // quorate-clusterfs may have copied the shared one meanwhile
       formation.done();
-      log.line("undone: this node stands alone again");
+      log.line("rolled back: this node is standalone again");
     } catch (IOException stuck) {
       log.warn(
-          "could not be undone ("
+          "rollback failed ("
               + stuck.getMessage()
               + "): stop corosync, remove "
               + files.localConf()

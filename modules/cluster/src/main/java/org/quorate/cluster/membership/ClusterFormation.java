@@ -82,7 +82,7 @@ public final class ClusterFormation {
     Optional<CorosyncConf> present = files.conf();
     if (present.isPresent() && progress.work(FormationState.Kind.CREATE).isEmpty()) {
       throw new Refused(
-          "this node is in the cluster '" + present.get().clusterName() + "' already");
+          "this node is already a member of cluster '" + present.get().clusterName() + "'");
     }
   }
 

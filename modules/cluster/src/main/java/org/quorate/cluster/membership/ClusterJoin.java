@@ -63,9 +63,9 @@ public final class ClusterJoin {
         && !isolation.isRemoved()
         && formation.work(FormationState.Kind.JOIN).isEmpty()) {
       throw new Refused(
-          "this node is in the cluster '"
+          "this node is already a member of cluster '"
               + present.get().clusterName()
-              + "' already: 'pvecm status' shows it");
+              + "': see 'pvecm status'");
     }
   }
 
@@ -91,13 +91,14 @@ public final class ClusterJoin {
    */
   private boolean resume(FormationState.Work before, Progress log)
       throws IOException, InterruptedException {
-    log.line("an earlier '" + before + "' did not end");
+    log.line("an earlier '" + before + "' was interrupted");
     if (!before.backup().isEmpty() && membership.isMember()) {
       membership.complete(before, log);
       return true;
     }
     if (!membership.undo(before, log)) {
-      throw new IOException("the earlier attempt must be taken back first, as said above");
+      throw new IOException(
+          "the earlier attempt must be rolled back first; see the instructions above");
     }
     return false;
   }
@@ -143,20 +144,19 @@ public final class ClusterJoin {
       throws IOException, InterruptedException {
     Optional<FormationState.Work> begun = formation.work(FormationState.Kind.JOIN);
     if (begun.isPresent() && !membership.undo(begun.get(), log)) {
-      return "This node is between both; see above";
+      return "This node is only partially joined; see the instructions above";
     }
     try {
       client.leave();
       formation.done();
-      return "This node is as it was before, and the cluster does not know it";
+      return "The join was rolled back on this node and in the cluster";
     } catch (IOException | RuntimeException away) {
-      return "This node is as it was before; type the same command again, or on "
-          + request.host()
-          + " 'pvecm delnode "
-          + self
-          + "', for the cluster may wait for it ("
+      return "The join was rolled back on this node, but the cluster may still list it ("
           + away.getMessage()
-          + ")";
+          + "); run the same command again, or run 'pvecm delnode "
+          + self
+          + "' on "
+          + request.host();
     }
   }
 
@@ -236,8 +236,8 @@ public final class ClusterJoin {
         return key;
       }
     } catch (IllegalArgumentException garbled) {
-      throw new IOException("the cluster's answer holds no Corosync key", garbled);
+      throw new IOException("the cluster's response contains no Corosync key", garbled);
     }
-    throw new IOException("the cluster's answer holds no Corosync key");
+    throw new IOException("the cluster's response contains no Corosync key");
   }
 }

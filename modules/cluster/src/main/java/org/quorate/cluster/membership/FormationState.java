@@ -80,7 +80,7 @@ public final class FormationState {
     } catch (NoSuchFileException none) {
       return Optional.empty();
     } catch (IllegalArgumentException damaged) {
-      throw new IOException(file + " is damaged: remove it", damaged);
+      throw new IOException(file + " is corrupt: remove it", damaged);
     }
     try {
       return Optional.of(
@@ -91,7 +91,7 @@ public final class FormationState {
               Integer.parseInt(fields.getProperty("votes", "1")),
               fields.getProperty("backup", "")));
     } catch (IllegalArgumentException damaged) {
-      throw new IOException(file + " is damaged: remove it", damaged);
+      throw new IOException(file + " is corrupt: remove it", damaged);
     }
   }
 
@@ -109,7 +109,8 @@ public final class FormationState {
     long free = Files.getFileStore(directory).getUnallocatedSpace();
     if (free < requiredSpace && !Files.exists(file)) {
       throw new IOException(
-          "nothing was changed: the disk of %s has %d MB left, and %d MB are needed: make room there"
+          ("nothing was changed: the file system of %s has %d MB free, and %d MB are needed:"
+                  + " free up space there")
               .formatted(directory, free >> 20, requiredSpace >> 20));
     }
     Properties fields = new Properties();

@@ -62,14 +62,14 @@ public final class LocalMembership {
       services.stop(Services.COROSYNC);
       files.moveMembershipToBackup(backup);
     }
-    log.line("stopping quorate-clusterfs; this node's own database is kept in " + backup);
+    log.line("stopping quorate-clusterfs; this node's database is backed up to " + backup);
     services.stop(Services.CLUSTERFS);
     files.moveDatabaseToBackup(backup);
     log.line("starting Corosync with the cluster's configuration");
     files.writeLocal(conf, authKey);
     services.restart(Services.COROSYNC);
     services.start(Services.CLUSTERFS);
-    state.awaitMember("this node is quorate and has the cluster's files", LIMIT, log);
+    state.awaitMember("this node is quorate and synchronized", LIMIT, log);
     complete(work, log);
   }
 
@@ -93,7 +93,7 @@ public final class LocalMembership {
         notes.forEach(log::line);
       }
     }
-    log.line("this node votes");
+    log.line("this node is now a voting member");
     if (!work.backup().isEmpty()) {
       preJoinConfigs.restore(Path.of(work.backup()), log);
     }
@@ -119,17 +119,20 @@ public final class LocalMembership {
       files.restoreDatabase(backup);
       boolean removed = files.restoreMembership(backup);
       services.start(Services.CLUSTERFS);
-      state.await("the file system works again", LIMIT, log, info -> removed || info.quorate());
+      state.await(
+          "the cluster file system is available again",
+          LIMIT,
+          log,
+          info -> removed || info.quorate());
       formation.begin(
           new FormationState.Work(work.kind(), work.target(), work.secret(), work.votes(), ""));
-      log.line("undone: this node is as it was before");
+      log.line("rolled back: this node is in its previous state");
       return true;
     } catch (IOException stuck) {
       log.warn(
-          "could not be undone ("
+          "rollback failed ("
               + stuck.getMessage()
-              + "): stop corosync and quorate-clusterfs,"
-              + " remove /etc/corosync/corosync.conf, move "
+              + "): stop corosync and quorate-clusterfs, remove /etc/corosync/corosync.conf, move "
               + backup
               + "/* to "
               + files.database()

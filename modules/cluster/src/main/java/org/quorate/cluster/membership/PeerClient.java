@@ -79,7 +79,7 @@ final class PeerClient {
    */
   PeerClient(String host, int port, @Nullable Fingerprint fingerprint) {
     if (!host.matches("[A-Za-z0-9.:\\[\\]-]{1,255}")) {
-      throw new InvalidInput("'" + Quoted.of(host) + "' is not a host: use its name or address");
+      throw new InvalidInput("'" + Quoted.of(host) + "' is not a valid host name or address");
     }
     this.host = host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
     this.port = port;
@@ -99,7 +99,7 @@ final class PeerClient {
       }
       throw refused;
     }
-    throw new IOException(host + " showed no certificate");
+    throw new IOException(host + " presented no certificate");
   }
 
   void logIn(Secret password) throws IOException, InterruptedException {
@@ -111,8 +111,7 @@ final class PeerClient {
       data = ask("POST", "/access/ticket", form);
     } catch (ErrorReply refused) {
       if (refused.status == 401) {
-        throw new Refused(
-            "the password is not that of root on " + host + "; nothing was changed", refused);
+        throw new Refused("incorrect root password for " + host + "; nothing was changed", refused);
       }
       throw refused;
     }
@@ -158,7 +157,9 @@ final class PeerClient {
     try {
       answer = JSON.readTree(response.body());
     } catch (JacksonException foreign) {
-      throw new IOException(host + " does not answer as a cluster node does", foreign);
+      throw new IOException(
+          "unexpected response from " + host + ": it does not appear to be a cluster node",
+          foreign);
     }
     if (response.statusCode() != 200) {
       throw refusal(response.statusCode(), answer);
@@ -207,9 +208,9 @@ final class PeerClient {
     } catch (ConnectException | SocketTimeoutException | HttpTimeoutException unreachable) {
       throw new IOException(
           host
-              + " does not answer on port "
+              + " is unreachable on port "
               + port
-              + ": check the address, and that quorate-api runs there. Nothing was changed",
+              + ": check the address, and that quorate-api is running there. Nothing was changed",
           unreachable);
     }
   }
@@ -256,7 +257,7 @@ final class PeerClient {
       context.init(null, new TrustManager[] {pin}, null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("TLS cannot be set up: " + e.getMessage(), e);
+      throw new IllegalStateException("cannot set up TLS: " + e.getMessage(), e);
     }
   }
 }

@@ -74,15 +74,15 @@ final class PreJoinConfigs {
         Path place = Files.createDirectories(node().resolve(kind)).resolve(file.getFileName());
         try {
           Files.write(place, ReadLimit.DEFAULT.readBytes(file), StandardOpenOption.CREATE_NEW);
-          log.line("brought along " + kind + "/" + file.getFileName());
+          log.line("imported " + kind + "/" + file.getFileName() + " into the cluster");
         } catch (FileAlreadyExistsException there) {
           if (!Files.exists(place)) {
             log.warn(
-                "the cluster has a guest of the number of "
+                "the VMID of "
                     + kind
                     + "/"
                     + file.getFileName()
-                    + " by now: this node's is kept as "
+                    + " is now in use in the cluster: this node's configuration is kept as "
                     + file);
           }
         }
@@ -115,7 +115,7 @@ final class PreJoinConfigs {
     }
     if (!added.isEmpty()) {
       DurableFile.writeReplicated(shared, before.bytes(merged.text()));
-      log.line("brought along the storages " + String.join(", ", added) + ", for this node only");
+      log.line("imported the storages " + String.join(", ", added) + ", restricted to this node");
     }
   }
 

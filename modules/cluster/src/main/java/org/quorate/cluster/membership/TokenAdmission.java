@@ -59,9 +59,9 @@ public final class TokenAdmission {
     if (!known) {
       throw new Refused(
           Refused.Reason.UNAUTHENTICATED,
-          "the token is not known here, was used or is older than "
+          "the join token is unknown, already used or older than "
               + JoinTokens.LIFE.toHours()
-              + " hours: make a new one with 'pvecm join-token'");
+              + " hours: create a new one with 'pvecm join-token'");
     }
   }
 }

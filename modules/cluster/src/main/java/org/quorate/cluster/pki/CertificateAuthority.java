@@ -155,12 +155,12 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
   }
 
   private static IllegalStateException failed(Exception e) {
-    return new IllegalStateException("the certificate could not be made: " + e.getMessage(), e);
+    return new IllegalStateException("cannot create the certificate: " + e.getMessage(), e);
   }
 
   /** Without the private key. */
   @Override
   public String toString() {
-    return "authority " + certificate.getSubjectX500Principal();
+    return "CA " + certificate.getSubjectX500Principal();
   }
 }

@@ -135,7 +135,7 @@ final class CertificateAuthorityFiles {
   void retire() throws IOException {
     List<X509Certificate> all = new ArrayList<>(all());
     X509Certificate old =
-        old(all).orElseThrow(() -> new InvalidInput("no authority is being renewed"));
+        old(all).orElseThrow(() -> new InvalidInput("no CA renewal is in progress"));
     all.remove(old);
     write(all);
     Files.deleteIfExists(former());

@@ -145,9 +145,9 @@ public final class CertificateAuthorityRenewer {
     while (true) {
       Decision decision = step(asked);
       switch (decision.step()) {
-        case ANNOUNCE -> log.line("made a new authority; each node learns to trust it");
-        case SWITCH -> log.line("the new authority signs; each node gets a new certificate");
-        case RETIRE -> log.line("the former authority is trusted no longer");
+        case ANNOUNCE -> log.line("created a new CA; adding it to each node's trusted CAs");
+        case SWITCH -> log.line("the new CA is active; issuing a new certificate to each node");
+        case RETIRE -> log.line("the old CA is no longer trusted");
         case DONE -> {
           return;
         }
@@ -169,16 +169,16 @@ public final class CertificateAuthorityRenewer {
   }
 
   private static String notBegun(Decision decision) {
-    return "nothing was changed: all nodes have to take part, and "
+    return "nothing was changed: the renewal requires all nodes, and "
         + names(decision)
-        + " cannot. Start it or upgrade it, or remove it with 'pvecm delnode'";
+        + " cannot take part. Start or upgrade it, or remove it with 'pvecm delnode'";
   }
 
   private static String notEnded(Decision decision) {
     return "still waiting for "
         + names(decision)
-        + ". It goes on by itself when all nodes are there; until then the former authority is"
-        + " trusted, too";
+        + ". The renewal continues automatically when all nodes are online; until then the old"
+        + " CA remains trusted";
   }
 
   private static String names(Decision decision) {
@@ -231,7 +231,7 @@ public final class CertificateAuthorityRenewer {
     try {
       return read(others.ask(node));
     } catch (IOException away) {
-      LOG.debug("the authority of {}: {}", node, away.getMessage()); // an older or a foreign node
+      LOG.debug("CA status of {}: {}", node, away.getMessage()); // an older or a foreign node
       return Optional.empty();
     }
   }
@@ -247,7 +247,7 @@ public final class CertificateAuthorityRenewer {
             new TrustReport(trusted, Fingerprint.parse(String.valueOf(answer.get("issuer")))));
       }
     } catch (InvalidInput broken) {
-      LOG.debug("no answer: {}", broken.getMessage());
+      LOG.debug("no response: {}", broken.getMessage());
     }
     return Optional.empty();
   }

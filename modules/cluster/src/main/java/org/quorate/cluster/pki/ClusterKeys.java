@@ -271,7 +271,7 @@ public final class ClusterKeys {
               .digest(read(csrfKey()).getBytes(StandardCharsets.UTF_8));
       return new SecretKeySpec(Base64.getEncoder().encode(digest), TicketKeys.HMAC);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("no SHA-256: " + e.getMessage(), e);
+      throw new IllegalStateException("SHA-256 is not available: " + e.getMessage(), e);
     }
   }
 

@@ -52,7 +52,9 @@ record CustomCertificate(PrivateKey key, List<X509Certificate> chain) {
               ReadLimit.DEFAULT.readString(certificate),
               certificate.toString()));
     } catch (IOException | InvalidInput unusable) {
-      LOG.warn("port 8006 keeps the cluster's certificate: {}", unusable.getMessage());
+      LOG.warn(
+          "cannot use the custom certificate, so port 8006 uses the one from the cluster CA: {}",
+          unusable.getMessage());
       return Optional.empty();
     }
   }
@@ -74,7 +76,7 @@ record CustomCertificate(PrivateKey key, List<X509Certificate> chain) {
   /** The two files may briefly mismatch while they are being replaced. */
   private void requireTogether(String where) {
     if (!KeyPairs.fit(key, chain.getFirst().getPublicKey())) {
-      throw new InvalidInput("the key of " + where + " is another one's");
+      throw new InvalidInput("the key of " + where + " does not match the certificate");
     }
   }
 }

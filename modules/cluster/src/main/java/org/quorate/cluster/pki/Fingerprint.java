@@ -32,7 +32,8 @@ public record Fingerprint(String value) {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
       return new Fingerprint(HexFormat.ofDelimiter(":").withUpperCase().formatHex(digest));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the certificate has no fingerprint: " + e.getMessage(), e);
+      throw new IllegalStateException(
+          "cannot compute the certificate's fingerprint: " + e.getMessage(), e);
     }
   }
 

@@ -64,7 +64,7 @@ final class KeyPairs {
         throw new IOException(e);
       }
     }
-    throw new IOException("OpenSSL made no RSA key");
+    throw new IOException("OpenSSL did not generate an RSA key");
   }
 
   static KeyPair jvm(int bits) {
@@ -73,7 +73,7 @@ final class KeyPairs {
       generator.initialize(bits);
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("no RSA key could be made: " + e.getMessage(), e);
+      throw new IllegalStateException("cannot generate an RSA key: " + e.getMessage(), e);
     }
   }
 

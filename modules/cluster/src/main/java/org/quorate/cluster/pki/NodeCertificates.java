@@ -51,10 +51,11 @@ public final class NodeCertificates {
       String certificates, Optional<String> key, boolean replace) throws IOException {
     if (!replace && Files.exists(customCertificate())) {
       throw Refused.parameter(
-          "force", "the node has a certificate of its own: give 'force' to replace it");
+          "force", "the node already has a custom certificate: set 'force' to replace it");
     }
     if (key.isEmpty() && !Files.exists(ownKey())) {
-      throw Refused.parameter("key", "the node has no key for it yet: give the certificate's");
+      throw Refused.parameter(
+          "key", "the node has no custom key yet: specify the certificate's private key");
     }
     String keyText = key.isPresent() ? key.get() : ReadLimit.DEFAULT.readString(ownKey());
     CustomCertificate own = checked(keyText, certificates);
@@ -71,15 +72,16 @@ public final class NodeCertificates {
 
   private static CustomCertificate checked(String key, String certificates) {
     try {
-      Pem.certificates(certificates, "the text");
+      Pem.certificates(certificates, "the PEM input");
     } catch (InvalidInput unusable) {
       throw Refused.parameter("certificates", String.valueOf(unusable.getMessage()));
     }
     try {
-      return CustomCertificate.of(key, certificates, "the text");
+      return CustomCertificate.of(key, certificates, "the PEM input");
     } catch (InvalidInput unusable) {
       throw Refused.parameter(
-          "key", unusable.getMessage() + ": give the certificate's, without a passphrase");
+          "key",
+          unusable.getMessage() + ": specify the certificate's private key, without a passphrase");
     }
   }
 

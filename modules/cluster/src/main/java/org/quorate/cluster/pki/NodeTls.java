@@ -140,7 +140,7 @@ public final class NodeTls {
       context.init(new KeyManager[] {new Keys()}, new TrustManager[] {trust}, null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("TLS cannot be set up: " + e.getMessage(), e);
+      throw new IllegalStateException("cannot set up TLS: " + e.getMessage(), e);
     }
   }
 
@@ -308,13 +308,13 @@ public final class NodeTls {
       }
       leaf.checkValidity();
       if (issuer(leaf).isEmpty()) {
-        throw new CertificateException("the certificate is not of this cluster");
+        throw new CertificateException("the certificate was not issued by this cluster's CA");
       }
       if (leaf.getBasicConstraints() >= 0) {
-        throw new CertificateException("an authority's certificate is not a node's");
+        throw new CertificateException("a CA certificate cannot be used as a node certificate");
       }
       if (wanted != null && !CertificateNames.of(leaf).contains(wanted.value())) {
-        throw new CertificateException("the certificate is not of node " + wanted);
+        throw new CertificateException("the certificate does not belong to node " + wanted);
       }
     }
   }

@@ -54,7 +54,7 @@ public final class Pem {
         throw unreadable(where, malformed);
       }
     }
-    throw new InvalidInput(where + " holds no private key");
+    throw new InvalidInput(where + " contains no private key");
   }
 
   /** The first public key in the text. */
@@ -68,7 +68,7 @@ public final class Pem {
         throw unreadable(where, malformed);
       }
     }
-    throw new InvalidInput(where + " holds no public key");
+    throw new InvalidInput(where + " contains no public key");
   }
 
   /** The first certificate in the text. */
@@ -93,7 +93,7 @@ public final class Pem {
       }
     }
     if (out.isEmpty()) {
-      throw new InvalidInput(where + " holds no certificate");
+      throw new InvalidInput(where + " contains no certificate");
     }
     return out;
   }
@@ -112,7 +112,7 @@ public final class Pem {
   }
 
   private static InvalidInput unreadable(String where, Exception cause) {
-    InvalidInput refusal = new InvalidInput(where + " is damaged: " + cause.getMessage());
+    InvalidInput refusal = new InvalidInput(where + " is corrupt: " + cause.getMessage());
     refusal.initCause(cause);
     return refusal;
   }

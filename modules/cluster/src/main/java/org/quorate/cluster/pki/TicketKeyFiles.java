@@ -58,10 +58,10 @@ public final class TicketKeyFiles implements Supplier<TicketKeys> {
         return last.keys();
       }
       throw new Refused(
-          "the keys in /etc/pve cannot be read ("
+          "cannot read the keys in /etc/pve ("
               + unreadable.getMessage()
-              + "): quorate-clusterfs is starting or stopped, try again or see"
-              + " 'systemctl status quorate-clusterfs'");
+              + "): quorate-clusterfs is starting or stopped; try again or see 'systemctl status"
+              + " quorate-clusterfs'");
     }
   }
 

@@ -100,8 +100,7 @@ public final class QDeviceKeys {
       result = tools.run(argv, LIMIT);
     } catch (IOException missing) {
       throw new IOException(
-          "'" + TOOL + "' cannot be run: install the package corosync-qdevice on every node",
-          missing);
+          "cannot run '" + TOOL + "': install the package corosync-qdevice on every node", missing);
     }
     if (result.exitCode() != 0) {
       String said = (result.errors().isBlank() ? result.output() : result.errors()).strip();

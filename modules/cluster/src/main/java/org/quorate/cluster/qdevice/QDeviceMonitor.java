@@ -83,7 +83,7 @@ public final class QDeviceMonitor {
               try {
                 watch.check();
               } catch (IOException | InvalidInput again) {
-                LOG.debug("cannot report the witness's vote: {}", again.getMessage());
+                LOG.debug("cannot report the QDevice vote: {}", again.getMessage());
               }
             });
   }
@@ -107,14 +107,13 @@ public final class QDeviceMonitor {
     if (misses == MISSES && !reported) {
       cluster.log(
           SYSLOG_WARNING,
-          ("the witness (QDevice) %s does not vote for node %s: the cluster tolerates fewer node"
+          ("the QDevice %s does not vote for node %s: the cluster tolerates fewer node"
                   + " failures. See 'pvecm qdevice status'")
               .formatted(witness.get(), self));
       reported = true;
     } else if (votes.get() && reported) {
       cluster.log(
-          SYSLOG_NOTICE,
-          "the witness (QDevice) %s votes for node %s again".formatted(witness.get(), self));
+          SYSLOG_NOTICE, "the QDevice %s votes for node %s again".formatted(witness.get(), self));
       reported = false;
     }
     cluster.publish(votes.get());

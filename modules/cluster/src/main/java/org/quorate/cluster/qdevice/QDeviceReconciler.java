@@ -55,7 +55,7 @@ public final class QDeviceReconciler {
         keys.take(shared.get().authority(), shared.get().bundle());
         Files.writeString(marker, fingerprint);
         services.restart(SERVICE);
-        LOG.info("this node asks the cluster's witness now");
+        LOG.info("this node now uses the cluster's QDevice");
       } else if (!begun) {
         services.start(SERVICE);
       }
@@ -65,7 +65,7 @@ public final class QDeviceReconciler {
       keys.remove();
       Files.delete(marker);
       begun = false;
-      LOG.info("this node asks no witness any more");
+      LOG.info("this node no longer uses a QDevice");
     }
   }
 

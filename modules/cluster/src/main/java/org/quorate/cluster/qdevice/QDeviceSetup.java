@@ -91,21 +91,21 @@ public final class QDeviceSetup {
     int nodes = conf.nodes().size();
     if (conf.witness().isPresent()) {
       throw new Refused(
-          "the cluster has the witness "
+          "the cluster already has the QDevice "
               + conf.witness().get()
-              + ": take it away first with 'pvecm qdevice remove'");
+              + ": remove it first with 'pvecm qdevice remove'");
     }
     if (nodes % 2 == 1 && !request.force()) {
       throw new Refused(
           "the cluster has "
               + nodes
-              + " nodes: with an odd number a witness makes things worse, since the cluster then"
-              + " stands and falls with it; use --force if you want it all the same");
+              + " nodes: with an odd number, a QDevice reduces availability because it becomes a"
+              + " single point of failure; use --force to set it up anyway");
     }
     String cluster = conf.clusterName();
     if (request.certificate().isPresent()) {
       if (request.authority().isEmpty()) {
-        throw Refused.parameter("authority", "give it again together with the certificate");
+        throw Refused.parameter("authority", "required together with the certificate");
       }
       byte[] authority = QnetdHost.decoded(request.authority().orElseThrow());
       byte[] bundle = keys.complete(QnetdHost.decoded(request.certificate().orElseThrow()));
@@ -133,19 +133,19 @@ public final class QDeviceSetup {
           .orElseThrow(
               () -> new InvalidInput("this host has no address in " + network + ": see 'ip a'"));
     } catch (SocketException unknown) {
-      throw new Refused("this host's addresses are not known: " + unknown.getMessage());
+      throw new Refused("cannot list this host's addresses: " + unknown.getMessage());
     }
   }
 
   private void overSsh(QnetdHost host, String cluster, Progress log)
       throws IOException, InterruptedException {
-    log.line("asking " + host.address() + " for its authority");
+    log.line("fetching the CA certificate from " + host.address());
     byte[] authority = host.run(QnetdHost.printCaCommand());
     keys.begin(authority);
-    log.line("having the nodes' certificate signed");
+    log.line("requesting the signature of the cluster's QDevice certificate");
     byte[] certificate = host.run(QnetdHost.sign(keys.request(cluster), cluster));
     finish(host, new SharedQDeviceKeys(authority, keys.complete(certificate)));
-    log.line("the nodes ask " + host.address() + " from now on: see 'pvecm qdevice status'");
+    log.line("the nodes now use the QDevice " + host.address() + ": see 'pvecm qdevice status'");
   }
 
   /** Every node imports the keys when it sees the QDevice in corosync.conf. */
@@ -166,7 +166,7 @@ public final class QDeviceSetup {
     if (configuration.read().witness().isPresent()) {
       configuration.change(CorosyncConf::withoutWitness);
     } else if (resting.address().isEmpty()) {
-      throw new Refused("the cluster has no witness");
+      throw new Refused("the cluster has no QDevice");
     }
     SharedQDeviceKeys.remove(shared);
   }
@@ -179,8 +179,8 @@ public final class QDeviceSetup {
     Program.Result result = asked();
     if (result.exitCode() != 0) {
       throw new Refused(
-          "corosync-qdevice does not run on this node: the cluster has no witness ('pvecm qdevice"
-              + " setup ADDRESS' gives it one), or see 'systemctl status corosync-qdevice'");
+          "corosync-qdevice is not running on this node: set up a QDevice with 'pvecm qdevice"
+              + " setup ADDRESS' if the cluster has none, or see 'systemctl status corosync-qdevice'");
     }
     Map<String, String> status = new LinkedHashMap<>();
     result

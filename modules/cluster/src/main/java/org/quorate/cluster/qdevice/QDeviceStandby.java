@@ -40,13 +40,14 @@ public final class QDeviceStandby {
     if (votes.isPresent() && !even && !conf.witnessAlgorithm().equals(FORCED)) {
       Files.writeString(address, votes.get() + "\n");
       notes.add(
-          "the witness "
+          "the QDevice "
               + votes.get()
-              + " rests while the number of nodes is odd: the cluster bears as much without it");
+              + " is inactive while the number of nodes is odd: the cluster tolerates as many node"
+              + " failures without it");
       return conf.withoutWitness();
     }
     if (votes.isEmpty() && even && rests.isPresent()) {
-      notes.add("the witness " + rests.get() + " votes again");
+      notes.add("the QDevice " + rests.get() + " is active again");
       return conf.withWitness(rests.get()); // the standby note is ignored from now on
     }
     return conf;

@@ -24,7 +24,7 @@ public record QnetdHost(String address, Optional<String> from) {
 
   public QnetdHost {
     if (!address.matches("[A-Za-z0-9][A-Za-z0-9.:-]{0,253}")) {
-      throw new InvalidInput("'" + Quoted.of(address) + "' is not the address of a host");
+      throw new InvalidInput("'" + Quoted.of(address) + "' is not a valid host address");
     }
   }
 
@@ -37,7 +37,7 @@ public record QnetdHost(String address, Optional<String> from) {
   static String sign(byte[] request, String cluster) {
     if (!cluster.matches("[A-Za-z0-9][A-Za-z0-9_.-]*")) {
       throw new InvalidInput(
-          "the cluster's name '" + Quoted.of(cluster) + "' cannot be in a witness' certificate");
+          "the cluster name '" + Quoted.of(cluster) + "' is not valid in a QDevice certificate");
     }
     return "f=$(mktemp) && echo "
         + Base64.getEncoder().encodeToString(request)
@@ -57,13 +57,13 @@ public record QnetdHost(String address, Optional<String> from) {
     Program.Result result = Program.run(ssh, command + "\n", LIMIT);
     if (result.exitCode() != 0 || result.output().isBlank()) {
       throw new IOException(
-          "the witness "
+          "the command on QDevice host "
               + address
-              + " did not do it ("
+              + " failed ("
               + result.errors().replaceAll("\\s*\\R\\s*", "; ")
-              + "): install corosync-qnetd there and let this node in ('ssh-copy-id root@"
+              + "): install corosync-qnetd there and allow SSH access from this node ('ssh-copy-id root@"
               + address
-              + "'), or do it without ssh: 'pvecm qdevice setup "
+              + "'), or set it up without SSH: 'pvecm qdevice setup "
               + address
               + " --manual'");
     }
@@ -74,12 +74,14 @@ public record QnetdHost(String address, Optional<String> from) {
   static byte[] decoded(String printed) {
     String text = printed.replaceAll("\\s", "");
     if (text.isEmpty() || text.length() > MAX_BYTES) {
-      throw new InvalidInput("that is not what the witness printed: copy its whole last line");
+      throw new InvalidInput(
+          "this is not the output of the command on the QDevice host: copy its entire last line");
     }
     try {
       return Base64.getDecoder().decode(text);
     } catch (IllegalArgumentException cut) {
-      throw new InvalidInput("that is not what the witness printed: copy its whole last line");
+      throw new InvalidInput(
+          "this is not the output of the command on the QDevice host: copy its entire last line");
     }
   }
 }

@@ -72,7 +72,11 @@ record ConfigWithoutNode(String text, List<String> notes) {
         config = config.without(section.id());
       } else {
         notes.add(
-            "'" + section.id() + "' names no node but " + node + ": give it others, or remove it");
+            "'"
+                + section.id()
+                + "' lists only node "
+                + node
+                + ": add other nodes to it, or remove it");
       }
     }
     return new ConfigWithoutNode(config.text(), notes);

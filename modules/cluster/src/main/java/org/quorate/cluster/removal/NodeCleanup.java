@@ -86,11 +86,11 @@ public final class NodeCleanup {
       tree.remove(directory(node) + "/pve-ssl.pem");
       tree.remove(directory(node) + "/pve-ssl.key");
       notes.add(
-          "its guests are still there ("
+          "the node still has guests ("
               + String.join(", ", guests)
-              + "): move their files from /etc/pve/"
+              + "): move their configuration files from /etc/pve/"
               + directory(node)
-              + " to another node's directory, then type the same command again");
+              + " to another node's directory, then run the same command again");
     }
     notes.addAll(mentions(node));
     return notes;
@@ -169,7 +169,8 @@ public final class NodeCleanup {
     for (String file : files) {
       try {
         if (name.matcher(tree.read(file).orElse("")).find()) {
-          notes.add("/etc/pve/" + file + " names it: look whether that is still right");
+          notes.add(
+              "/etc/pve/" + file + " still refers to the node: check whether it needs updating");
         }
       } catch (InvalidInput unreadable) {
         notes.add("/etc/pve/" + file + " cannot be read: " + unreadable.getMessage());

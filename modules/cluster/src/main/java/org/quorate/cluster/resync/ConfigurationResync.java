@@ -80,7 +80,7 @@ public final class ConfigurationResync {
         nextQuestionMs = nowMs + ask(info).toMillis();
       }
     } catch (IOException | InvalidInput failed) {
-      LOG.warn("this node's corosync.conf is not brought up to date: {}", failed.getMessage());
+      LOG.warn("cannot update this node's corosync.conf: {}", failed.getMessage());
     }
   }
 
@@ -95,25 +95,25 @@ public final class ConfigurationResync {
       case Verdict.Undecided(long newest, String why) ->
           say(
               versions
-                  + ", another node's is "
+                  + "; another node has version "
                   + version(newest)
-                  + " and is not taken over: "
+                  + ", which was not adopted: "
                   + why
-                  + ". The others are asked again and again; to decide it yourself, copy"
-                  + " /etc/corosync/corosync.conf of the right node here and run 'systemctl restart"
-                  + " corosync'");
+                  + ". This node keeps polling the others; to resolve it manually, copy"
+                  + " /etc/corosync/corosync.conf from the correct node to this one and run 'systemctl"
+                  + " restart corosync'");
       case Verdict.Removed(long version, NodeName from) -> {
         String sentence =
             "this node was removed from the cluster '"
                 + own.clusterName()
                 + "': "
                 + versions
-                + ", that of "
+                + ", and "
                 + from
-                + " is "
+                + " has version "
                 + version(version)
-                + " and does not have it. It stays outside, and its Corosync is stopped: switch the"
-                + " host off for good, or let it join anew with 'pvecm add "
+                + ", which does not list it. Corosync is stopped on this node: power off the host"
+                + " permanently, or rejoin with 'pvecm add "
                 + from
                 + "'";
         if (isolation.becauseRemoved(sentence)) {
@@ -133,8 +133,8 @@ public final class ConfigurationResync {
     }
     Path kept = files.replaceLocal(own.configVersion(), CorosyncText.of(newer.bytes()));
     LOG.warn(
-        "this node was off while the cluster changed its corosync.conf: took over version {} from"
-            + " {}, the old one is {}; starting Corosync with it",
+        "corosync.conf changed while this node was offline: adopted version {} from {}, the"
+            + " old one is {}; starting Corosync with it",
         version(newer.configVersion()),
         from,
         kept);

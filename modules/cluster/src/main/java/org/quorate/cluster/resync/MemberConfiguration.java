@@ -32,7 +32,7 @@ public final class MemberConfiguration {
   }
 
   public Map<String, Object> report() throws IOException {
-    byte[] conf = files.local().orElseThrow(() -> new Refused("this node is in no cluster"));
+    byte[] conf = files.local().orElseThrow(() -> new Refused("this node is not in a cluster"));
     ClusterInfo info = state.now();
     Map<String, Object> answer = new LinkedHashMap<>();
     answer.put("nodeid", Integer.toUnsignedString(info.nodeid()));

@@ -10,10 +10,10 @@ public final class EtcPve {
   /** The mount is dead or absent, as while quorate-clusterfs restarts: a client may try again. */
   public static Refused unavailable(IOException cause) {
     return new Refused(
-        "/etc/pve cannot be read ("
+        "cannot read /etc/pve ("
             + cause.getMessage()
-            + "): quorate-clusterfs is starting or stopped, try again or see"
-            + " 'systemctl status quorate-clusterfs'",
+            + "): quorate-clusterfs is starting or stopped; try again or see 'systemctl status"
+            + " quorate-clusterfs'",
         cause);
   }
 }

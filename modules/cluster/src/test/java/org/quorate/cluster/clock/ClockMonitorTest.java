@@ -47,7 +47,7 @@ class ClockMonitorTest {
     assertThat(log).hasSize(3);
     assertThat(log.get(0)).startsWith("ERROR the clock of node3 is 20.0 s ahead of node1's");
     assertThat(log.get(1)).startsWith("WARNING the clock of node3 is 5.0 s ahead of node1's");
-    assertThat(log.get(2)).isEqualTo("OK the clock of node3 is right");
+    assertThat(log.get(2)).isEqualTo("OK the clock of node3 is in sync");
   }
 
   @Test

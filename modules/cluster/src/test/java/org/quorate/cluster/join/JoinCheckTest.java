@@ -58,9 +58,9 @@ class JoinCheckTest {
     JoinCheck.Newcomer wrong = newcomer("node2", "10.0.1.1", 1, false, 100);
     ClockOffset late = new ClockOffset(-12_300, 500);
     assertThat(refusals(new JoinCheck(wrong, CLUSTER, late, Map.of())))
-        .anyMatch(sentence -> sentence.contains("has a node 'node2' already"))
-        .anyMatch(sentence -> sentence.contains("node id 1 is that of node1"))
-        .anyMatch(sentence -> sentence.contains("address 10.0.1.1 is that of node1"))
+        .anyMatch(sentence -> sentence.contains("node 'node2' already exists in the cluster"))
+        .anyMatch(sentence -> sentence.contains("node ID 1 is already used by node1"))
+        .anyMatch(sentence -> sentence.contains("address 10.0.1.1 is already used by node1"))
         .anyMatch(sentence -> sentence.contains("guests 100"))
         .anyMatch(sentence -> sentence.contains("12.3 s behind this node's"))
         .hasSize(5);
@@ -77,7 +77,7 @@ class JoinCheckTest {
                 new JoinCheck(fits, CLUSTER, EXACT, Map.of(0, Set.of("10.0.1.1", "10.0.1.2")))))
         .singleElement()
         .asString()
-        .startsWith("nobody answers 10.0.1.3 on link 0");
+        .startsWith("nobody responds to 10.0.1.3 on link 0");
   }
 
   @Test

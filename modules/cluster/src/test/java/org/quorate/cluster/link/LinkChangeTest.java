@@ -83,7 +83,7 @@ class LinkChangeTest implements CorosyncConfiguration, Progress {
   void theOnlyLinkMovesOverAnother() throws Exception {
     assertThatThrownBy(() -> change.change(0, network(1), this))
         .hasMessageContaining("pvecm link add");
-    assertThatThrownBy(() -> change.remove(0, this)).hasMessageContaining("fall apart");
+    assertThatThrownBy(() -> change.remove(0, this)).hasMessageContaining("would partition");
     change.add(1, network(1), this);
     change.change(0, network(2), this);
     change.remove(1, this);
@@ -98,7 +98,7 @@ class LinkChangeTest implements CorosyncConfiguration, Progress {
     assertThatThrownBy(() -> change.add(1, network(7), this))
         .hasMessageContaining("node1 has no address in 10.0.7.0/24");
     assertThatThrownBy(() -> change.add(1, network(0), this))
-        .hasMessageContaining("link 0 uses 10.0.0.1");
+        .hasMessageContaining("link 0 already uses address 10.0.0.1");
     node2IsThere = false;
     assertThatThrownBy(() -> change.add(1, network(1), this)).hasMessageContaining("node2 is off");
     assertThat(steps).isEmpty();

@@ -146,7 +146,7 @@ class ClusterMembershipTest {
     assertThat(files.sharedConf()).doesNotExist();
     assertThat(files.localConf()).doesNotExist();
     assertThat(files.authKey()).doesNotExist();
-    assertThat(host.log).anyMatch(line -> line.startsWith("undone"));
+    assertThat(host.log).anyMatch(line -> line.startsWith("rolled back"));
   }
 
   @Test
@@ -155,7 +155,7 @@ class ClusterMembershipTest {
     CorosyncConf conf = CorosyncConf.create(NewCluster.of("demo", NODE1, links("10.0.1.1")));
     assertThatThrownBy(
             () -> new ClusterCreation(files, host, state(), () -> {}, formation).run(conf, host))
-        .hasMessageStartingWith("nothing was changed: the disk of " + files.database());
+        .hasMessageStartingWith("nothing was changed: the file system of " + files.database());
     assertThat(files.localConf()).doesNotExist();
     assertThat(host.services).isEmpty();
   }
@@ -300,7 +300,7 @@ class ClusterMembershipTest {
   @Test
   void aRunningNodeIsNotRemoved() throws Exception {
     createDemo();
-    assertThatThrownBy(() -> admission().remove(NODE1)).hasMessageContaining("still runs");
+    assertThatThrownBy(() -> admission().remove(NODE1)).hasMessageContaining("is still online");
   }
 
   /** Cuts the power at each step: repeating the command removes the rest. */
@@ -376,9 +376,9 @@ class ClusterMembershipTest {
 
     assertThat(admission().admit(applicant(node3, "10.0.1.3", "10.0.2.3")).get("warnings"))
         .asString()
-        .contains("10.0.9.9 rests");
+        .contains("10.0.9.9 is inactive");
     assertThat(shared().witness()).isEmpty();
-    assertThat(admission().remove(node3)).containsExactly("the witness 10.0.9.9 votes again");
+    assertThat(admission().remove(node3)).containsExactly("the QDevice 10.0.9.9 is active again");
     assertThat(shared().witness()).contains("10.0.9.9");
     assertThat(shared().deviceVotes()).isEqualTo(1);
     assertThat(second).isNotEmpty();
@@ -391,7 +391,7 @@ class ClusterMembershipTest {
   @Test
   void anAddressOfAnotherHostIsNamed() {
     assertThatThrownBy(() -> LinkOptions.requireLocal(links("127.0.0.1", "192.0.2.77")))
-        .hasMessageContaining("--link1 192.0.2.77 is no address of this host");
+        .hasMessageContaining("--link1 192.0.2.77 is not an address of this host");
   }
 
   @Test

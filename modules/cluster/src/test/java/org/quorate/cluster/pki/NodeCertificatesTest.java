@@ -95,13 +95,14 @@ class NodeCertificatesTest {
     String otherKey = Files.readString(keys.key(NODE));
     assertThatThrownBy(() -> certificates.installCustom(bought, Optional.of(otherKey), false))
         .isInstanceOfSatisfying(
-            Refused.class, no -> assertThat(why(no)).contains("key=").contains("another one's"));
+            Refused.class,
+            no -> assertThat(why(no)).contains("key=").contains("does not match the certificate"));
     assertThatThrownBy(() -> certificates.installCustom(bought, Optional.empty(), false))
         .isInstanceOfSatisfying(
-            Refused.class, no -> assertThat(why(no)).contains("no key for it yet"));
+            Refused.class, no -> assertThat(why(no)).contains("no custom key yet"));
     assertThatThrownBy(() -> certificates.installCustom("nothing", Optional.of(itsKey), false))
         .isInstanceOfSatisfying(
-            Refused.class, no -> assertThat(why(no)).contains("holds no certificate"));
+            Refused.class, no -> assertThat(why(no)).contains("contains no certificate"));
     assertThat(certificates.all()).hasSize(2);
   }
 }

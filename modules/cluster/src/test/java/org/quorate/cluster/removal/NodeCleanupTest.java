@@ -110,7 +110,7 @@ class NodeCleanupTest {
     assertThat(clean())
         .singleElement()
         .asString()
-        .startsWith("ha/rules.cfg: 'must' names no node but node3");
+        .startsWith("ha/rules.cfg: 'must' lists only node node3");
     assertThat(naming()).containsExactly("ha/rules.cfg");
     assertThat(Files.readString(etcPve.resolve("ha/rules.cfg")))
         .doesNotContain("prefers")
@@ -141,8 +141,8 @@ class NodeCleanupTest {
     file("nodes/node3/qemu-server/107.conf", "memory: 96\n");
     file("jobs.cfg", "vzdump: nightly\n\tnode node3\n");
     assertThat(clean())
-        .anyMatch(note -> note.startsWith("its guests are still there (107)"))
-        .anyMatch(note -> note.startsWith("/etc/pve/jobs.cfg names it"));
+        .anyMatch(note -> note.startsWith("the node still has guests (107)"))
+        .anyMatch(note -> note.startsWith("/etc/pve/jobs.cfg still refers to the node"));
     assertThat(etcPve.resolve("nodes/node3/qemu-server/107.conf")).exists();
     assertThat(etcPve.resolve("nodes/node3/pve-ssl.pem")).doesNotExist();
   }

@@ -130,7 +130,7 @@ class ConfigurationResyncTest {
     renewal.check(LATER);
     assertThat(isolation.why().orElseThrow())
         .startsWith("this node was removed from the cluster 'demo': corosync.conf of this node is")
-        .contains("version 3, that of node1 is 4 and does not have it", "pvecm add node1");
+        .contains("version 3, and node1 has version 4, which does not list it", "pvecm add node1");
     assertThat(host.services).containsExactly("stop corosync");
     assertThat(files.localConf()).hasBinaryContent(THREE.bytes());
 

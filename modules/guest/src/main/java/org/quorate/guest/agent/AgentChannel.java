@@ -23,7 +23,7 @@ public final class AgentChannel {
     private static final long serialVersionUID = 1L;
 
     public Busy() {
-      super("another program talks with the guest agent now");
+      super("another program is using the guest agent");
     }
   }
 

@@ -106,11 +106,11 @@ public final class GuestAgent {
       read = ANSWERS.readValue(answer, Map.class);
     } catch (StreamConstraintsException excessive) {
       throw new IOException(
-          "the guest agent's answer to '%s' has more than %d JSON tokens, or is nested too deeply"
+          "the guest agent's response to '%s' has more than %d JSON tokens, or is nested too deeply"
               .formatted(command, RESULT_MAX_TOKENS),
           excessive);
     } catch (JacksonException garbled) {
-      throw new IOException("the guest agent's answer cannot be read", garbled);
+      throw new IOException("cannot parse the guest agent's response", garbled);
     }
     if (read.get("error") instanceof Map<?, ?> error) {
       throw new CommandRejected(String.valueOf(error.get("desc")));
@@ -170,7 +170,7 @@ public final class GuestAgent {
         return talk.with(channel);
       } catch (IOException failed) {
         throw ended.isCompletedExceptionally()
-            ? new IOException("the guest agent does not answer", failed)
+            ? new IOException("the guest agent does not respond", failed)
             : failed;
       } finally {
         ended.complete(null);
@@ -188,7 +188,7 @@ public final class GuestAgent {
       }
       if (text.size() >= RESULT_MAX_BYTES) {
         throw new IOException(
-            "the guest agent says more than " + (RESULT_MAX_BYTES >> 20) + " MiB");
+            "the guest agent's response exceeds " + (RESULT_MAX_BYTES >> 20) + " MiB");
       }
       text.write(octet);
     }
@@ -226,7 +226,7 @@ public final class GuestAgent {
         default -> line.append((char) octet);
       }
     }
-    throw new IOException("the guest agent answers something else");
+    throw new IOException("unexpected response from the guest agent");
   }
 
   private static void close(SocketChannel channel, Throwable late) {

@@ -43,7 +43,7 @@ public final class BackupVerification {
     String name = "'" + archive + "': '" + disk.name() + "'";
     QcowHeader header =
         QcowHeader.parse(BackupArchive.start(archive, disk, QcowHeader.LENGTH))
-            .orElseThrow(() -> new InvalidInput(name + " is damaged: it is not a qcow2 image"));
+            .orElseThrow(() -> new InvalidInput(name + " is corrupt: it is not a qcow2 image"));
     header.requireAlone(name);
     return new DiskSize(header.virtualBytes());
   }

@@ -132,7 +132,7 @@ public final class Backups {
         var writer = new BackupArchive.Writer(channel, now.toEpochSecond(ZoneOffset.UTC));
         writer.config(saved(config));
         save(vmid, config, request, new Target(writer, archive.path(), files, name), progress);
-        writer.finish(BackupVerification.reporting("computing the digest of", progress));
+        writer.finish(BackupVerification.reporting("computing the checksum of", progress));
         archive.keep();
         // Older backups may be pruned next, so the new name has to be durable too.
         try (DurableWrites named = DurableWrites.toNew(storages.path(archive.id()).toString())) {
@@ -336,7 +336,7 @@ public final class Backups {
     argv.addAll(List.of("-O", format, disk.image().fileName(), to.path().toString()));
     Program.Result result = Program.run(argv, STATE_COPY_TIMEOUT);
     if (result.exitCode() != 0) {
-      throw new IOException(disk.key() + " could not be copied: " + result.errors());
+      throw new IOException("cannot copy " + disk.key() + ": " + result.errors());
     }
   }
 

@@ -169,7 +169,7 @@ public final class Restores {
     if (store.everywhere().containsKey(vmid)) {
       if (!request.replace()) {
         throw new Refused(
-            "VM " + vmid + " already exists: choose another number, or --force 1 to replace it");
+            "VM " + vmid + " already exists: choose another VMID, or use --force 1 to replace it");
       }
       VmConfig there = store.require(vmid);
       ConfigLock.requireUnlocked(vmid, there, false);
@@ -257,7 +257,7 @@ public final class Restores {
     try {
       return newDisksFactory.ofNew(vmid, "create", vmid);
     } catch (FileAlreadyExistsException meanwhile) {
-      throw new Refused("VM " + vmid + " already exists: choose another number");
+      throw new Refused("VM " + vmid + " already exists: choose another VMID");
     }
   }
 
@@ -270,7 +270,7 @@ public final class Restores {
       Progress progress)
       throws IOException, InterruptedException {
     VmConfig saved = config(archive);
-    saved.problems().forEach(problem -> progress.warn("its configuration: " + problem));
+    saved.problems().forEach(problem -> progress.warn("configuration in the backup: " + problem));
     Map<String, BackupArchive.Entry> disks = new HashMap<>();
     for (BackupArchive.Entry entry : BackupArchive.entries(archive)) {
       entry.disk().ifPresent(key -> disks.put(key, entry));
@@ -297,7 +297,7 @@ public final class Restores {
       } else if (!drive.cdrom() && (was.isEmpty() || !old.hasExcluded(drive.key(), was.get()))) {
         values.remove(drive.key());
         was.filter(old.volumes()::contains).ifPresent(doubtful::add);
-        progress.warn(drive.key() + " ('" + drive + "') is not in the backup and was left out");
+        progress.warn(drive.key() + " ('" + drive + "') is not in the backup and was skipped");
       }
     }
     Optional<String> generation = saved.get("vmgenid");

@@ -40,11 +40,11 @@ record RemoteDisk(BlockLayer blocks, String node) {
       throw new IOException(
           "node '"
               + peer.name()
-              + "' is not reached at port "
+              + "' is unreachable on port "
               + peer.port()
               + " ("
               + closed.getMessage()
-              + "): is a firewall between the nodes?",
+              + "): check the firewall between the nodes",
           closed);
     }
   }
@@ -69,7 +69,7 @@ record RemoteDisk(BlockLayer blocks, String node) {
     blocks.add(disk);
     Optional<ProcessHandle> qemu = blocks.process();
     if (qemu.isEmpty() || !TcpOptions.limitSilence(qemu.get().pid(), peer.port())) {
-      log.warn("the connection of '{}' to node {} has no time limit", node, peer.name());
+      log.warn("cannot set a timeout on the connection of '{}' to node {}", node, peer.name());
     }
   }
 

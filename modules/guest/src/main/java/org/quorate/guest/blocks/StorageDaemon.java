@@ -112,7 +112,7 @@ public final class StorageDaemon implements AutoCloseable {
     try {
       end(in.resolve(operation.subject()));
     } catch (IOException left) {
-      log.warn("a backup that is given up may still have its disks: {}", left.getMessage());
+      log.warn("an aborted backup may still have its disks open: {}", left.getMessage());
     }
     return Outcome.DONE;
   }

@@ -50,11 +50,11 @@ public final class ExitWatcher {
       // A migrating guest is cleaned up by its migration, which needs its marker to unlock it.
       if (processes.find(vmid).isEmpty() && !migrationRecords.has(vmid)) {
         cleanup.afterExit(vmid);
-        log.info("VM {} ended", vmid);
+        log.info("VM {} stopped", vmid);
         postStops.tell(vmid, new LoggedProgress(vmid));
       }
     } catch (IOException | Refused later) {
-      log.warn("tidying up after VM {} waits for its next start: {}", vmid, later.getMessage());
+      log.warn("VM {}: cleanup is postponed until its next start: {}", vmid, later.getMessage());
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
     }

@@ -190,7 +190,7 @@ public final class Clones {
     for (Drive drive : Drive.in(values(vmid, config, request))) {
       if (drive.device().isPresent() && !drive.cdrom()) {
         throw new Refused(
-            drive.key() + " is a device of the host, which two VMs cannot have: remove it first");
+            drive.key() + " is a host device, which two VMs cannot share: remove it first");
       }
     }
     if (request.snapshot().isPresent()) {
@@ -221,10 +221,10 @@ public final class Clones {
       if (!definition.shared()) {
         throw new Refused(
             drive.key()
-                + " would be on '"
+                + " would be on local storage '"
                 + storage
-                + "', which only this node has: choose a shared storage with --storage, or clone"
-                + " without --target and move the clone with 'qm migrate'");
+                + "': choose a shared storage with --storage, or clone without --target and migrate"
+                + " the clone with 'qm migrate'");
       }
       Optional<String> refusal = definition.refusal(target);
       if (refusal.isPresent()) {
@@ -234,7 +234,7 @@ public final class Clones {
   }
 
   private static Refused taken(VmId vmid) {
-    return new Refused("VM " + vmid + " already exists: choose another number");
+    return new Refused("VM " + vmid + " already exists: choose another VMID");
   }
 
   private static SortedMap<String, String> values(VmId vmid, VmConfig config, Request request) {
@@ -274,7 +274,7 @@ public final class Clones {
       progress.line("VM " + request.vmid() + " is a clone of VM " + vmid);
       if (request.target().isPresent()) {
         store.handOver(request.vmid(), request.target().get());
-        progress.line("it is on node '" + request.target().get() + "'");
+        progress.line("the clone is on node '" + request.target().get() + "'");
       }
     }
   }
@@ -369,7 +369,7 @@ public final class Clones {
       VmConfig config = store.require(vmid);
       ConfigLock.requireUnlocked(vmid, config, false);
       if (processes.find(vmid).isPresent()) {
-        throw new Refused("VM " + vmid + " is running: shut it down to make it a template");
+        throw new Refused("VM " + vmid + " is running: shut it down to convert it to a template");
       }
       if (!config.snapshots().isEmpty()) {
         throw new Refused(

@@ -111,7 +111,11 @@ public final class CloudInit {
         .flatMap(file -> Optional.ofNullable(seed.files().get(file)).stream())
         .findFirst()
         .orElseThrow(
-            () -> new InvalidInput("'" + part + "' is no part: use user, network or meta"));
+            () ->
+                new InvalidInput(
+                    "'"
+                        + part
+                        + "' is not a cloud-init configuration type: use user, network or meta"));
   }
 
   /**
@@ -218,7 +222,7 @@ public final class CloudInit {
       Path file = nodeStorages.path(snippet);
       if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
         throw new Refused(
-            "cicustom: '%s' cannot be read: put it at '%s', or name another snippet"
+            "cicustom: cannot read '%s': store it at '%s', or specify another snippet"
                 .formatted(snippet, file));
       }
       bytes += Files.size(file);

@@ -28,7 +28,7 @@ public final class SeedDrive {
   public static void write(Seed seed, Path run, Image volume)
       throws IOException, InterruptedException {
     if (!Files.isExecutable(PROGRAM)) {
-      throw new IOException("the cloud-init drive cannot be made: install the package genisoimage");
+      throw new IOException("cannot create the cloud-init drive: install the package genisoimage");
     }
     Path work =
         Files.createTempDirectory(
@@ -61,8 +61,7 @@ public final class SeedDrive {
             List.of("-n", "-f", "raw", "-O", volume.format().word(), image.toString(), target),
             done -> {});
       } catch (IOException failed) {
-        throw new IOException(
-            "the cloud-init drive cannot be made: " + failed.getMessage(), failed);
+        throw new IOException("cannot create the cloud-init drive: " + failed.getMessage(), failed);
       }
     } finally {
       remove(work);
@@ -72,7 +71,7 @@ public final class SeedDrive {
   private static void run(List<String> argv) throws IOException, InterruptedException {
     Program.Result result = Program.run(argv, LIMIT);
     if (result.exitCode() != 0) {
-      throw new IOException("the cloud-init drive cannot be made: " + result.errors().strip());
+      throw new IOException("cannot create the cloud-init drive: " + result.errors().strip());
     }
   }
 

@@ -22,12 +22,12 @@ public record Audio(String device, boolean spice) {
       throw new InvalidInput(
           "audio0: '"
               + Quoted.of(text)
-              + "' names no sound card: use device="
+              + "' specifies no supported audio device: use device="
               + String.join(", device=", DEVICES));
     }
     String driver = given.get("driver").orElse("spice");
     if (!driver.matches("spice|none")) {
-      throw new InvalidInput("audio0: driver is spice or none");
+      throw new InvalidInput("audio0: driver must be spice or none");
     }
     return new Audio(device, driver.equals("spice"));
   }

@@ -35,7 +35,7 @@ public record BootOrder(List<String> devices, String legacy) {
     String legacy = text.get("legacy").orElse("");
     if (!legacy.matches("[acdn]{0,4}")) {
       throw new InvalidInput(
-          "boot '" + Quoted.of(legacy) + "' is not an order: use order=scsi0;net0");
+          "boot '" + Quoted.of(legacy) + "' is not a valid boot order: use order=scsi0;net0");
     }
     if (devices.isEmpty()) {
       bootDisk.ifPresent(devices::add);

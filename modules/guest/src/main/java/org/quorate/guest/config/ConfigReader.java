@@ -51,7 +51,7 @@ final class ConfigReader {
       skip(number, "'" + Quoted.line(text) + "' is not a section header");
       openSkipped(raw);
     } else if (!names.add(m.group(1))) {
-      skip(number, "section '" + m.group(1) + "' is there a second time");
+      skip(number, "duplicate section '" + m.group(1) + "'");
       openSkipped(raw);
     } else {
       open(m.group(1), raw);

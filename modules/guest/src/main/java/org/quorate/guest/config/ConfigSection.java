@@ -61,7 +61,9 @@ record ConfigSection(String name, @Nullable String header, List<Line> lines) {
         || text.isEmpty()
         || text.chars().anyMatch(Character::isISOControl)) {
       throw new InvalidInput(
-          "'" + Quoted.of(key + ": " + value) + "' cannot be an option: use one line 'key: value'");
+          "'"
+              + Quoted.of(key + ": " + value)
+              + "' is not a valid option: use one line 'key: value'");
     }
     if (get(key).isPresent()) {
       return replaced(key, text);

@@ -82,10 +82,9 @@ public record Cpu(String model, List<String> flags, List<String> traits) {
         case "level" -> traits.add(trait(part, "[0-9]{1,9}", "a number"));
         default ->
             throw new InvalidInput(
-                "cpu: '"
+                "cpu: unknown property '"
                     + Quoted.of(part.getKey())
-                    + "' is not known: use cputype, flags, hidden, hv-vendor-id, phys-bits or"
-                    + " guest-phys-bits");
+                    + "': use cputype, flags, hidden, hv-vendor-id, phys-bits or guest-phys-bits");
       }
     }
     return traits;

@@ -24,7 +24,7 @@ public final class CustomCloudInit {
     Map<String, VolumeId> snippets = new LinkedHashMap<>();
     for (Map.Entry<String, String> part : PropertyString.parse(text, "user").asMap().entrySet()) {
       if (!PARTS.contains(part.getKey())) {
-        throw invalid("'" + Quoted.of(part.getKey()) + "' is no part");
+        throw invalid("unknown property '" + Quoted.of(part.getKey()) + "'");
       }
       VolumeId volume = VolumeId.parse(part.getValue());
       if (volume.content() != Content.SNIPPETS) {

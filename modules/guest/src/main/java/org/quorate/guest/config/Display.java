@@ -39,7 +39,7 @@ public record Display(String type, OptionalInt mebibytes, boolean clipboard) {
           "vga: memory '" + Quoted.of(memory) + "' is outside " + MEMORY_MIN + " to " + MEMORY_MAX);
     }
     if (!given.get("clipboard").orElse("vnc").equals("vnc")) {
-      throw new InvalidInput("vga: the only clipboard is vnc");
+      throw new InvalidInput("vga: clipboard must be vnc");
     }
     return new Display(
         type,

@@ -80,7 +80,10 @@ public record Drive(Bus bus, int index, PropertyString properties) {
     String file = file(properties);
     if (file.isEmpty()) {
       throw new InvalidInput(
-          bus.word() + index + ": '" + Quoted.of(properties.toString()) + "' names no disk");
+          (bus.word() + index)
+              + ": '"
+              + Quoted.of(properties.toString())
+              + "' specifies no volume");
     }
     boolean cd = properties.get("media").orElse("disk").equals("cdrom");
     if ((file.equals("none") || file.equals(CDROM)) && !cd) {
@@ -90,11 +93,10 @@ public record Drive(Bus bus, int index, PropertyString properties) {
     if (file.startsWith("/")) {
       if (!DEVICE.matcher(file).matches() || file.contains("..")) {
         throw new InvalidInput(
-            bus.word()
-                + index
+            (bus.word() + index)
                 + ": '"
                 + Quoted.of(file)
-                + "' is no device: use /dev/disk/by-id/NAME, or a volume STORAGE:NAME");
+                + "' is not a device: use /dev/disk/by-id/NAME, or a volume STORAGE:NAME");
       }
     } else if (fresh.matches()) {
       if (bus.isVisibleToGuest() && properties.get(IMPORT_FROM).isEmpty()) {
@@ -296,7 +298,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
   /** Refuses a format that this drive's volume cannot have. */
   public void requireFormat(DiskFormat format) {
     if (isRawOnly() && format != DiskFormat.RAW) {
-      throw new InvalidInput(key() + " can only be raw: leave format=qcow2 out");
+      throw new InvalidInput(key() + " supports only the raw format: omit format=qcow2");
     }
   }
 }

@@ -35,14 +35,15 @@ public record HostPci(int index, PropertyString properties) {
           key
               + ": '"
               + Quoted.of(text)
-              + "' names no device: use its address as 'lspci -D' shows it, 0000:01:00.0");
+              + "' specifies no PCI device: use an address from 'lspci -D', such as 0000:01:00.0");
     }
     for (String flag : List.of("pcie", "rombar", "x-vga", "legacy-igd")) {
       pci.properties().flag(flag, false);
     }
     if (!pci.part().orElse("a").matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,60}")) {
       throw new InvalidInput(
-          key + ": mdev is a type that 'pvesh get /nodes/NODE/hardware/pci/ADDRESS/mdev' lists");
+          key
+              + ": mdev must be a type listed by 'pvesh get /nodes/NODE/hardware/pci/ADDRESS/mdev'");
     }
     return pci;
   }

@@ -33,7 +33,10 @@ public record HostUsb(int index, PropertyString properties) {
         host.equals("spice") || KIND.matcher(host).matches() || PORT.matcher(host).matches();
     if (!known && usb.mapping().isEmpty()) {
       throw new InvalidInput(
-          key + ": '" + Quoted.of(text) + "' names no device: use host=VENDOR:PRODUCT or BUS-PORT");
+          key
+              + ": '"
+              + Quoted.of(text)
+              + "' specifies no USB device: use host=VENDOR:PRODUCT or BUS-PORT");
     }
     properties.flag("usb3", false);
     return usb;
@@ -76,6 +79,6 @@ public record HostUsb(int index, PropertyString properties) {
     if (port.matches()) {
       return "hostbus=" + port.group(1) + ",hostport=" + port.group(2);
     }
-    throw new IllegalStateException("usb" + index + " names no device of this host");
+    throw new IllegalStateException("usb" + index + " specifies no device of this host");
   }
 }

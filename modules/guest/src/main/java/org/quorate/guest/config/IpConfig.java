@@ -80,15 +80,15 @@ public record IpConfig(
       throw wrong(key, gateway.get());
     }
     if (gateway.isPresent() && !ip.orElse("").contains("/")) {
-      throw new InvalidInput(key + ": '" + part + "' needs an address of the same kind");
+      throw new InvalidInput(key + ": '" + part + "' requires an address of the same IP version");
     }
   }
 
   private static InvalidInput wrong(String key, String text) {
     return new InvalidInput(
         key
-            + ": '"
+            + ": cannot parse '"
             + Quoted.of(text)
-            + "' is not understood: use ip=10.0.0.5/24,gw=10.0.0.1 or ip=dhcp, and ip6, gw6");
+            + "': use ip=10.0.0.5/24,gw=10.0.0.1 or ip=dhcp, and ip6 and gw6 for IPv6");
   }
 }

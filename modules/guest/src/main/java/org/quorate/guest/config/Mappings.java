@@ -99,13 +99,13 @@ public record Mappings(
         Optional<String> wanted = map.get("id");
         int left = part.map(type -> devices.left(first, type, key)).orElse(-1);
         if (kind.isEmpty()) {
-          wrong = "there is no device at " + address;
+          wrong = "no device found at " + address;
         } else if (wanted.isPresent() && !wanted.get().equals(kind.get())) {
-          wrong = "at " + address + " is " + kind.get() + ", not " + wanted.get();
+          wrong = "the device at " + address + " has ID " + kind.get() + ", not " + wanted.get();
         } else if (left == 0) {
           wrong = address + " has no " + part.orElse("") + " left";
         } else if (left < 0 && (taken.contains(address) || !devices.isFree(address))) {
-          wrong = address + " is another VM's now";
+          wrong = address + " is in use by another VM";
         } else {
           taken.add(address);
           return given.without(MAPPING).with("host", address).toString();
@@ -113,7 +113,13 @@ public record Mappings(
       }
     }
     throw new InvalidInput(
-        key + ": mapping '" + name.get() + "' gives no device on node '" + node + "': " + wrong);
+        key
+            + ": mapping '"
+            + name.get()
+            + "' has no usable device on node '"
+            + node
+            + "': "
+            + wrong);
   }
 
   private String usb(String key, String value) {
@@ -132,7 +138,7 @@ public record Mappings(
     String path = on(key, directories, folder.name(), "dir").getFirst().get("path").orElse("");
     if (!path.startsWith("/")) {
       throw new InvalidInput(
-          key + ": mapping '" + folder.name() + "' names no directory on node '" + node + "'");
+          key + ": mapping '" + folder.name() + "' has no directory on node '" + node + "'");
     }
     return PropertyString.parse(value, "dirid").with(VirtiofsShare.PATH, path).toString();
   }
@@ -152,7 +158,7 @@ public record Mappings(
                             + ".cfg"));
     if (found.isEmpty()) {
       throw new InvalidInput(
-          key + ": mapping '" + name + "' has nothing for node '" + node + "': add a map for it");
+          key + ": mapping '" + name + "' has no entry for node '" + node + "': add one");
     }
     return found;
   }

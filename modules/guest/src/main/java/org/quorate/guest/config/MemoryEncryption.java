@@ -81,7 +81,7 @@ public record MemoryEncryption(String key, Kind kind, PropertyString properties)
   /** The encryption that a configuration requests; the two options are mutually exclusive. */
   public static Optional<MemoryEncryption> in(SortedMap<String, String> values) {
     if (values.containsKey(SEV) && values.containsKey(INTEL)) {
-      throw new InvalidInput(SEV + " and " + INTEL + " exclude each other: delete one");
+      throw new InvalidInput(SEV + " and " + INTEL + " are mutually exclusive: delete one");
     }
     return List.of(SEV, INTEL).stream()
         .filter(values::containsKey)

@@ -52,7 +52,10 @@ public record Net(int index, String model, PropertyString properties) {
             .orElse("");
     if (!MODELS.contains(model)) {
       throw new InvalidInput(
-          key + ": '" + Quoted.of(text) + "' names no known card: use virtio,bridge=vmbr0");
+          key
+              + ": '"
+              + Quoted.of(text)
+              + "' specifies no known network device model: use virtio,bridge=vmbr0");
     }
     Net net = new Net(Integer.parseInt(key.substring("net".length())), model, properties);
     net.mac();
@@ -86,7 +89,7 @@ public record Net(int index, String model, PropertyString properties) {
     bridge.ifPresent(
         name -> {
           if (!name.matches("[A-Za-z0-9][A-Za-z0-9_.-]*") || name.length() > MAX_INTERFACE_NAME) {
-            throw new InvalidInput("'" + Quoted.of(name) + "' is not a bridge's name");
+            throw new InvalidInput("'" + Quoted.of(name) + "' is not a valid bridge name");
           }
         });
     return bridge;
@@ -101,7 +104,11 @@ public record Net(int index, String model, PropertyString properties) {
     String text = properties.get("trunks").orElse("");
     if (!text.matches("|[0-9]{1,4}(-[0-9]{1,4})?(;[0-9]{1,4}(-[0-9]{1,4})?)*")) {
       throw new InvalidInput(
-          "net" + index + ": trunks '" + Quoted.of(text) + "' are no VLANs: use 2;10-20");
+          "net"
+              + index
+              + ": trunks '"
+              + Quoted.of(text)
+              + "' is not a valid VLAN list: use the format 2;10-20");
     }
     return text;
   }
@@ -133,7 +140,11 @@ public record Net(int index, String model, PropertyString properties) {
     String text = properties.get("rate").orElse("0");
     if (!text.matches("[0-9]{1,6}(\\.[0-9]{1,9})?")) {
       throw new InvalidInput(
-          "net" + index + ": rate '" + Quoted.of(text) + "' is no number of MB/s: use 12.5");
+          "net"
+              + index
+              + ": rate '"
+              + Quoted.of(text)
+              + "' is not a valid rate in MB/s, such as 12.5");
     }
     return new BigDecimal(text).movePointRight(6).longValue();
   }

@@ -40,10 +40,10 @@ public record NumaNode(
           key
               + ": '"
               + Quoted.of(text)
-              + "' is no NUMA node: use cpus=0-3,memory=2048,hostnodes=0,policy=bind");
+              + "' is not a valid NUMA node: use cpus=0-3,memory=2048,hostnodes=0,policy=bind");
     }
     if (given.get("hostnodes").isPresent() != given.get("policy").isPresent()) {
-      throw new InvalidInput(key + ": hostnodes and policy need each other: use policy=bind");
+      throw new InvalidInput(key + ": hostnodes and policy must be set together: use policy=bind");
     }
     return new NumaNode(
         Integer.parseInt(key.substring("numa".length())),

@@ -23,8 +23,7 @@ public final class OptionValidator {
   public static String normal(String key, String value) {
     VmOption option =
         VmOption.of(key)
-            .orElseThrow(
-                () -> new InvalidInput("'" + Quoted.of(key) + "' is not an option of a VM"));
+            .orElseThrow(() -> new InvalidInput("'" + Quoted.of(key) + "' is not a VM option"));
     if (value.length() > MAX_LENGTH) {
       throw new InvalidInput("option '" + key + "' is longer than " + MAX_LENGTH + " characters");
     }
@@ -46,7 +45,7 @@ public final class OptionValidator {
       }
       case VmOption.Kind.Text(String regex) -> {
         if (!value.strip().matches(regex)) {
-          throw wrong(key, value, "see the option's form in the documentation");
+          throw wrong(key, value, "see the option's format in the documentation");
         }
         content(key, value.strip());
         yield key.equals("cipassword") ? hashed(value.strip()) : value.strip();

@@ -22,9 +22,9 @@ public record SharedMemory(int mebibytes, String name) {
         size.matches("[1-9][0-9]{0,5}") && Integer.bitCount(Integer.parseInt(size)) == 1;
     if (!power || !name.matches("[A-Za-z0-9-]{1,60}")) {
       throw new InvalidInput(
-          "ivshmem: '"
+          "ivshmem: invalid value '"
               + Quoted.of(text)
-              + "' is no shared memory: use size=32,name=ring, the size in MiB and a power of two");
+              + "': use size=32,name=ring, where size is a power of two in MiB");
     }
     return new SharedMemory(Integer.parseInt(size), name);
   }

@@ -41,7 +41,7 @@ public final class ShellWords {
     }
     end();
     if (words.size() > MAX_WORDS) {
-      throw new InvalidInput("more than " + MAX_WORDS + " words in '" + Quoted.of(text) + "'");
+      throw new InvalidInput("more than " + MAX_WORDS + " arguments in '" + Quoted.of(text) + "'");
     }
     return List.copyOf(words);
   }
@@ -68,7 +68,7 @@ public final class ShellWords {
 
   private static char at(String text, int index) {
     if (index >= text.length()) {
-      throw new InvalidInput("a quote or backslash in '" + Quoted.of(text) + "' has no end");
+      throw new InvalidInput("unterminated quote or backslash in '" + Quoted.of(text) + "'");
     }
     return text.charAt(index);
   }

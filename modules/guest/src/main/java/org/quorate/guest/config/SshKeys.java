@@ -29,12 +29,12 @@ public final class SshKeys {
     boolean plain = value.chars().anyMatch(Character::isWhitespace);
     String text = plain ? value : decoded(value);
     if (text.contains("PRIVATE KEY-----")) {
-      throw new InvalidInput("sshkeys holds a private key: give the public one, FILE.pub");
+      throw new InvalidInput("sshkeys contains a private key: specify the public key, FILE.pub");
     }
     List<String> keys = lines(encoded(text));
     if (keys.isEmpty() || !keys.stream().allMatch(key -> KEY.matcher(key).matches())) {
       throw new InvalidInput(
-          "sshkeys is not a list of public keys in OpenSSH's form: each line is like 'ssh-ed25519"
+          "sshkeys is not a list of OpenSSH public keys: each line must look like 'ssh-ed25519"
               + " AAAA… name'");
     }
     return encoded(text);

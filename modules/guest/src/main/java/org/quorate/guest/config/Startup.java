@@ -37,7 +37,7 @@ public record Startup(OptionalInt order, int upSeconds, OptionalInt downSeconds)
     }
     if (!text.get().strip().matches("[0-9]{1,9}")) {
       throw new InvalidInput(
-          "startup: '" + key + "=" + Quoted.of(text.get()) + "' is not a whole number from 0 up");
+          "startup: '" + key + "=" + Quoted.of(text.get()) + "' is not a non-negative integer");
     }
     return OptionalInt.of(Integer.parseInt(text.get().strip()));
   }

@@ -39,7 +39,7 @@ public record VirtiofsShare(
           key
               + ": '"
               + Quoted.of(text)
-              + "' is no shared directory: use NAME,cache=auto, where NAME is a directory mapping");
+              + "' is not a valid virtiofs share: use NAME,cache=auto, where NAME is a directory mapping");
     }
     boolean acls = given.flag("expose-acl", false);
     return new VirtiofsShare(

@@ -118,7 +118,7 @@ public final class DiskMove {
             });
         blocks.await(job, done -> {});
       }
-      progress.line(drive.key() + ": both volumes are alike");
+      progress.line(drive.key() + ": the mirror is in sync");
       equal = true;
       return made;
     } finally {
@@ -145,7 +145,8 @@ public final class DiskMove {
   /** Refuses a disk whose content as the guest sees it differs from that of its volume. */
   public static void requireKept(Drive drive, String what) {
     if (drive.discardsWrites()) {
-      throw new Refused(drive.key() + " has snapshot=1, and the VM runs: shut it down to " + what);
+      throw new Refused(
+          drive.key() + " has snapshot=1, and the VM is running: shut it down to " + what);
     }
   }
 
@@ -187,7 +188,8 @@ public final class DiskMove {
       }
       case RESTORE -> store.writeWithRetry(vmid, stayed.run());
       case GIVE_UP -> giveUp();
-      case MOVED, STAYED, LATER -> throw new IllegalStateException("it is over");
+      case MOVED, STAYED, LATER ->
+          throw new IllegalStateException("the disk move has already finished");
     }
     return Outcome.DONE;
   }
@@ -195,7 +197,7 @@ public final class DiskMove {
   /** Switches the guest to the new volume. */
   private Outcome use(VolumeId copy) throws IOException, InterruptedException {
     if (processes.find(vmid).isEmpty()) {
-      failed("the VM ended during the move");
+      failed("the VM stopped during the disk move");
       return Outcome.FAILED; // a QEMU that was killed may not have written all of the copy
     }
     String before = blocks.top(drive.key()).orElse("");
@@ -270,7 +272,7 @@ public final class DiskMove {
       throw new IOException(reason);
     }
     if (end == Switchover.MOVED) {
-      return drive.key() + " is on '" + named + "': its move is done";
+      return drive.key() + " is on '" + named + "': the disk move is complete";
     }
     Set<VolumeId> kept = GuestDisks.owned(vmid, store.require(vmid));
     for (VolumeId volume : storages.of(vmid)) {
@@ -279,7 +281,7 @@ public final class DiskMove {
         storages.free(volume);
       }
     }
-    return drive.key() + " stays where it is: its move is given up";
+    return drive.key() + " stays on its source volume: the disk move was aborted";
   }
 
   /** The configuration in which the drive is the unused volume that a node of QEMU has open. */
@@ -291,13 +293,14 @@ public final class DiskMove {
               ? GuestDisks.volumeOf(option.getValue())
               : Optional.empty();
       if (id.isPresent() && Image.isShownAs(storages.address(id.get()), file)) {
-        Volume old = storages.find(id.get()).orElseThrow(() -> new IOException(file + " is gone"));
+        Volume old =
+            storages.find(id.get()).orElseThrow(() -> new IOException(file + " no longer exists"));
         return Disks.renamed(config.without(option.getKey()), drive.volume().orElseThrow(), old);
       }
     }
     reason =
         drive.key()
-            + " names a copy that is not whole: set it to the unused disk that was '"
+            + " refers to an incomplete copy: set it to the unused disk that was '"
             + file
             + "'";
     throw new IOException(reason);

@@ -155,13 +155,13 @@ public final class Disks {
         throw new Refused(
             "'"
                 + old.id()
-                + "' stays on its server, or is no disk of VM "
+                + "' cannot be deleted on its server, or is not owned by VM "
                 + vmid
                 + ": move it without --delete");
       }
       if (delete && isInSnapshot(config, old.id())) {
         throw new Refused(
-            key + " is needed by snapshots: delete them first, or move it without --delete");
+            key + " is used by snapshots: delete them first, or move it without --delete");
       }
       if (delete) {
         Protection.requireRemovable(vmid, config, List.of(old.id()));
@@ -229,7 +229,8 @@ public final class Disks {
     allocated.mayBeNamed();
     if (end == Switchover.LATER) {
       throw new IOException(
-          move.reason() + "; the VM writes to both volumes until this node can end the move");
+          move.reason()
+              + "; the VM writes to both volumes until this node can finish the disk move");
     }
     if (request.delete()) {
       store.write(vmid, moved);
@@ -238,7 +239,7 @@ public final class Disks {
 
   private void requireMovableNow(VmId vmid, Drive drive) throws IOException {
     if (!drive.bus().isVisibleToGuest()) {
-      throw new Refused(drive.key() + " moves only while VM " + vmid + " is shut down");
+      throw new Refused(drive.key() + " can only be moved while VM " + vmid + " is shut down");
     }
   }
 
@@ -249,7 +250,7 @@ public final class Disks {
     boolean whole = old.id().origin().isEmpty() && (template || !old.id().isBase());
     if (whole && target.equals(old.id().storage()) && format.orElse(old.format()) == old.format()) {
       throw new InvalidInput(
-          drive.key() + " is on '" + target + "' already: give another storage or format");
+          drive.key() + " is already on '" + target + "': specify another storage or format");
     }
   }
 
@@ -287,18 +288,21 @@ public final class Disks {
       DiskSize wanted = added ? new DiskSize(now.size().bytes() + given.bytes()) : given;
       if (wanted.compareTo(now.size()) < 0) {
         throw new InvalidInput(
-            key + " is " + now.size() + " large and disks only grow: give a larger size, or +SIZE");
+            key
+                + " has size "
+                + now.size()
+                + ", and disks cannot be shrunk: specify a larger size, or +SIZE");
       }
       guestDisks.requireNoDependents(List.of(id));
       if (processes.find(vmid).isPresent()) {
         Drive.of(key, config.get(key).orElse(""))
-            .ifPresent(drive -> DiskMove.requireKept(drive, "make it larger"));
+            .ifPresent(drive -> DiskMove.requireKept(drive, "resize it"));
       }
       // Without quorum the new size could not be recorded, so fail before resizing.
       store.write(vmid, config);
       Volume grown = grown(vmid, key, now, wanted);
       store.write(vmid, renamed(config, id, grown));
-      progress.line(key + ": '" + id + "' is " + grown.size() + " large now");
+      progress.line(key + ": resized '" + id + "' to " + grown.size());
     }
   }
 
@@ -338,7 +342,7 @@ public final class Disks {
   private static VolumeId growing(VmId vmid, VmConfig config, String key) {
     Drive drive = drive(vmid, config, key);
     if (!drive.bus().isVisibleToGuest()) {
-      throw new InvalidInput(key + " has the size that its content needs: it cannot be changed");
+      throw new InvalidInput(key + " has a fixed size and cannot be resized");
     }
     return volume(drive);
   }
@@ -357,8 +361,7 @@ public final class Disks {
   private static VolumeId volume(Drive drive) {
     return drive
         .volume()
-        .orElseThrow(
-            () -> new InvalidInput(drive.key() + " is a device of the host, not a volume"));
+        .orElseThrow(() -> new InvalidInput(drive.key() + " is a host device, not a volume"));
   }
 
   private Volume existing(String key, VolumeId id) throws IOException {

@@ -77,7 +77,7 @@ public final class Reassignment {
   public void give(DriveSlot from, DriveSlot to, Progress progress)
       throws IOException, InterruptedException {
     if (from.vmid().equals(to.vmid())) {
-      throw new InvalidInput("VM " + to.vmid() + " has the disk already: give another VM");
+      throw new InvalidInput("VM " + to.vmid() + " already owns the disk: specify another VM");
     }
     boolean ordered = from.vmid().value() < to.vmid().value();
     try (GuestLocks.Held first = locker.lock(ordered ? from.vmid() : to.vmid());
@@ -97,7 +97,7 @@ public final class Reassignment {
       VmConfig without = giver.without(from.key());
       if (GuestDisks.owned(from.vmid(), without).contains(disk)) {
         throw new Refused(
-            "'" + disk + "' is needed by snapshots or other options of VM " + from.vmid());
+            "'" + disk + "' is used by snapshots or other options of VM " + from.vmid());
       }
       storages.requireExclusive("reassign", disk, from.vmid());
       List<VolumeId> others = volumes(disk.storage(), to.vmid()).stream().map(Volume::id).toList();
@@ -118,17 +118,17 @@ public final class Reassignment {
         running.finish();
       }
       progress.line(
-          "'"
+          "reassigned '"
               + disk
               + "' of VM "
               + from.vmid()
-              + " is "
-              + to.key()
-              + " of VM "
+              + " to VM "
               + to.vmid()
-              + " now, as '"
+              + " as "
+              + to.key()
+              + " ('"
               + given.id()
-              + "'");
+              + "')");
     }
   }
 
@@ -160,7 +160,7 @@ public final class Reassignment {
   private void end(ReassignmentRecord note, Consumer<String> told) throws IOException {
     VolumeId disk =
         GuestDisks.volumeOf(note.value())
-            .orElseThrow(() -> new IOException(note.value() + " is no disk"));
+            .orElseThrow(() -> new IOException(note.value() + " is not a disk"));
 
     Optional<Volume> stayed = storages.find(disk);
     if (stayed.isPresent()) {
@@ -181,7 +181,12 @@ public final class Reassignment {
       throws IOException {
     VmConfig config = store.read(vmid).orElse(null);
     if (config == null) {
-      told.accept("VM " + vmid + " has left this node: 'qm disk rescan' finds '" + disk.id() + "'");
+      told.accept(
+          "VM "
+              + vmid
+              + " is no longer on this node: run 'qm disk rescan' to find '"
+              + disk.id()
+              + "'");
     } else if (GuestDisks.named(config).stream().noneMatch(disk.id()::isSameAs)) {
       boolean free = config.get(key).isEmpty() && processes.find(vmid).isEmpty();
       store.write(
@@ -201,7 +206,7 @@ public final class Reassignment {
       throw new Refused(
           "VM "
               + place.vmid()
-              + " is running: shut it down, or use an unused disk of it, as unused0");
+              + " is running: shut it down, or use an unused disk, such as unused0");
     }
     return config;
   }
@@ -212,9 +217,14 @@ public final class Reassignment {
             .orElseThrow(
                 () ->
                     new InvalidInput(
-                        from.key() + " of VM " + from.vmid() + " is no disk of its own: " + value));
+                        from.key()
+                            + " of VM "
+                            + from.vmid()
+                            + " is not a volume owned by that VM: "
+                            + value));
     if (disk.isBase()) {
-      throw new Refused("'" + disk + "' is a template's disk, which stays: clone the template");
+      throw new Refused(
+          "'" + disk + "' is a template's base image and cannot be reassigned: clone the template");
     }
     return disk;
   }
@@ -223,14 +233,18 @@ public final class Reassignment {
     boolean unused = to.key().matches(UNUSED);
     boolean drive = to.key().matches("(ide|sata|scsi|virtio)[0-9]+") || to.key().equals(from.key());
     if (!unused && !drive) {
-      throw new InvalidInput(from.key() + " cannot become '" + Quoted.of(to.key()) + "'");
+      throw new InvalidInput(from.key() + " cannot be reassigned as '" + Quoted.of(to.key()) + "'");
     }
     if (taker.get(to.key()).isPresent() || taker.pending().concerns(to.key())) {
       throw new Refused(
-          "VM " + to.vmid() + " has a disk '" + to.key() + "': give another one, as --target-disk");
+          "VM "
+              + to.vmid()
+              + " already has a disk '"
+              + to.key()
+              + "': specify another key with --target-disk");
     }
     if (taker.isTemplate()) {
-      throw new Refused("VM " + to.vmid() + " is a template, whose disks stay as they are");
+      throw new Refused("VM " + to.vmid() + " is a template, so its disks cannot be changed");
     }
   }
 

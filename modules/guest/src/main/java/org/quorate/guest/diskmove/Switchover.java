@@ -71,7 +71,8 @@ public enum Switchover {
           };
       case RESTORE -> done ? GIVE_UP : LATER;
       case GIVE_UP -> done ? STAYED : LATER;
-      case MOVED, STAYED, LATER -> throw new IllegalStateException("it is over");
+      case MOVED, STAYED, LATER ->
+          throw new IllegalStateException("the disk move has already finished");
     };
   }
 }

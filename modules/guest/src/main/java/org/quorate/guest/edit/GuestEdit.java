@@ -134,7 +134,7 @@ public final class GuestEdit {
           drive.key()
               + ": VM "
               + other.get()
-              + " has this disk already: add shared=1 if both may write to it");
+              + " already uses this disk: add shared=1 if both may write to it");
     }
   }
 
@@ -292,7 +292,7 @@ public final class GuestEdit {
               || config.get(key).isPresent()
               || config.pending().values().containsKey(key);
       if (!known) {
-        throw new InvalidInput("'" + Quoted.of(key) + "' is not an option of a VM");
+        throw new InvalidInput("'" + Quoted.of(key) + "' is not a VM option");
       }
     }
   }

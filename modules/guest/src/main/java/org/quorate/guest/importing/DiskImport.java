@@ -104,7 +104,7 @@ public final class DiskImport {
         fresh.keep();
         String key = key(with, made.id());
         progress.line(
-            key + ": successfully imported disk '" + made.id() + "'; plug it in with 'qm set'");
+            key + ": successfully imported disk '" + made.id() + "'; attach it with 'qm set'");
         return key;
       } finally {
         if (!done) {
@@ -125,7 +125,11 @@ public final class DiskImport {
     VmId owner =
         to.owner()
             .orElseThrow(
-                () -> new InvalidInput("'" + to + "' is no disk: call it vm-ID-NAME, for a guest"));
+                () ->
+                    new InvalidInput(
+                        "'"
+                            + to
+                            + "' is not a valid disk name: use vm-ID-NAME, with the ID of a guest"));
     Volume source =
         storages
             .find(from)

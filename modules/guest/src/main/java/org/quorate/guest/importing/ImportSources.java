@@ -167,7 +167,7 @@ public final class ImportSources {
     String from = drive.importFrom().orElseThrow();
     if (drive.bus() == Drive.Bus.EFIDISK && size.compareTo(wanted.size()) < 0) {
       throw new InvalidInput(
-          "%s: '%s' has %s, but these EFI variables need %s: give the efitype of the source"
+          "%s: '%s' has size %s, but these EFI variables need %s: specify the efitype of the source"
               .formatted(drive.key(), from, size, wanted.size()));
     }
     DiskFormat format =

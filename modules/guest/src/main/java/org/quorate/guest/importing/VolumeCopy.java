@@ -43,12 +43,13 @@ public final class VolumeCopy {
   public void check(VolumeId from, VolumeId to) throws IOException {
     Optional<Content> content = DirectoryLayout.content(from);
     if (!content.equals(DirectoryLayout.content(to))) {
-      throw Refused.parameter("target", "It is another kind of volume than '" + from + "'.");
+      throw Refused.parameter(
+          "target", "The target must have the same content type as '" + from + "'.");
     }
     if (content.isEmpty()) {
       requireIdle(from);
     } else if (storages.files(to.storage()).find(to).isPresent()) {
-      throw new Refused("volume '" + to + "' exists already");
+      throw new Refused("volume '" + to + "' already exists");
     }
   }
 
@@ -75,7 +76,7 @@ public final class VolumeCopy {
     for (VmId user : users) {
       if (!guests.isStoppedHere(user)) {
         throw new Refused(
-            "'" + disk + "' is in use by VM " + user + ": shut it down, or clone it whole");
+            "'" + disk + "' is in use by VM " + user + ": shut the VM down, or make a full clone");
       }
     }
   }

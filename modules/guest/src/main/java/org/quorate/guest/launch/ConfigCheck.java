@@ -40,7 +40,8 @@ import org.quorate.storage.DiskFormat;
  * only reads, needs no daemon, and looks neither at storages nor at mapped devices.
  */
 public final class ConfigCheck {
-  private static final String CONTAINER = "containers are not supported: keep it on Proxmox VE";
+  private static final String CONTAINER =
+      "containers are not supported: keep this container on Proxmox VE";
 
   /**
    * The result for one guest.
@@ -79,7 +80,7 @@ public final class ConfigCheck {
   public static List<Finding> of(Path directory, Optional<String> release)
       throws IOException, InterruptedException {
     if (!Files.isDirectory(directory)) {
-      throw new InvalidInput("'" + directory + "' is not a directory: name a copy of /etc/pve");
+      throw new InvalidInput("'" + directory + "' is not a directory: specify a copy of /etc/pve");
     }
     Optional<DebianRelease> debian = release.map(DebianRelease::of);
     Host host =
@@ -104,7 +105,9 @@ public final class ConfigCheck {
     }
     if (findings.isEmpty() && nodes.isEmpty()) {
       throw new InvalidInput(
-          "'" + directory + "' has neither 'nodes' nor VMID.conf files: name a copy of /etc/pve");
+          "'"
+              + directory
+              + "' has neither 'nodes' nor VMID.conf files: specify a copy of /etc/pve");
     }
     findings.sort(Comparator.comparing(Finding::vmid));
     return findings;
@@ -156,7 +159,8 @@ public final class ConfigCheck {
       }
       if (vnets.section(bridge).isPresent()) {
         obstacles.add(
-            "net%d: '%s' is a vnet of SDN, which is not supported: define a Linux bridge of that name on every node"
+            ("net%d: '%s' is an SDN vnet, which is not supported: define a Linux bridge of that"
+                    + " name on every node")
                 .formatted(card.index(), bridge));
       } else if (release.isEmpty()) {
         obstacles.add(taps.absence(bridge));

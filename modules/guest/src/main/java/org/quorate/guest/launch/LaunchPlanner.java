@@ -126,7 +126,7 @@ public final class LaunchPlanner {
             drive.key()
                 + ": '"
                 + name
-                + "' is a template's disk, which must not change: clone the template, or add ro=1");
+                + "' is a template's read-only base image: clone the template, or add ro=1");
       }
     }
   }
@@ -171,10 +171,9 @@ public final class LaunchPlanner {
       obstacles.add(
           "it has "
               + free
-              + " MiB of memory left and the VM needs "
+              + " MiB of free memory and the VM needs "
               + wanted
-              + " MiB: move another"
-              + " one away first");
+              + " MiB: migrate another VM off it first");
     }
     return obstacles;
   }

@@ -76,7 +76,7 @@ public final class GuardedStart {
             () -> ownership.requirePresent(Ownership.notStarted(vmid)),
             progress);
     requireStillOurs(vmid);
-    log.info("VM {} started as pid {}", vmid, process.pid());
+    log.info("VM {} started with PID {}", vmid, process.pid());
     endings.expect(vmid, process);
     bootQueue.settle(vmid);
   }
@@ -89,7 +89,7 @@ public final class GuardedStart {
       throw new Refused(
           "VM "
               + vmid
-              + " was ended again: while it was being started "
+              + " was stopped again: while it was starting, "
               + (lost ? "this node lost quorum, see 'pvecm status'" : "it moved to another node"));
     }
   }

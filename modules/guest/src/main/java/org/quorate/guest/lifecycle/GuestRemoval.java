@@ -93,7 +93,7 @@ public final class GuestRemoval {
           storages.freeWithGuest(volume, vmid);
           progress.line("freed '" + volume + "'");
         } catch (InvalidInput unusable) {
-          progress.warn("'" + volume + "' was left: " + unusable.getMessage());
+          progress.warn("cannot free '" + volume + "': " + unusable.getMessage());
         }
       }
       store.delete(vmid);

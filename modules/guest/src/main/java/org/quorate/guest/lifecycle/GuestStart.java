@@ -193,8 +193,8 @@ public final class GuestStart {
       throw new Refused(
           "VM "
               + vmid
-              + " goes on from its saved memory and keeps its machine and CPU: start it without"
-              + " these options, or give its memory up with 'qm unlock'");
+              + " is hibernated and must resume with the same machine type and CPU: start it without"
+              + " these options, or discard its saved state with 'qm unlock'");
     }
     Prepared prepared;
     // The script may be what provides a CD image, whose absence fails no start.
@@ -269,7 +269,7 @@ public final class GuestStart {
     try {
       hook.run(vmid, current, HookScript.Phase.PRE_START, progress);
     } catch (IOException no) {
-      throw new Refused("VM " + vmid + " is not started: " + no.getMessage());
+      throw new Refused("cannot start VM " + vmid + ": " + no.getMessage());
     }
   }
 
@@ -284,9 +284,9 @@ public final class GuestStart {
             state.cpuFlags(), CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))));
     if (!missing.isEmpty()) {
       throw new Refused(
-          "the VM was suspended on a node whose CPU has "
+          "the VM was hibernated on a node whose CPU has "
               + String.join(", ", missing)
-              + ": start it there, or give its memory up with 'qm unlock'");
+              + ": start it there, or discard its saved state with 'qm unlock'");
     }
     return Optional.of(state);
   }
@@ -296,7 +296,7 @@ public final class GuestStart {
       throws IOException, InterruptedException {
     boolean awake = false;
     try (NewDisks gone = newDisksFactory.of(vmid)) {
-      progress.line("loading the VM's memory from '" + volume + "'");
+      progress.line("loading the VM state from '" + volume + "'");
       storages.activate(volume); // a first attempt to start may have deactivated it
       VmConfig config;
       try (VolumeFile file = VolumeFile.of(settings, storages, volume)) {
@@ -340,8 +340,8 @@ public final class GuestStart {
       }
       progress.line(String.valueOf(locked.getMessage()));
       progress.line(
-          "the lock is left from the VM's former node, where it is proven gone:"
-              + " starting without image locks");
+          "the image lock is stale, because the VM's former node was fenced: starting without"
+              + " image locks");
       LaunchSpec unlocked = launches.of(vmid, current.values(), hardware, false);
       return run(vmid, unlocked, limit(current), still, progress);
     }
@@ -441,7 +441,7 @@ public final class GuestStart {
       QemuProcess process =
           processes
               .find(vmid)
-              .orElseThrow(() -> new IOException("start failed: QEMU ended at once"));
+              .orElseThrow(() -> new IOException("start failed: QEMU exited immediately"));
       HostResources.pin(process.pid(), launch.beside(), progress);
       running = true;
       return process;

@@ -103,12 +103,12 @@ public final class GuestStop {
         quit(vmid, patience.isPresent() ? limit : QemuProcesses.QMP_LIMIT, progress)
             && process.awaitExit(limit);
     if (!ended) {
-      progress.line("QEMU did not quit by itself: sending SIGTERM");
+      progress.line("QEMU did not quit: sending SIGTERM");
       process.terminate();
       ended = process.awaitExit(limit);
     }
     if (!ended) {
-      progress.line("QEMU ignores SIGTERM: sending SIGKILL");
+      progress.line("QEMU did not exit after SIGTERM: sending SIGKILL");
       process.kill();
       ended = process.awaitExit(usual);
     }
@@ -116,9 +116,9 @@ public final class GuestStop {
       throw new IOException(
           "VM "
               + vmid
-              + " (pid "
+              + " (PID "
               + process.pid()
-              + ") does not end, not even by SIGKILL: its storage may hang");
+              + ") did not exit after SIGKILL: its storage may be hung");
     }
     cleanup.afterExit(vmid);
     postStops.tell(vmid, progress);
@@ -137,7 +137,7 @@ public final class GuestStop {
       qmp.execute("quit", limit);
       return true;
     } catch (IOException noAnswer) {
-      progress.line("QEMU does not take commands: " + noAnswer.getMessage());
+      progress.line("QEMU does not respond to QMP commands: " + noAnswer.getMessage());
       return false;
     }
   }
@@ -214,7 +214,7 @@ public final class GuestStop {
       if (!force && process.alive()) {
         throw failed;
       }
-      progress.line("QEMU does not take commands: " + failed.getMessage());
+      progress.line("QEMU does not respond to QMP commands: " + failed.getMessage());
       return Optional.empty();
     }
   }

@@ -201,7 +201,7 @@ public final class Hibernation {
 
   private void save(VmId vmid, StateVolume room, Progress progress)
       throws IOException, InterruptedException {
-    progress.line("saving the VM's memory to '" + room.volume() + "'");
+    progress.line("saving the VM state to '" + room.volume() + "'");
     storages.activate(room.volume());
     try (VolumeFile file = VolumeFile.of(settings, storages, room.volume());
         QmpClient qmp = processes.qmp(vmid)) {
@@ -245,13 +245,13 @@ public final class Hibernation {
     Volume saved =
         storages
             .find(memory)
-            .orElseThrow(() -> new Refused("the VM's memory '" + memory + "' does not exist"));
+            .orElseThrow(() -> new Refused("VM state volume '" + memory + "' does not exist"));
     String own = "vm-" + vmid + "-state-suspend";
     Volume copy = storages.create(memory.storage(), vmid, own, DiskFormat.RAW, saved.size());
     allocated.add(copy.id());
     DiskCopy copies = diskCopy;
     try (DiskCopy.Source source = copies.open(saved, Optional.empty())) {
-      copies.fill("the memory", source.arguments(), copy, progress);
+      copies.fill("the VM state", source.arguments(), copy, progress);
     }
     return config.with("lock", ASLEEP).with(STATE, copy.id().toString());
   }
@@ -277,7 +277,9 @@ public final class Hibernation {
     return config
         .stateStorage()
         .orElseThrow(
-            () -> new InvalidInput("it is not known where to: name a storage with --statestorage"));
+            () ->
+                new InvalidInput(
+                    "cannot determine a storage for the VM state: specify one with --statestorage"));
   }
 
   private long save(
@@ -315,8 +317,7 @@ public final class Hibernation {
       return written.get();
     } catch (ExecutionException failed) {
       throw new IOException(
-          "the VM's memory could not be written: " + requireNonNull(failed.getCause()).getMessage(),
-          failed);
+          "cannot write the VM state: " + requireNonNull(failed.getCause()).getMessage(), failed);
     } finally {
       Files.deleteIfExists(socket);
     }
@@ -347,7 +348,7 @@ public final class Hibernation {
           return;
         }
         case FAILED, ENDED ->
-            throw new IOException("QEMU gave up the VM's memory: " + transfer.error());
+            throw new IOException("QEMU failed to save the VM state: " + transfer.error());
         case ACTIVE, NONE -> Thread.sleep(POLL);
       }
     }

@@ -83,7 +83,7 @@ record SavedState(RunningHardware hardware, Set<String> cpuFlags, long bytes) {
       while (at < bytes) {
         long sent = file.transferTo(HEAD_BYTES + at, bytes - at, to);
         if (sent == 0) {
-          throw new IOException("'" + volume + "' is shorter than the state that it should hold");
+          throw new IOException("'" + volume + "' is smaller than the saved VM state");
         }
         at += sent;
       }
@@ -114,7 +114,7 @@ record SavedState(RunningHardware hardware, Set<String> cpuFlags, long bytes) {
       }
     }
     if (!head.startsWith(MARK + "\n") || !lines.containsKey("bytes")) {
-      throw new InvalidInput("the volume holds no complete state of a VM");
+      throw new InvalidInput("the volume does not contain a complete VM state");
     }
     return new SavedState(
         new RunningHardware(
@@ -132,7 +132,7 @@ record SavedState(RunningHardware hardware, Set<String> cpuFlags, long bytes) {
 
   private static Long number(String text) {
     if (!text.matches("[0-9]{1,15}")) {
-      throw new InvalidInput("the volume holds no complete state of a VM");
+      throw new InvalidInput("the volume does not contain a complete VM state");
     }
     return Long.valueOf(text);
   }

@@ -74,7 +74,7 @@ record ShutdownRequest(
       progress.line("shutdown requested through the guest agent");
       return true;
     } catch (IOException failed) {
-      progress.line("pressing the power button instead of using the agent: " + failed.getMessage());
+      progress.line("guest agent shutdown failed, falling back to ACPI: " + failed.getMessage());
       return false;
     }
   }

@@ -208,13 +208,17 @@ public final class StartCheck {
     for (Drive drive : Drive.in(values)) {
       drive
           .device()
-          .map(path -> new HostRequirement(path, drive.key() + ": this node has no '" + path + "'"))
+          .map(
+              path ->
+                  new HostRequirement(
+                      path, drive.key() + ": '" + path + "' does not exist on this node"))
           .ifPresent(needs::add);
     }
     values.forEach(
         (key, path) -> {
           if (key.matches("serial[0-3]") && path.startsWith("/dev/")) {
-            needs.add(new HostRequirement(path, key + ": this node has no '" + path + "'"));
+            needs.add(
+                new HostRequirement(path, key + ": '" + path + "' does not exist on this node"));
           }
         });
     return needs;

@@ -13,7 +13,7 @@ public record MigrationId(String value) {
 
   public MigrationId {
     if (!FORM.matcher(value).matches()) {
-      throw new InvalidInput("'" + Quoted.of(value) + "' is not a migration's id");
+      throw new InvalidInput("'" + Quoted.of(value) + "' is not a valid migration ID");
     }
   }
 

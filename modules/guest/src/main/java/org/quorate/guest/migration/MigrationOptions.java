@@ -113,7 +113,7 @@ public record MigrationOptions(
   public MigrationOptions withPostCopy() {
     if (localDisks || compressed) {
       throw new InvalidInput(
-          "post-copy is for disks that both nodes see, and without compression: leave it out");
+          "post-copy cannot be combined with local disks or compression: omit one of these options");
     }
     return new MigrationOptions(
         bytesPerSecond, downtimeMs, network, false, storages, false, false, encrypted, true);

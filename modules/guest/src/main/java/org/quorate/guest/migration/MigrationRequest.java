@@ -40,11 +40,11 @@ public record MigrationRequest(
   /** Refuses a request that does not fit the VM's state. */
   public void validate(boolean running) {
     if (!mayCopyDisks(running) && !storages.equals(TargetStorages.SAME)) {
-      throw Refused.parameter("targetstorage", "Use it with with-local-disks.");
+      throw Refused.parameter("targetstorage", "This option requires with-local-disks.");
     }
     if (running && !online) {
       throw new Refused(
-          "VM " + vmid + " is running: use --online to move it while it runs, or shut it down");
+          "VM " + vmid + " is running: use --online for a live migration, or shut it down");
     }
   }
 }

@@ -45,7 +45,7 @@ public record TargetStorages(Map<StorageId, StorageId> pairs, Optional<StorageId
         throw new InvalidInput(
             "'"
                 + Quoted.of(text)
-                + "' does not say where disks go: use 1 for the storages of the same name, or"
+                + "' is not a valid storage mapping: use 1 to keep the storage IDs, or"
                 + " FROM:TO,FROM:TO, or one storage for all");
       }
     }

@@ -79,7 +79,7 @@ public record TransferStats(
       return "";
     }
     if (nearer <= 0) {
-      return ", the VM changes " + size(dirtiedBytes) + "/s";
+      return ", dirty rate " + size(dirtiedBytes) + "/s";
     }
     return ", about " + Math.max(1, Math.round(remainingBytes / nearer)) + " s left";
   }

@@ -70,7 +70,7 @@ public final class Balloons {
       try (QmpClient qmp = processes.qmp(change.getKey())) {
         new DeviceUpdater(qmp).balloon(change.getValue());
       } catch (IOException ended) {
-        LOG.debug("VM {} does not hear of its memory", change.getKey(), ended);
+        LOG.debug("VM {}: cannot set the balloon target", change.getKey(), ended);
       }
     }
     for (BalloonPolicy.Guest guest : guests) {

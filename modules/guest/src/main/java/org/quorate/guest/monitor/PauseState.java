@@ -22,19 +22,20 @@ public record PauseState(String state, String reason) {
 
   /** Any state but {@code running} and {@link #IO_ERROR}, whose cause has to be looked up. */
   public static PauseState of(VmId vmid, String state) {
-    String resume = ": 'qm resume " + vmid + "' continues it";
+    String resume = ": resume it with 'qm resume " + vmid + "'";
     String restart = ": stop it and start it again";
     return new PauseState(
         state,
         switch (state) {
           case "paused" -> "paused" + resume;
-          case "prelaunch" -> "its processors have not been started" + resume;
+          case "prelaunch" -> "its vCPUs have not been started" + resume;
           case "suspended" -> "the guest has suspended itself to RAM" + resume;
           case "watchdog" -> "paused by its watchdog" + resume;
           case "guest-panicked" -> "the guest's kernel has panicked" + restart;
           case "internal-error" -> "QEMU has halted it after an internal error" + restart;
-          case "shutdown" -> "the guest has shut down and its QEMU has not ended" + restart;
-          default -> "QEMU does not execute it, its state is '" + state + "'";
+          case "shutdown" ->
+              "the guest has shut down, but its QEMU process has not exited" + restart;
+          default -> "not executing, QEMU reports the state '" + state + "'";
         });
   }
 }

@@ -170,7 +170,7 @@ public final class PauseTracker {
         resume(vmid);
       }
     } catch (IOException | InvalidInput unknown) {
-      log.debug("VM {}: its run state is not known: {}", vmid, unknown.getMessage());
+      log.debug("VM {}: cannot query its run state: {}", vmid, unknown.getMessage());
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
     }
@@ -255,7 +255,7 @@ public final class PauseTracker {
             + (causes.isEmpty() ? "" : ": " + String.join(", ", causes))
             + (wanted
                 ? "; it was also paused on request, and waits for 'qm resume " + vmid + "'"
-                : "; it resumes by itself when that is resolved");
+                : "; it resumes automatically when that is resolved");
     return new Diagnosis(new PauseState(PauseState.IO_ERROR, reason), usable);
   }
 
@@ -270,7 +270,7 @@ public final class PauseTracker {
                             .map(volume -> "storage '" + volume.storage() + "'")
                             .or(() -> one.device().map(device -> "device '" + device + "'")))
             .orElse("the storage");
-    return place + (full ? " is full" : " fails to read or write") + " (disk " + key + ")";
+    return place + (full ? " is full" : " has I/O errors") + " (disk " + key + ")";
   }
 
   /**

@@ -26,7 +26,7 @@ record MissingBridgeReason(Path root, Path etcPve) {
     }
     if (exists) {
       boolean ovs = Files.exists(interfaces.resolve("ovs-system"));
-      return "interface '%s' is not a Linux bridge%s: give the VM a Linux bridge"
+      return "interface '%s' is not a Linux bridge%s: connect the VM to a Linux bridge"
           .formatted(bridge, ovs ? ", and Open vSwitch is not supported" : "");
     }
     if (Pattern.compile("(?m)^vnet:\\s*" + name + "\\s*$")

@@ -100,7 +100,7 @@ record TapCommands(List<String> links, List<String> vlans, List<String> limits) 
     if (!tap.trunks().isEmpty()) {
       throw new InvalidInput(
           tap.name()
-              + ": trunks need a bridge that knows VLANs: set bridge-vlan-aware yes for "
+              + ": trunks require a VLAN-aware bridge: set bridge-vlan-aware yes for "
               + tap.bridge()
               + " in /etc/network/interfaces, or remove them");
     }
@@ -158,15 +158,15 @@ record TapCommands(List<String> links, List<String> vlans, List<String> limits) 
     // The VLAN bridge of a bridge that the uplink has left does not need it any more.
     if (master != null && (!master.endsWith("v" + tag) || bridge.addressed().contains(master))) {
       throw new InvalidInput(
-          "%s: tag %d would disconnect '%s' from its port '%s': connect the card to '%s' without a tag"
+          ("%s: tag %d would disconnect '%s' from its port '%s': connect the network device to"
+                  + " '%s' without a tag")
               .formatted(tap.name(), tag, master, vlan, master));
     }
   }
 
   private static String name(String name) {
     if (name.length() > MAX_NAME) {
-      throw new InvalidInput(
-          "interface '" + name + "' would have too long a name: use a VLAN aware bridge");
+      throw new InvalidInput("interface name '" + name + "' is too long: use a VLAN aware bridge");
     }
     return name;
   }

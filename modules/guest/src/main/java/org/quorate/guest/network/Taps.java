@@ -155,7 +155,9 @@ public final class Taps {
       return Optional.of(absence(bridge));
     }
     Tap tap = Tap.of(vmid, card, bridge, card.mac().orElseThrow(), OptionalInt.of(mtu));
-    return plug(tap) ? Optional.empty() : Optional.of("bridge '" + bridge + "' has another MTU");
+    return plug(tap)
+        ? Optional.empty()
+        : Optional.of("bridge '" + bridge + "' has a different MTU");
   }
 
   private void replug(Tap tap) throws IOException, InterruptedException {

@@ -97,7 +97,8 @@ public final class OvfImport {
     Path directory = descriptor.toRealPath().resolveSibling("").toRealPath();
     Path image = directory.resolve(name);
     if (!Files.isReadable(image)) {
-      throw new InvalidInput("'" + image + "', which the OVF descriptor names, is not there");
+      throw new InvalidInput(
+          "'" + image + "', which the OVF descriptor references, does not exist");
     }
     if (!image.toRealPath().startsWith(directory)) {
       throw new InvalidInput("'" + image + "' points outside the OVF descriptor's directory");
@@ -117,20 +118,19 @@ public final class OvfImport {
               + image
               + "' has "
               + bytes
-              + " bytes and not "
+              + " bytes, but the OVF descriptor specifies "
               + disk.fileBytes().get()
-              + ", as the OVF descriptor says: copy it again");
+              + ": copy it again");
     }
     DiskSize size = ForeignImage.of(file, disk.file().orElseThrow()).size();
     if (disk.size().filter(said -> said.compareTo(size) < 0).isPresent()) {
       throw new InvalidInput(
           "'"
               + image
-              + "' is a disk of "
+              + "' has a virtual size of "
               + size
-              + " and not of "
-              + disk.size().get()
-              + ", as the OVF descriptor says");
+              + ", but the OVF descriptor specifies "
+              + disk.size().get());
     }
     return size;
   }
@@ -182,9 +182,8 @@ public final class OvfImport {
     }
     if (machine.cards() > 0) {
       progress.line(
-          "it had "
-              + machine.cards()
-              + " network cards: add them with 'qm set "
+          machine.cards()
+              + " network devices were not imported: add them with 'qm set "
               + vmid
               + " --net0 virtio,bridge=vmbr0'");
     }

@@ -84,9 +84,9 @@ public final class OvfReader {
       String where = " in line " + broken.getLineNumber();
       throw new InvalidInput(
           String.valueOf(broken.getMessage()).contains("DOCTYPE")
-              ? "the OVF descriptor declares a document type"
+              ? "the OVF descriptor has a DOCTYPE declaration"
                   + where
-                  + ", which may name other files: remove it"
+                  + ", which could reference other files: remove it"
               : "the OVF descriptor is not well-formed" + where + ": " + broken.getMessage());
     } catch (SAXException | IOException broken) {
       throw new InvalidInput("the OVF descriptor cannot be read: " + broken.getMessage());
@@ -118,8 +118,8 @@ public final class OvfReader {
     if (systems.size() != 1) {
       throw new InvalidInput(
           systems.isEmpty()
-              ? "this is no OVF descriptor of a VM: it has no VirtualSystem"
-              : "the OVF descriptor has " + systems.size() + " VMs: save them one by one");
+              ? "the OVF descriptor does not describe a VM: it has no VirtualSystem"
+              : "the OVF descriptor has " + systems.size() + " VMs: export them individually");
     }
     Element system = systems.getFirst();
     List<Element> items = new ArrayList<>(all(system, "Item"));
@@ -161,7 +161,7 @@ public final class OvfReader {
   private static int power(String units) {
     Matcher m = UNITS.matcher(units.strip());
     if (!m.matches()) {
-      throw new InvalidInput("'" + Quoted.of(units) + "' is no unit: use byte * 2^20");
+      throw new InvalidInput("'" + Quoted.of(units) + "' is not a valid unit: use byte * 2^20");
     }
     return m.group(1) == null ? 0 : Integer.parseInt(m.group(1));
   }
@@ -173,7 +173,7 @@ public final class OvfReader {
   private static long number(String name, String text, long most) {
     if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) > most || Long.parseLong(text) == 0) {
       throw new InvalidInput(
-          name + " is '" + Quoted.of(text) + "' in the OVF descriptor: it has to be 1 to " + most);
+          name + " is '" + Quoted.of(text) + "' in the OVF descriptor: it must be 1 to " + most);
     }
     return Long.parseLong(text);
   }
@@ -199,7 +199,9 @@ public final class OvfReader {
     }
     if (!attribute(file, "compression").isEmpty() || !attribute(file, "chunkSize").isEmpty()) {
       throw new InvalidInput(
-          "'" + Quoted.of(attribute(file, "href")) + "' is packed or in parts: unpack it first");
+          "'"
+              + Quoted.of(attribute(file, "href"))
+              + "' is compressed or split into chunks: unpack it first");
     }
     String bytes = attribute(file, "size");
     return new OvfMachine.Disk(
@@ -227,8 +229,8 @@ public final class OvfReader {
       throw new InvalidInput(
           "'"
               + Quoted.of(reference)
-              + "' in the OVF descriptor is not beside it: fetch the file, and write its name"
-              + " only");
+              + "' is not in the OVF descriptor's directory: copy the file there, and reference it"
+              + " by its name only");
     }
     return name;
   }

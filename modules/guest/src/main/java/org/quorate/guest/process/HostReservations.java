@@ -57,11 +57,11 @@ public final class HostReservations {
       if (free < wanted.count()) {
         set(kind, before);
         throw new IOException(
-            "hugepages: this host can make "
+            "hugepages: this host can allocate "
                 + free
                 + " pages of "
                 + wanted.kibibytes() / 1024
-                + " MiB ready and the VM needs "
+                + " MiB and the VM needs "
                 + wanted.count()
                 + ": free some memory, or use smaller pages");
       }
@@ -102,7 +102,7 @@ public final class HostReservations {
       throw new IOException(
           "PCI device "
               + part.address()
-              + " gives no part '"
+              + " has no mediated device type '"
               + part.type()
               + "': see 'pvesh get /nodes/NODE/hardware/pci/"
               + part.address()
@@ -117,7 +117,12 @@ public final class HostReservations {
       set(setting, named ? part.id() : part.type().replaceFirst("^nvidia-", ""));
     } catch (IOException full) {
       throw new IOException(
-          "PCI device " + part.address() + " has no part '" + part.type() + "' left", full);
+          "PCI device "
+              + part.address()
+              + " has no free instance of mediated device type '"
+              + part.type()
+              + "'",
+          full);
     }
   }
 

@@ -23,7 +23,7 @@ public final class KernelFileLocks {
   public boolean held(Path file) throws IOException {
     Map<String, Object> node = Files.readAttributes(file, "unix:dev,ino");
     if (!(node.get("dev") instanceof Long device && node.get("ino") instanceof Long inode)) {
-      throw new IOException("the kernel does not say where '" + file + "' lies");
+      throw new IOException("cannot determine the file system of '" + file + "'");
     }
     String place = place(device, inode);
     try (var lines = Files.lines(list)) {

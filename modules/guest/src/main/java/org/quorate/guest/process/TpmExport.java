@@ -73,7 +73,7 @@ final class TpmExport {
       throw new IOException("tpmstate0: cannot write the TPM state: " + failed.getCause(), failed);
     } catch (TimeoutException hangs) {
       throw new IOException(
-          "tpmstate0: cannot write the TPM state: its storage does not answer within "
+          "tpmstate0: cannot write the TPM state: its storage did not respond within "
               + LIMIT.toSeconds()
               + " s",
           hangs);

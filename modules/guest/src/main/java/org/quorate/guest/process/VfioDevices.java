@@ -101,9 +101,9 @@ public final class VfioDevices {
       Program.Result loaded = Program.run(List.of("modprobe", LENDER), LIMIT);
       if (loaded.exitCode() != 0) {
         throw new IOException(
-            "PCI device "
+            "cannot pass through PCI device "
                 + address
-                + " cannot be lent: the kernel has no module "
+                + ": cannot load the kernel module "
                 + LENDER
                 + " ("
                 + loaded.errors().strip()
@@ -117,9 +117,9 @@ public final class VfioDevices {
     write(bus.resolve("drivers_probe"), address);
     if (!driver(device).equals(LENDER)) {
       throw new IOException(
-          "PCI device "
+          "cannot rebind PCI device "
               + address
-              + " stays with "
+              + ", which has "
               + (before.isEmpty() ? "no driver" : "the driver " + before)
               + ": see 'dmesg'");
     }

@@ -78,9 +78,10 @@ final class BoardArguments {
             where -> {
               if (!where.matches("/dev/(parport|usb/lp)[0-9]{1,3}")) {
                 throw new InvalidInput(
-                    id + ": '" + Quoted.of(where) + "' is no parallel port: use /dev/parport0");
+                    id + ": '" + Quoted.of(where) + "' is not a parallel port: use /dev/parport0");
               }
-              needs.add(new HostRequirement(where, id + ": this node has no '" + where + "'"));
+              needs.add(
+                  new HostRequirement(where, id + ": '" + where + "' does not exist on this node"));
               line.add("-chardev", "parallel,id=" + id + ",path=" + where);
               line.device("isa-parallel,chardev=" + id);
             });
@@ -114,7 +115,7 @@ final class BoardArguments {
             rng -> {
               needs.add(
                   new HostRequirement(
-                      rng.source(), "rng0: this node has no '" + rng.source() + "'"));
+                      rng.source(), "rng0: '" + rng.source() + "' does not exist on this node"));
               line.add("-object", "rng-random,id=rng0,filename=" + rng.source());
               String speed =
                   rng.maxBytes() == 0
@@ -148,7 +149,7 @@ final class BoardArguments {
         .ifPresent(
             audio -> {
               if (audio.spice() && !spice) {
-                warnings.add("audio0: nobody hears it: only a VM with vga qxl is heard, by SPICE");
+                warnings.add("audio0 has no output: audio requires SPICE, which requires vga qxl");
               }
               line.add("-audiodev", (audio.spice() && spice ? "spice" : "none") + ",id=sound0");
               if (audio.device().equals("AC97")) {

@@ -20,7 +20,7 @@ final class CpuLimits {
     List<String> shares = new ArrayList<>();
     String limit = options.get("cpulimit").orElse("0");
     if (!limit.matches("[0-9]{1,3}(\\.[0-9]{1,9})?")) {
-      throw new InvalidInput("cpulimit '" + Quoted.of(limit) + "' is no number of processors");
+      throw new InvalidInput("cpulimit '" + Quoted.of(limit) + "' is not a valid number of CPUs");
     }
     BigDecimal percent = new BigDecimal(limit).multiply(PERCENT).setScale(0, RoundingMode.CEILING);
     if (percent.signum() > 0) {

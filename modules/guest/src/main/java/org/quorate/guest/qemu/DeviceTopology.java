@@ -64,9 +64,9 @@ public record DeviceTopology(
             && dimms.stream().allMatch(size -> size > 0 && size <= 1 << 20);
     if (!known || generation < 1 || generation > STANDARD) {
       throw new InvalidInput(
-          "a machine of generation "
+          "machine generation "
               + generation
-              + " is not known here: bring this node's Quorate up to date first");
+              + " is not supported by this node: upgrade Quorate on this node first");
     }
   }
 
@@ -115,7 +115,8 @@ public record DeviceTopology(
 
   private static int number(String text) {
     if (!text.matches("[0-9]{1,7}")) {
-      throw new InvalidInput("'" + Quoted.of(text) + "' is not a number of the machine");
+      throw new InvalidInput(
+          "invalid number '" + Quoted.of(text) + "' in the machine's device layout");
     }
     return Integer.parseInt(text);
   }

@@ -22,7 +22,7 @@ final class DisplayArguments {
   private static final int TABLET_SLOT = 0x1;
   private static final int VIEWER_SLOT = 0x2;
   private static final String MODULE =
-      ": install the package qemu-system-modules-spice, or use another one";
+      ": install the package qemu-system-modules-spice, or use another display type";
 
   private final VmId vmid;
   private final Options options;
@@ -103,20 +103,20 @@ final class DisplayArguments {
 
   private void require(String device) {
     if (device.equals("qxl-vga") && !host.parts().contains(device)) {
-      needs.add(new HostRequirement("", "vga 'qxl': this node's QEMU has no such card" + MODULE));
+      needs.add(new HostRequirement("", "vga 'qxl': not supported by this node's QEMU" + MODULE));
     }
     if (device.equals("virtio-vga-gl")) {
       if (!host.parts().contains(device)) {
         needs.add(
             new HostRequirement(
                 "",
-                "vga 'virtio-gl': this node's QEMU has no such card: install the package"
+                "vga 'virtio-gl': not supported by this node's QEMU: install the package"
                     + " qemu-system-modules-opengl, or use virtio"));
       }
       needs.add(
           new HostRequirement(
               "/dev/dri/renderD128",
-              "vga 'virtio-gl': this node has no graphics card that draws for guests: use virtio"));
+              "vga 'virtio-gl': this node has no GPU render device: use virtio"));
     }
   }
 
@@ -125,7 +125,7 @@ final class DisplayArguments {
     needs.add(
         new HostRequirement(
             "/usr/share/qemu/keymaps/" + layout,
-            "keyboard '" + layout + "': this node's QEMU does not know it: delete the option"));
+            "keyboard '" + layout + "': not supported by this node's QEMU: delete the option"));
   }
 
   /** Without a tablet, the client's pointer and the guest's drift apart. */
@@ -144,13 +144,13 @@ final class DisplayArguments {
 
   private void spice() {
     if (!host.parts().contains("qxl-vga")) {
-      needs.add(new HostRequirement("", "SPICE: this node's QEMU does not have it" + MODULE));
+      needs.add(new HostRequirement("", "SPICE: not supported by this node's QEMU" + MODULE));
     }
     PropertyString wishes =
         PropertyString.parse(options.get("spice_enhancements").orElse(""), "videostreaming");
     String video = wishes.get("videostreaming").orElse("off");
     if (!video.matches("off|all|filter")) {
-      throw new InvalidInput("spice_enhancements: videostreaming is off, all or filter");
+      throw new InvalidInput("spice_enhancements: videostreaming must be off, all or filter");
     }
     line.add(
         "-spice",

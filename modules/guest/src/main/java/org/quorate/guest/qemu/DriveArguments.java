@@ -76,7 +76,7 @@ final class DriveArguments {
       case IDE -> ide(drive, common);
       case SATA -> sata(drive, common);
       case EFIDISK, TPMSTATE ->
-          throw new IllegalArgumentException(drive.key() + " is no drive to the guest");
+          throw new IllegalArgumentException(drive.key() + " is not a guest-visible drive");
     }
   }
 

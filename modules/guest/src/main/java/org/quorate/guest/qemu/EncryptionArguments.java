@@ -58,8 +58,8 @@ final class EncryptionArguments {
           new HostRequirement(
               "/sys/module/kvm_intel/parameters/tdx",
               request.key()
-                  + ": this node cannot encrypt a VM's memory: it takes an Intel processor with TDX"
-                  + " switched on in the host's firmware, and kvm_intel.tdx=1 for its kernel"));
+                  + ": this node does not support memory encryption: it requires an Intel CPU with TDX"
+                  + " enabled in the host's firmware, and the kernel parameter kvm_intel.tdx=1"));
     } else {
       if (request.kind() == MemoryEncryption.Kind.SNP) {
         needQemu("sev-snp-guest", "9.1", needs);
@@ -68,8 +68,8 @@ final class EncryptionArguments {
           new HostRequirement(
               "/dev/sev",
               request.key()
-                  + ": this node cannot encrypt a VM's memory: it takes an EPYC processor with SEV"
-                  + " switched on in the host's firmware, and kvm_amd.sev=1 for its kernel"));
+                  + ": this node does not support memory encryption: it requires an EPYC CPU with SEV"
+                  + " enabled in the host's firmware, and the kernel parameter kvm_amd.sev=1"));
     }
   }
 
@@ -79,9 +79,9 @@ final class EncryptionArguments {
           new HostRequirement(
               "",
               request.key()
-                  + ": this node's QEMU "
+                  + ": not supported by this node's QEMU "
                   + host.version()
-                  + " cannot do it: use "
+                  + ": use "
                   + version
                   + " or later"));
     }

@@ -62,8 +62,8 @@ final class FirmwareArguments {
     return disk.isPresent()
         ? Optional.empty()
         : Optional.of(
-            "bios ovmf without efidisk0: what the firmware stores is gone when the VM ends; add"
-                + " efidisk0: STORAGE:1,efitype=4m");
+            "bios ovmf without efidisk0: EFI variables are lost when the VM stops; add efidisk0:"
+                + " STORAGE:1,efitype=4m");
   }
 
   void add(CommandLine line, Map<String, Image> images) {
@@ -90,7 +90,8 @@ final class FirmwareArguments {
   private static Image image(Drive drive, Map<String, Image> images) {
     Image image = images.get(drive.key());
     if (image == null) {
-      throw new InvalidInput(drive.key() + ": '" + drive + "' names no volume: set it anew");
+      throw new InvalidInput(
+          drive.key() + ": '" + drive + "' specifies no volume: set the option again");
     }
     return image;
   }

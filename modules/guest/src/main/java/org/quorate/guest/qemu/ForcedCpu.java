@@ -19,7 +19,10 @@ public final class ForcedCpu {
   public static void require(String text) {
     if (!text.matches("[A-Za-z0-9][A-Za-z0-9_.-]*(,[A-Za-z0-9+-][A-Za-z0-9_.=+-]*)*")) {
       throw new InvalidInput(
-          KEY + ": '" + Quoted.of(text) + "' is no CPU of QEMU's: use EPYC-v4,-pcid or the like");
+          KEY
+              + ": '"
+              + Quoted.of(text)
+              + "' is not a valid QEMU CPU specification, such as EPYC-v4,-pcid");
     }
   }
 

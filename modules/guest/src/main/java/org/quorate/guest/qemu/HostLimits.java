@@ -62,12 +62,12 @@ record HostLimits(VmId vmid, Options options, Host host) {
     }
     String newest = new MachineType(type.q35() ? "q35" : "pc").explicit(here.machine());
     String remedy =
-        ": use 'qm set %s --machine %s' (Windows may then find new network cards and disks)"
+        ": use 'qm set %s --machine %s' (Windows may then detect new network devices and disks)"
             .formatted(vmid, newest);
     String named = "machine type '" + type.type() + "' ";
     if (here.isBefore(wanted.get(0), wanted.get(1))) {
       return Optional.of(
-          named + "came with a later QEMU than this node's " + here + remedy + ", or a newer QEMU");
+          named + "is newer than this node's QEMU " + here + remedy + ", or upgrade QEMU");
     }
     return lacks(type.type(), newest)
         ? Optional.of(named + "is not supported by this node's QEMU " + here + remedy)

@@ -152,11 +152,11 @@ final class MemoryArguments {
     long more = hardware.memoryKibibytes() - mebibytes * MEBI;
     if (more != 0 && more != (long) ODD_KIBIBYTES * Math.max(1, nodes)) {
       throw new InvalidInput(
-          "the VM runs with "
+          "the VM is running with "
               + hardware.memoryKibibytes()
-              + " KiB of memory and is configured with "
+              + " KiB of memory but is configured with "
               + mebibytes * MEBI
-              + ": restart it before moving it");
+              + ": restart it before migrating it");
     }
   }
 
@@ -186,7 +186,7 @@ final class MemoryArguments {
       String directory = "/sys/kernel/mm/hugepages/hugepages-" + size * MEBI + "kB";
       needs.add(
           new HostRequirement(
-              directory, "hugepages: this host has no memory in pages of " + size + " MiB"));
+              directory, "hugepages: this host does not support pages of " + size + " MiB"));
     }
     node.flatMap(NumaNode::policy)
         .ifPresent(
@@ -233,11 +233,11 @@ final class MemoryArguments {
     long open = nodes.stream().filter(node -> node.mebibytes().isEmpty()).count();
     if (left < open || (open == 0 && left != 0)) {
       throw new InvalidInput(
-          "numa: the nodes have "
+          "numa: the NUMA nodes have "
               + (atStart() - left)
-              + " MiB and the VM has "
+              + " MiB in total and the VM has "
               + atStart()
-              + ": make 'memory' of numaN add up");
+              + ": the 'memory' values of numaN must add up to the VM's memory");
     }
     int step = page().orElse(1);
     List<NumaNode> divided = new ArrayList<>();

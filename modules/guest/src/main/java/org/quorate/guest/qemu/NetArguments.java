@@ -56,7 +56,8 @@ final class NetArguments {
   void add(Net net) {
     String key = QemuCommand.key(net);
     MacAddress mac =
-        net.mac().orElseThrow(() -> new InvalidInput(key + " has no MAC address: set it anew"));
+        net.mac()
+            .orElseThrow(() -> new InvalidInput(key + " has no MAC address: set the option again"));
     Optional<String> bridge = net.bridge();
     int queues = queues(net);
     if (bridge.isPresent()) {
@@ -97,7 +98,8 @@ final class NetArguments {
     boolean possible = net.model().equals("virtio") && net.bridge().isPresent();
     if (queues > 1 && !possible) {
       warnings.add(
-          QemuCommand.key(net) + ": 'queues' has no effect: only virtio on a bridge has them");
+          QemuCommand.key(net)
+              + ": 'queues' has no effect: it requires a virtio device on a bridge");
     }
     return possible ? queues : 0;
   }
@@ -111,7 +113,7 @@ final class NetArguments {
     int bridge = net.bridge().map(host.bridges()::get).orElse(USUAL_MTU);
     int wanted = net.mtu().orElse(1);
     if (wanted != 1 && !net.model().equals("virtio")) {
-      warnings.add(QemuCommand.key(net) + ": 'mtu' has no effect: only a virtio card can be told");
+      warnings.add(QemuCommand.key(net) + ": 'mtu' has no effect: it requires a virtio device");
     } else if (wanted != 1 && wanted < MTU_MIN) {
       throw new InvalidInput(
           QemuCommand.key(net)
@@ -119,14 +121,10 @@ final class NetArguments {
               + wanted
               + " is below "
               + MTU_MIN
-              + ": use 1 for its bridge's");
+              + ": use 1 to inherit the bridge's MTU");
     } else if (wanted > bridge) {
       warnings.add(
-          QemuCommand.key(net)
-              + ": mtu "
-              + wanted
-              + " is more than its bridge carries: the card is told "
-              + bridge);
+          QemuCommand.key(net) + ": mtu " + wanted + " exceeds the bridge's MTU: using " + bridge);
     }
     int mtu = wanted == 1 ? bridge : Math.min(wanted, bridge);
     return mtu == USUAL_MTU || !net.model().equals("virtio") ? "" : ",host_mtu=" + mtu;

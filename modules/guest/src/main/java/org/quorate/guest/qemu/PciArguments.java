@@ -61,7 +61,7 @@ final class PciArguments {
 
   void add(HostPci pci) {
     if (pci.mapping().isPresent()) {
-      throw new InvalidInput(pci.key() + ": what '" + pci.mapping().get() + "' means is not known");
+      throw new InvalidInput(pci.key() + ": cannot resolve mapping '" + pci.mapping().get() + "'");
     }
     if (pci.part().isPresent()) {
       part(pci, pci.part().get());
@@ -128,10 +128,10 @@ final class PciArguments {
         new HostRequirement(
             DEVICES + function + "/iommu_group",
             pci.key()
-                + ": PCI device "
+                + ": cannot pass through PCI device "
                 + function
-                + " cannot be lent: switch the IOMMU on, in the host's firmware and with the"
-                + " kernel's intel_iommu=on or amd_iommu=on"));
+                + ": enable the IOMMU in the host's firmware and with the kernel parameter"
+                + " intel_iommu=on or amd_iommu=on"));
   }
 
   /** The bus and slot, with {@code %d} for the function. */
@@ -181,12 +181,12 @@ final class PciArguments {
             name -> {
               if (!name.matches("[A-Za-z0-9][A-Za-z0-9._+-]*")) {
                 throw new InvalidInput(
-                    pci.key() + ": romfile '" + Quoted.of(name) + "' is not a file's name");
+                    pci.key() + ": romfile '" + Quoted.of(name) + "' is not a valid file name");
               }
               String path = ROMS + name;
               needs.add(
                   new HostRequirement(
-                      path, pci.key() + ": romfile '" + path + "' does not exist here"));
+                      path, pci.key() + ": romfile '" + path + "' does not exist on this node"));
               text.append(",romfile=").append(path);
             });
     for (String id : List.of("vendor-id", "device-id", "sub-vendor-id", "sub-device-id")) {
@@ -201,7 +201,7 @@ final class PciArguments {
                           + id
                           + " '"
                           + Quoted.of(value)
-                          + "' is no id such as 0x10de");
+                          + "' is not a valid ID, such as 0x10de");
                 }
                 text.append(",x-pci-").append(id).append('=').append(value);
               });

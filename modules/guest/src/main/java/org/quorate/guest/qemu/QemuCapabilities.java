@@ -31,18 +31,18 @@ public final class QemuCapabilities {
   private static final Map<String, String> FLAGS = new LinkedHashMap<>();
 
   static {
-    FLAGS.put("aes", "AES in hardware");
-    FLAGS.put("pcid", "Makes the guest's protection against Meltdown cheaper, on Intel");
-    FLAGS.put("spec-ctrl", "Lets the guest protect itself against Spectre, on Intel");
-    FLAGS.put("ibpb", "Lets the guest protect itself against Spectre, on AMD");
+    FLAGS.put("aes", "Hardware-accelerated AES");
+    FLAGS.put("pcid", "Reduces the cost of the Meltdown mitigation, on Intel");
+    FLAGS.put("spec-ctrl", "Enables Spectre mitigation in the guest, on Intel");
+    FLAGS.put("ibpb", "Enables Spectre mitigation in the guest, on AMD");
     FLAGS.put("ssbd", "Protection against Spectre v4, on Intel");
     FLAGS.put("amd-ssbd", "Protection against Spectre v4, on AMD; better than virt-ssbd");
     FLAGS.put("virt-ssbd", "Protection against Spectre v4, on AMD");
-    FLAGS.put("amd-no-ssb", "Tells the guest that an AMD processor is not open to Spectre v4");
-    FLAGS.put("md-clear", "Lets the guest protect itself against MDS, on Intel");
-    FLAGS.put("pdpe1gb", "Pages of 1 GiB");
-    FLAGS.put("hv-tlbflush", "Makes Windows faster that has many processors");
-    FLAGS.put("hv-evmcs", "Makes Hyper-V inside the guest faster, on Intel");
+    FLAGS.put("amd-no-ssb", "Indicates that the AMD CPU is not vulnerable to Spectre v4");
+    FLAGS.put("md-clear", "Enables MDS mitigation in the guest, on Intel");
+    FLAGS.put("pdpe1gb", "Support for 1 GiB pages");
+    FLAGS.put("hv-tlbflush", "Improves the performance of Windows guests with many vCPUs");
+    FLAGS.put("hv-evmcs", "Improves the performance of nested Hyper-V, on Intel");
   }
 
   private QemuCapabilities() {}

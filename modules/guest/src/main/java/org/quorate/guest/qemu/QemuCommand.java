@@ -279,7 +279,8 @@ public final class QemuCommand {
         new HostRequirement(
             file, "bios ovmf: '" + file + "' is missing: install the package ovmf"));
     if (options.get("efidisk0").isPresent()) {
-      warnings.add("efidisk0 has no effect: the firmware of an encrypted VM stores nothing");
+      warnings.add(
+          "efidisk0 has no effect: the firmware of an encrypted VM does not store EFI variables");
     }
   }
 
@@ -331,7 +332,8 @@ public final class QemuCommand {
     list.ifPresent(
         text -> {
           if (!text.matches("[0-9]{1,5}(-[0-9]{1,5})?(,[0-9]{1,5}(-[0-9]{1,5})?)*")) {
-            throw new InvalidInput("affinity '" + Quoted.of(text) + "': use processors as 0-3,8");
+            throw new InvalidInput(
+                "affinity '" + Quoted.of(text) + "' is not a valid CPU list, such as 0-3,8");
           }
         });
     return list;

@@ -14,7 +14,7 @@ public record QemuVersion(int major, int minor, int micro) {
   public static QemuVersion parse(String banner) {
     Matcher m = BANNER.matcher(banner);
     if (!m.find()) {
-      throw new InvalidInput("'" + Quoted.of(banner) + "' names no QEMU version");
+      throw new InvalidInput("cannot parse the QEMU version from '" + Quoted.of(banner) + "'");
     }
     return new QemuVersion(
         Integer.parseInt(m.group(1)), Integer.parseInt(m.group(2)), Integer.parseInt(m.group(3)));

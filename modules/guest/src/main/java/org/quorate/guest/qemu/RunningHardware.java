@@ -69,7 +69,8 @@ public record RunningHardware(
   public static RunningHardware of(List<String> argv) {
     Matcher memory = MEMORY.matcher(after(argv, "-m"));
     if (!memory.matches()) {
-      throw new InvalidInput("the running QEMU's '-m " + after(argv, "-m") + "' is not Quorate's");
+      throw new InvalidInput(
+          "the running QEMU's '-m " + after(argv, "-m") + "' was not set by Quorate");
     }
     return new RunningHardware(
         after(argv, "-machine").replaceFirst(",.*", ""),

@@ -33,7 +33,10 @@ final class SharingArguments {
               .orElseThrow(
                   () ->
                       new InvalidInput(
-                          folder.key() + ": where '" + folder.name() + "' lies is not known"));
+                          folder.key()
+                              + ": cannot resolve directory mapping '"
+                              + folder.name()
+                              + "'"));
       directories.add(new SharedDirectory(files.folder(vmid, folder.index()), path, folder));
     }
     return directories;
@@ -53,7 +56,7 @@ final class SharingArguments {
       needs.add(
           new HostRequirement(
               directory.path(),
-              folder.key() + ": directory '" + directory.path() + "' does not exist here"));
+              folder.key() + ": directory '" + directory.path() + "' does not exist on this node"));
       line.add(
           "-chardev",
           "socket,id=" + folder.key() + ",path=" + CommandLine.escaped(directory.socket()));

@@ -65,9 +65,9 @@ public record UefiFirmware(String code, String variables, long bytes) {
   public HostRequirement need() {
     String remedy =
         isSmall()
-            ? ". Debian 13's has no firmware for an efidisk0 without efitype=4m: convert the disk,"
-                + " which keeps its boot entries and keys, with 'qm set VMID --efidisk0"
-                + " STORAGE:0,efitype=4m,import-from=VOLUME'"
+            ? ". On Debian 13, that package has no firmware for an efidisk0 without efitype=4m:"
+                + " convert the disk, which keeps its boot entries and keys, with 'qm set VMID"
+                + " --efidisk0 STORAGE:0,efitype=4m,import-from=VOLUME'"
             : "";
     return new HostRequirement(
         code, "bios ovmf: '" + code + "' is missing: install the package ovmf" + remedy);

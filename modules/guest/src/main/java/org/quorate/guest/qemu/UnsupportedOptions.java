@@ -120,7 +120,7 @@ public final class UnsupportedOptions {
               : Optional.of(
                   "arch '"
                       + Quoted.of(value)
-                      + "': VMs run on processors of their host's kind: use 'x86_64'");
+                      + "': only the host's architecture is supported: use 'x86_64'");
       default -> Drive.of(key, value).flatMap(UnsupportedOptions::refusal);
     };
   }
@@ -132,9 +132,9 @@ public final class UnsupportedOptions {
     if (cached && !drive.cdrom() && p.get("aio").filter("native"::equals).isPresent()) {
       return Optional.of(
           drive.key()
-              + ": aio=native does not go with cache="
+              + ": aio=native is incompatible with cache="
               + cache
-              + ": use cache=none, or another aio");
+              + ": use cache=none, or another aio mode");
     }
     return Optional.empty();
   }

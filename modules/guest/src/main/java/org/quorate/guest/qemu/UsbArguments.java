@@ -36,13 +36,13 @@ final class UsbArguments {
       return "usb-redir,chardev=" + usb.key() + "-viewer" + port;
     }
     if (usb.mapping().isPresent()) {
-      throw new InvalidInput(usb.key() + ": what '" + usb.mapping().get() + "' means is not known");
+      throw new InvalidInput(usb.key() + ": cannot resolve mapping '" + usb.mapping().get() + "'");
     }
     if (!host.parts().contains("usb-host")) {
       throw new InvalidInput(
           usb.key()
-              + ": this node's QEMU cannot lend USB devices: install qemu-system-common's module"
-              + " hw-usb-host");
+              + ": this node's QEMU does not support USB passthrough: install qemu-system-common's"
+              + " module hw-usb-host");
     }
     return "usb-host" + port + "," + usb.place();
   }

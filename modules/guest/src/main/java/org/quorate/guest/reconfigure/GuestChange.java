@@ -219,7 +219,7 @@ public final class GuestChange {
       String key = step.getKey();
       Optional<String> obstacle = hotPlug.change(vmid, changed.values(), step.getValue());
       if (obstacle.isPresent()) {
-        progress.line(key + ": not while the VM runs: " + obstacle.get());
+        progress.line(key + ": cannot hot-plug this change: " + obstacle.get());
         continue;
       }
       String value = changed.pending().values().get(key);
@@ -241,9 +241,8 @@ public final class GuestChange {
     waiting.removeIf(key -> !config.pending().concerns(key.equals("cdrom") ? "ide2" : key));
     if (!waiting.isEmpty()) {
       progress.line(
-          String.join(", ", waiting)
-              + (waiting.size() == 1 ? " takes" : " take")
-              + " effect when the VM is started next");
+          (String.join(", ", waiting) + (waiting.size() == 1 ? " takes" : " take"))
+              + " effect at the next start of the VM");
     }
   }
 }

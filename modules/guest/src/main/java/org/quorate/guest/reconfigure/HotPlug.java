@@ -120,7 +120,7 @@ public final class HotPlug {
         launches.of(vmid, running.over(CdImages.ejected(then, missing)), Optional.empty(), true);
     Optional<DeviceDiff> parts = DeviceDiff.between(before.argv(), after.argv());
     if (parts.isEmpty()) {
-      return Optional.of("it changes more of the machine than can come and go");
+      return Optional.of("it affects hardware that is not hot-pluggable");
     }
     HostResources.require(after.needs());
     List<Tap> cables = after.taps().stream().filter(t -> !before.taps().contains(t)).toList();

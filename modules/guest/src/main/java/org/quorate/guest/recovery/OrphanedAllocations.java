@@ -78,14 +78,17 @@ public record OrphanedAllocations(
     VmId vmid = allocation.vmid();
     NodeName owner = store.everywhere().get(vmid);
     if (owner != null && !owner.equals(settings.node())) {
-      log.warn("VM {} is on {} now: 'qm disk rescan' there finds unfinished disks", vmid, owner);
+      log.warn(
+          "VM {} is now on {}: run 'qm disk rescan' there to find its incomplete disks",
+          vmid,
+          owner);
       return;
     }
     Optional<VmConfig> empty =
         store.read(vmid).filter(config -> allocation.newGuest() && isEmpty(config));
     if (empty
         .isPresent()) { // a configuration that cannot be written cannot be removed either, so fail
-                        // early
+      // early
       store.write(vmid, empty.get());
     }
     if (processes
@@ -121,13 +124,12 @@ public record OrphanedAllocations(
     String disks =
         (freed.size() == 1 ? "disk " : "disks ")
             + freed.stream().map(disk -> "'" + disk + "'").collect(Collectors.joining(", "));
-    String guest = "VM " + allocation.vmid() + ", which was being made,";
+    String guest = "the incomplete VM " + allocation.vmid();
     String what;
     if (removed) {
       what = guest + (freed.isEmpty() ? " was removed" : " and its " + disks + " were removed");
     } else if (!freed.isEmpty()) {
-      what =
-          disks + ", which nothing uses, " + (freed.size() == 1 ? "was removed" : "were removed");
+      what = "the orphaned " + disks + " " + (freed.size() == 1 ? "was removed" : "were removed");
     } else {
       return;
     }

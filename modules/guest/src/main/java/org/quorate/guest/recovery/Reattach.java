@@ -71,7 +71,7 @@ public record Reattach(
   Optional<Operation> recover(VmId vmid, Progress findings)
       throws IOException, InterruptedException {
     if (migrations.has(vmid)) {
-      findings.line("its migration goes on");
+      findings.line("its migration is still in progress");
       return Optional.empty();
     }
     try (GuestLocks.Held held = locker.lock(vmid)) {
@@ -80,13 +80,13 @@ public record Reattach(
       }
       Optional<QemuProcess> process = processes.find(vmid);
       if (process.isPresent()) {
-        log.info("VM {} runs as pid {}", vmid, process.get().pid());
-        findings.line("it runs");
+        log.info("VM {} is running with PID {}", vmid, process.get().pid());
+        findings.line("it is running");
         releaseQemu(vmid, findings);
         exitWatcher.expect(vmid, process.get());
       } else {
         cleanup.afterExit(vmid);
-        findings.line("it does not run");
+        findings.line("it is stopped");
       }
       removeSourceTokens(vmid);
     } catch (Refused busy) {
@@ -104,7 +104,7 @@ public record Reattach(
       findings.line(afterwards(vmid, lock.get()));
     }
     if (ConfigLock.isMigrating(config)) {
-      log.info("VM {} is unlocked: its migration is over", vmid);
+      log.info("unlocked VM {}: its migration has ended", vmid);
       return Optional.of(IncomingQemu.UNLOCK.of(vmid.toString()));
     }
     if (Backups.isLocked(config)) {
@@ -122,22 +122,25 @@ public record Reattach(
             storages, settings.node(), GuestDisks.owned(vmid, config.get()));
       }
     } catch (IOException | InvalidInput later) {
-      log.warn("VM {}: replication tokens stay until the next sync: {}", vmid, later.getMessage());
+      log.warn(
+          "VM {}: cannot remove its replication tokens until the next sync: {}",
+          vmid,
+          later.getMessage());
     }
   }
 
   /** Describes what will happen to a guest that an operation has locked. */
   private static String afterwards(VmId vmid, String lock) {
     return switch (lock) {
-      case ConfigLock.MIGRATE -> "its migration is over, and it is unlocked";
-      case ConfigLock.BACKUP -> "its backup is given up, and it is unlocked";
-      case "suspended" -> "it sleeps; 'qm resume " + vmid + "' wakes it";
+      case ConfigLock.MIGRATE -> "its migration has ended, and it is unlocked";
+      case ConfigLock.BACKUP -> "its backup was aborted, and it is unlocked";
+      case "suspended" -> "it is hibernated; resume it with 'qm resume " + vmid + "'";
       default ->
           "it is still locked ("
               + lock
-              + "): see what there is of it with 'qm config "
+              + "): check its state with 'qm config "
               + vmid
-              + "', then 'qm unlock "
+              + "', then run 'qm unlock "
               + vmid
               + "'";
     };
@@ -155,8 +158,8 @@ public record Reattach(
       }
       diskSnapshots.resumeAfterInterruptedSnapshot(vmid);
     } catch (IOException | InvalidInput silent) {
-      log.warn("VM {}: a disk may still be on its way: {}", vmid, silent.getMessage());
-      findings.line("a disk may still be on its way: " + silent.getMessage());
+      log.warn("VM {}: a disk job may still be running: {}", vmid, silent.getMessage());
+      findings.line("a disk job may still be running: " + silent.getMessage());
     }
   }
 }

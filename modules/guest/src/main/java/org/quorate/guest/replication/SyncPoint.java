@@ -16,7 +16,7 @@ public record SyncPoint(String id, long seconds) {
 
   public SyncPoint {
     if (!ID.matcher(id).matches()) {
-      throw new InvalidInput("'" + Quoted.of(id) + "' is not a recovery point's id");
+      throw new InvalidInput("'" + Quoted.of(id) + "' is not a valid recovery point ID");
     }
   }
 

@@ -113,7 +113,8 @@ public final class HostResources {
       throws IOException, InterruptedException {
     if (!parts.shares().isEmpty() && !SystemdScope.isPossible()) {
       progress.line(
-          "WARN: cpulimit and cpuunits have no effect: this host has no systemd to keep them");
+          "WARN: cpulimit and cpuunits have no effect: they require systemd, which this host"
+              + " does not run");
     }
     if (parts.affinity().isEmpty()) {
       return;

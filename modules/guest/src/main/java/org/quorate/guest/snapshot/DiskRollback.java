@@ -118,7 +118,7 @@ public final class DiskRollback {
             }
           });
     } catch (IOException | InvalidInput failed) {
-      progress.warn("cannot return the disks to their former state: " + failed.getMessage());
+      progress.warn("cannot restore the disks to their previous state: " + failed.getMessage());
       return;
     }
     mixed = false;
@@ -131,7 +131,10 @@ public final class DiskRollback {
       Uninterruptible.run(() -> deleteSafety(volumes));
     } catch (IOException | InvalidInput stays) {
       progress.warn(
-          "snapshot '" + SAFETY + "' stays until the next rollback: " + stays.getMessage());
+          "cannot delete snapshot '"
+              + SAFETY
+              + "', which is kept until the next rollback: "
+              + stays.getMessage());
     }
   }
 

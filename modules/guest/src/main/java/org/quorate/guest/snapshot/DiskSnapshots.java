@@ -62,8 +62,7 @@ public final class DiskSnapshots {
                     () ->
                         new Refused(
                             drive.key()
-                                + " is a device of the host, which cannot have snapshots:"
-                                + " remove it first")));
+                                + " is a host device, which does not support snapshots: remove it first")));
       }
     }
     return disks;
@@ -76,18 +75,16 @@ public final class DiskSnapshots {
       VolumeId volume = disk.getValue();
       if (volume.isBase()) {
         throw new Refused(
-            key
-                + ": '"
-                + volume
-                + "' is a template's disk, which does not change: clone the template");
+            key + ": '" + volume + "' is a template's read-only base image: clone the template");
       }
       new VolumeChains(storages).require(Operation.SNAPSHOT, volume);
       if (storages.snapshots(volume).isEmpty()) {
         String remedy =
             key.startsWith("tpmstate")
                 ? "remove it first, or move it to thin LVM, ZFS or btrfs"
-                : "use 'qm disk move' with --format qcow2 and a storage of files";
-        throw new Refused(key + ": '" + volume + "' is raw and cannot have snapshots: " + remedy);
+                : "use 'qm disk move' with --format qcow2 and a file-based storage";
+        throw new Refused(
+            key + ": '" + volume + "' is raw and does not support snapshots: " + remedy);
       }
     }
   }
@@ -99,7 +96,7 @@ public final class DiskSnapshots {
       return;
     }
     Drive.in(store.require(vmid).values())
-        .forEach(drive -> DiskMove.requireKept(drive, "make a snapshot"));
+        .forEach(drive -> DiskMove.requireKept(drive, "take a snapshot"));
     List<VolumeId> outside = new ArrayList<>();
     List<Map<String, ?>> inside = new ArrayList<>();
     Set<String> nodes = processes.blocks(vmid).nodes();
@@ -242,9 +239,9 @@ public final class DiskSnapshots {
       if (!newer.isEmpty()) {
         throw new Refused(
             what
-                + "goes back to its newest snapshot only: delete "
+                + "can only be rolled back to its most recent snapshot: delete "
                 + String.join(", ", newer)
-                + " first, with 'qm delsnapshot', or with 'zfs destroy' if another program took it");
+                + " first, with 'qm delsnapshot', or with 'zfs destroy' if another program created it");
       }
     }
   }

@@ -126,13 +126,13 @@ public final class Snapshots {
       throw new InvalidInput(
           "'"
               + Quoted.of(name)
-              + "' cannot name a snapshot: use 2 to 40 letters, digits, - and _, a letter first");
+              + "' is not a valid snapshot name: use 2 to 40 letters, digits, - and _, starting with a letter");
     }
     try (GuestLocks.Held held = locker.lock(vmid)) {
       VmConfig config = store.require(vmid);
       ConfigLock.requireUnlocked(vmid, config, false);
       if (config.snapshot(name).isPresent()) {
-        throw new Refused("VM " + vmid + " has a snapshot '" + name + "' already: delete it first");
+        throw new Refused("VM " + vmid + " already has a snapshot '" + name + "': delete it first");
       }
       SortedMap<String, VolumeId> volumes = DiskSnapshots.disks(config.values());
       disks.requireAble(volumes);
@@ -165,7 +165,7 @@ public final class Snapshots {
           store.writeWithRetry(vmid, done ? taken : config);
         }
       }
-      progress.line("snapshot '" + name + "' holds " + volumes.size() + " disks");
+      progress.line("created snapshot '" + name + "' of " + volumes.size() + " disks");
     }
   }
 
@@ -234,7 +234,7 @@ public final class Snapshots {
               + remedy);
     }
     if (state != null) {
-      throw new Refused("snapshot '" + name + "' is not whole: delete" + remedy);
+      throw new Refused("snapshot '" + name + "' is incomplete: delete" + remedy);
     }
   }
 
@@ -287,7 +287,7 @@ public final class Snapshots {
       }
       fresh.end(done);
     }
-    progress.line("VM " + vmid + " is as it was at snapshot '" + name + "'");
+    progress.line("rolled back VM " + vmid + " to snapshot '" + name + "'");
   }
 
   /** The configuration without the marker of a snapshot operation in progress. */
@@ -333,9 +333,9 @@ public final class Snapshots {
               && ConfigLock.unfinishedRollback(config).filter(name::equals).isPresent();
       if (abandons) {
         progress.warn(
-            "the rollback is abandoned, and the disks may be a mix of two states; their snapshot '"
+            "the rollback was abandoned, and the disks may be a mix of two states; their snapshot '"
                 + DiskRollback.SAFETY
-                + "' stays until the next rollback");
+                + "' is kept until the next rollback");
       } else {
         ConfigLock.requireUnlocked(vmid, config, false);
       }
@@ -374,7 +374,7 @@ public final class Snapshots {
       }
       gone.keepAndFree(progress);
     }
-    progress.line("snapshot '" + name + "' is deleted");
+    progress.line("deleted snapshot '" + name + "'");
   }
 
   private void delete(

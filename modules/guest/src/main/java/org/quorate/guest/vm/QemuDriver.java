@@ -134,13 +134,13 @@ public final class QemuDriver implements GuestDriver {
   public void reboot(VmId vmid, Duration limit, Progress progress)
       throws IOException, InterruptedException {
     wiring.runtime.processes.requireRunning(vmid);
-    wiring.runtime.ownership.await(vmid, "VM " + vmid + " is not rebooted", false, progress);
+    wiring.runtime.ownership.await(vmid, "cannot reboot VM " + vmid, false, progress);
     List<String> obstacles = wiring.configuration.launchPlanner.permanentObstacles(vmid);
     if (!obstacles.isEmpty()) {
       throw new Refused(
-          "VM "
+          "cannot reboot VM "
               + vmid
-              + " is not rebooted, because it could not start again: "
+              + ", because it would fail to start again: "
               + String.join("; ", obstacles));
     }
     wiring.lifecycle.guestStop.shutdown(vmid, limit, false, false, progress);
@@ -197,7 +197,7 @@ public final class QemuDriver implements GuestDriver {
       GuestRemoval.BeforeRemoval first,
       Progress progress)
       throws IOException, InterruptedException {
-    wiring.runtime.ownership.await(vmid, "VM " + vmid + " is not destroyed", false, progress);
+    wiring.runtime.ownership.await(vmid, "cannot destroy VM " + vmid, false, progress);
     wiring.lifecycle.guestRemoval.destroy(vmid, unreferenced, ignoreLock, first, progress);
     wiring.runtime.bootQueue.settle(vmid);
     wiring.replicating.replicaCleanup.afterDestroy(vmid, progress);

@@ -52,7 +52,7 @@ public final class ActiveVolumes {
       }
       release(vmid, idle);
     } catch (IOException | InvalidInput unknown) {
-      log.warn("VM {}: its volumes stay active: {}", vmid, unknown.getMessage());
+      log.warn("VM {}: cannot deactivate its volumes: {}", vmid, unknown.getMessage());
     }
   }
 
@@ -64,9 +64,9 @@ public final class ActiveVolumes {
           storages.deactivate(volume);
         }
       } catch (InvalidInput notOnThisNode) {
-        log.debug("VM {}: '{}' is not deactivated: {}", vmid, volume, notOnThisNode.getMessage());
+        log.debug("VM {}: cannot deactivate '{}': {}", vmid, volume, notOnThisNode.getMessage());
       } catch (IOException failed) {
-        log.warn("VM {}: '{}' stays active: {}", vmid, volume, failed.getMessage());
+        log.warn("VM {}: '{}' remains active: {}", vmid, volume, failed.getMessage());
       }
     }
   }

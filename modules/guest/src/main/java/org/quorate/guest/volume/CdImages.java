@@ -72,8 +72,7 @@ public final class CdImages {
     SortedMap<String, String> missing = missing(values);
     // A plain line, not a warning: clients treat a task with warnings as failed.
     missing.forEach(
-        (key, why) ->
-            progress.line("WARN: " + key + ": the CD image is ejected for this run: " + why));
+        (key, why) -> progress.line("WARN: " + key + ": starting without the ISO image: " + why));
     return ejected(values, missing.keySet());
   }
 

@@ -168,7 +168,8 @@ public final class DiskCopy {
     try (InputStream device = Files.newInputStream(storages.path(volume.id()))) {
       return QcowHeader.parse(device.readNBytes(QcowHeader.LENGTH))
           .map(header -> new DiskSize(header.virtualBytes()))
-          .orElseThrow(() -> new IOException("'" + volume.id() + "' holds no qcow2 image"));
+          .orElseThrow(
+              () -> new IOException("'" + volume.id() + "' does not contain a qcow2 image"));
     }
   }
 
@@ -219,7 +220,7 @@ public final class DiskCopy {
   }
 
   private static IOException notCopied(String key, IOException cause) {
-    return new IOException(key + " could not be copied: " + cause.getMessage(), cause);
+    return new IOException("cannot copy " + key + ": " + cause.getMessage(), cause);
   }
 
   private static List<String> limited(long bytesPerSecond) {

@@ -115,7 +115,7 @@ public final class GuestDisks {
     Storage.Space space = space(storages.definition(storage));
     long free = space.available() >> 20;
     if (space.total() > 0 && free == 0) {
-      throw new Refused("storage '" + storage + "' is full: make room there, or use another one");
+      throw new Refused("storage '" + storage + "' is full: free up space, or use another storage");
     }
     if (space.total() > 0 && size.bytes() > space.available()) {
       // Logged as a plain line: clients treat a task that ends with warnings as failed.
@@ -124,9 +124,9 @@ public final class GuestDisks {
               + storage
               + "' has "
               + free
-              + " MiB free, less than this disk of "
+              + " MiB free, less than the full size of this disk ("
               + size
-              + " may come to need");
+              + ")");
     }
     return storages.allocate(storage, vmid, format, size);
   }
@@ -152,7 +152,8 @@ public final class GuestDisks {
             .findFirst()
             .orElseThrow(
                 () ->
-                    new InvalidInput("all " + MAX_UNUSED + " unused disks are taken: delete some"));
+                    new InvalidInput(
+                        "the limit of " + MAX_UNUSED + " unused disks is reached: delete some"));
     return config.with(free, volume.toString());
   }
 
@@ -168,7 +169,7 @@ public final class GuestDisks {
           var place = storages.address(volume);
         } catch (InvalidInput unusable) {
           throw new InvalidInput(
-              "'" + volume + "' cannot be freed, so nothing was changed: " + unusable.getMessage());
+              "cannot free '" + volume + "', so nothing was changed: " + unusable.getMessage());
         }
       }
     }
@@ -206,9 +207,9 @@ public final class GuestDisks {
                 ? "freed '" + volume + "'"
                 : "'"
                     + volume
-                    + "' is being zeroed in the background; its space is free after that");
+                    + "' is being zeroed in the background; its space is released afterwards");
       } catch (InvalidInput unusable) {
-        progress.warn("'" + volume + "' was left: " + unusable.getMessage());
+        progress.warn("cannot free '" + volume + "': " + unusable.getMessage());
       } catch (IOException resists) {
         store.write(vmid, withUnused(store.require(vmid), volume));
         throw new IOException(
@@ -230,6 +231,6 @@ public final class GuestDisks {
   public VolumeSnapshots snapshots(VolumeId volume) throws IOException {
     return storages
         .snapshots(volume)
-        .orElseThrow(() -> new Refused("'" + volume + "' cannot have snapshots"));
+        .orElseThrow(() -> new Refused("'" + volume + "' does not support snapshots"));
   }
 }

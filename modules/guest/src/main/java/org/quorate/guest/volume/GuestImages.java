@@ -45,8 +45,8 @@ public final class GuestImages {
             drive.key()
                 + ": '"
                 + volume.get()
-                + "' is a template's disk, which must not change: clone the template, or make the"
-                + " disk an ordinary one with 'qm disk move'");
+                + "' is a template's read-only base image: clone the template, or convert it to a"
+                + " regular disk with 'qm disk move'");
       }
       if (volume.isPresent()) {
         storages.requireNoBaseOfStorage(volume.get());
@@ -103,7 +103,8 @@ public final class GuestImages {
       return Optional.of(storages.image(volume).withLocks(locked));
     }
     if (drive.newDisk().isPresent()) {
-      throw new Refused(drive.key() + ": disk '" + drive + "' was never allocated: set it anew");
+      throw new Refused(
+          drive.key() + ": disk '" + drive + "' was never allocated: set the option again");
     }
     return drive.device().map(device -> new Image(device, DiskFormat.RAW).withLocks(locked));
   }
@@ -121,7 +122,7 @@ public final class GuestImages {
     if (drive.bus() == Drive.Bus.TPMSTATE && "nfs".equals(image.layer(false).get("driver"))) {
       // With its state exported through QEMU's own NFS client, a TPM makes a live migration fail.
       return Optional.of(
-          "tpmstate0: the TPM cannot keep its state on '"
+          "tpmstate0: cannot store the TPM state on '"
               + drive
               + "', because this node cannot mount NFS: move it with 'qm disk move'");
     }
@@ -137,6 +138,6 @@ public final class GuestImages {
     }
     return Files.exists(path)
         ? Optional.empty()
-        : Optional.of(drive.key() + ": this node has no '" + image.address() + "'");
+        : Optional.of(drive.key() + ": '" + image.address() + "' does not exist on this node");
   }
 }

@@ -85,7 +85,7 @@ public final class NewDisks implements AutoCloseable {
       held = allocationLocks.take(vmid, settings.lockWait());
     }
     if (held == null) {
-      throw new Refused("VM " + vmid + " is still being made: try again when that has ended");
+      throw new Refused("VM " + vmid + " is still being created: try again when that has finished");
     }
     List<VolumeId> all = new ArrayList<>(disks);
     all.addAll(replaced);
@@ -176,7 +176,7 @@ public final class NewDisks implements AutoCloseable {
     try {
       journal.remove(Allocation.KIND, operation.subject());
     } catch (IOException harmless) { // referenced disks are kept
-      log.warn("VM {}: a note of its new disks stays: {}", vmid, harmless.getMessage());
+      log.warn("VM {}: cannot remove the record of its new disks: {}", vmid, harmless.getMessage());
     } finally {
       close();
     }

@@ -40,8 +40,8 @@ public final class SharedDiskCheck {
                       drive.key()
                           + ": VM "
                           + other
-                          + " has this disk too: two systems that write to it destroy it, unless it"
-                          + " is made for that; then say shared=1"));
+                          + " also uses this disk: concurrent writes corrupt it unless the guests coordinate"
+                          + " their access; if they do, set shared=1"));
     }
     return shared;
   }

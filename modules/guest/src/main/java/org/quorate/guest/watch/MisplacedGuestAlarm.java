@@ -64,7 +64,7 @@ public final class MisplacedGuestAlarm {
     String text =
         "VM "
             + vmid
-            + " runs on node '"
+            + " is running on node '"
             + node
             + "', but "
             + owner
@@ -72,9 +72,9 @@ public final class MisplacedGuestAlarm {
                     other ->
                         "its configuration is on node '"
                             + other
-                            + "': if it runs there too, both destroy its disks")
-                .orElse("its configuration is gone")
-            + "; end it with 'qm shutdown "
+                            + "': if it also runs there, its disks will be corrupted")
+                .orElse("its configuration no longer exists")
+            + "; stop it with 'qm shutdown "
             + vmid
             + "' or 'qm stop "
             + vmid

@@ -96,7 +96,7 @@ class GuestAgentTest {
     Path socket = agent(call -> "");
     assertThatThrownBy(() -> GuestAgent.ping(socket, LIMIT))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("does not answer");
+        .hasMessageContaining("does not respond");
   }
 
   @Test

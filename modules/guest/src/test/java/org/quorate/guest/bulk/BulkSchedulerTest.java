@@ -157,7 +157,7 @@ class BulkSchedulerTest {
     assertThat(Startup.parse("up=5").order()).isEmpty();
     assertThatThrownBy(() -> Startup.parse("order=first"))
         .isInstanceOf(InvalidInput.class)
-        .hasMessage("startup: 'order=first' is not a whole number from 0 up");
+        .hasMessage("startup: 'order=first' is not a non-negative integer");
     assertThatThrownBy(() -> Startup.parse("order=1,wait=5"))
         .isInstanceOf(InvalidInput.class)
         .hasMessageContaining("'wait' is not known");

@@ -87,7 +87,7 @@ class ClonesTest {
             Optional.empty(),
             false,
             Optional.of(new NodeName("node2")));
-    assertThatThrownBy(() -> copy(there)).hasMessageContaining("only this node has");
+    assertThatThrownBy(() -> copy(there)).hasMessageContaining("would be on local storage");
     assertThat(node.file(COPY)).doesNotExist();
   }
 
@@ -120,7 +120,7 @@ class ClonesTest {
     assertThat(node.guests.config(COPY).values())
         .containsEntry("scsi0", "other:101/vm-101-disk-0.qcow2,cache=writeback,size=11M")
         .doesNotContainKey("template");
-    assertThatThrownBy(() -> copy(SAME)).hasMessage("VM 101 already exists: choose another number");
+    assertThatThrownBy(() -> copy(SAME)).hasMessage("VM 101 already exists: choose another VMID");
   }
 
   /** The first bytes of a disk. */
@@ -186,7 +186,7 @@ class ClonesTest {
   void aTemplatesDisksNeverChange() throws Exception {
     node.guests.clones().template(VM, Progress.SILENT);
     assertThatThrownBy(() -> node.guests.snapshots().take(VM, "first", "", Progress.SILENT))
-        .hasMessageContaining("is a template's disk, which does not change");
+        .hasMessageContaining("is a template's read-only base image");
   }
 
   @Test
@@ -250,7 +250,7 @@ class ClonesTest {
     String before = node.guests.config(VM).text();
     assertThatThrownBy(() -> copy(SAME))
         .isInstanceOf(IOException.class)
-        .hasMessageStartingWith("scsi1 could not be copied: qemu-img");
+        .hasMessageStartingWith("cannot copy scsi1: qemu-img");
     assertThat(node.guests.configs().everywhere()).containsOnlyKeys(VM);
     assertThat(disk("store", "101")).doesNotExist();
     assertThat(node.guests.config(VM).text()).isEqualTo(before);

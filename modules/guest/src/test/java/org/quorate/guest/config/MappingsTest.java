@@ -95,8 +95,8 @@ class MappingsTest {
         .containsExactly("0000:01:00,pcie=1", "0000:02:00");
     assertThatThrownBy(() -> on("alpha").resolved(values, without("0000:01")))
         .hasMessage(
-            "hostpci1: mapping 'gpu' gives no device on node 'alpha': 0000:02:00 is another"
-                + " VM's now");
+            "hostpci1: mapping 'gpu' has no usable device on node 'alpha': 0000:02:00 is in use"
+                + " by another VM");
   }
 
   @Test
@@ -119,10 +119,10 @@ class MappingsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "beta|hostpci0|mapping=gpu|there is no device at 0000:41:00.0",
+        "beta|hostpci0|mapping=gpu|no device found at 0000:41:00.0",
         "gamma|usb0|mapping=stick|gamma",
         "alpha|usb0|mapping=other|mapping 'other'",
-        "beta|virtiofs0|data|names no directory on node 'beta'",
+        "beta|virtiofs0|data|has no directory on node 'beta'",
         "alpha|cpu|custom-none|type 'none' is not defined in"
             + " /etc/pve/virtual-guest/cpu-models.conf",
       })

@@ -50,29 +50,29 @@ class OptionsTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "coers|2|'coers' is not an option of a VM",
-        "scsi31|local:1|'scsi31' is not an option of a VM",
-        "net032|virtio|'net032' is not an option of a VM",
+        "coers|2|'coers' is not a VM option",
+        "scsi31|local:1|'scsi31' is not a VM option",
+        "net032|virtio|'net032' is not a VM option",
         "cores|0|option 'cores' cannot be '0': use a whole number from 1 to 1024",
         "cores|two|option 'cores' cannot be 'two': use a whole number from 1 to 1024",
         "onboot|maybe|option 'onboot' cannot be 'maybe': use 1 or 0",
         "ostype|beos|option 'ostype' cannot be 'beos'",
         "memory|8|memory 8 MiB is outside 16 to 4194304",
-        "net0|vmbr0|net0: 'vmbr0' names no known card: use virtio,bridge=vmbr0",
-        "net0|virtio=01:00:00:00:00:01|is not a card's MAC address",
-        "net0|virtio,bridge=../x|'../x' is not a bridge's name",
+        "net0|vmbr0|net0: 'vmbr0' specifies no known network device model: use virtio,bridge=vmbr0",
+        "net0|virtio=01:00:00:00:00:01|is not a valid unicast MAC address",
+        "net0|virtio,bridge=../x|'../x' is not a valid bridge name",
         "net0|virtio,mtu=99999999|mtu '99999999' is outside 1 to 65520",
         "scsi0|none|scsi0: 'none' needs media=cdrom",
-        "scsi0|/etc/passwd|is no device",
-        "scsi0|/dev/../etc/passwd|is no device",
+        "scsi0|/etc/passwd|is not a device",
+        "scsi0|/dev/../etc/passwd|is not a device",
         "efidisk0|none|needs media=cdrom",
-        "usb0|somewhere|names no device",
-        "hostpci0|gpu|names no device",
-        "audio0|loud|names no sound card",
+        "usb0|somewhere|specifies no USB device",
+        "hostpci0|gpu|specifies no PCI device",
+        "audio0|loud|specifies no supported audio device",
         "scsi0|local:0|is not a disk size in GiB",
         "scsi0|local:8,cache=fast|cache 'fast' is not known",
-        "scsi0|size=8G|names no disk",
-        "args|-append 'x|a quote or backslash in",
+        "scsi0|size=8G|specifies no volume",
+        "args|-append 'x|unterminated quote or backslash in",
         "name|-x|option 'name' cannot be '-x'",
         "cpu|host,flags=aes|is not a CPU flag: use +NAME or -NAME",
         "machine|vax|machine type 'vax' is not known",
@@ -186,7 +186,7 @@ class OptionsTest {
     try {
       assertThat(ShellWords.split(text)).doesNotContainNull();
     } catch (InvalidInput refused) {
-      assertThat(refused).hasMessageContaining("has no end");
+      assertThat(refused).hasMessageContaining("unterminated quote or backslash");
     }
   }
 

@@ -119,7 +119,7 @@ class VmConfigTest {
             "line 3: option 'memory' is given twice",
             "line 4: 'name:' is not an option 'key: value'",
             "line 5: '[bad section' is not a section header",
-            "line 8: section 's' is defined twice");
+            "line 8: duplicate section 's'");
     assertThat(config.values()).isEqualTo(Map.of("memory", "64"));
     assertThat(config.with("memory", "32").text())
         .isEqualTo(broken.replace("memory: 64\nmemory: 128", "memory: 32"));

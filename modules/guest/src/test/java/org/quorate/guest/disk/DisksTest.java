@@ -58,7 +58,8 @@ class DisksTest {
     resize("scsi1", "3G");
     assertThatThrownBy(() -> resize("scsi1", "2G"))
         .isInstanceOf(InvalidInput.class)
-        .hasMessage("scsi1 is 3G large and disks only grow: give a larger size, or +SIZE");
+        .hasMessage(
+            "scsi1 has size 3G, and disks cannot be shrunk: specify a larger size, or +SIZE");
   }
 
   @Test
@@ -66,7 +67,7 @@ class DisksTest {
     node.create(VM, Map.of("ide2", "none,media=cdrom", "tpmstate0", "store:1"));
     assertThatThrownBy(() -> resize("scsi0", "+1G")).hasMessage("VM 100 has no disk 'scsi0'");
     assertThatThrownBy(() -> resize("ide2", "+1G")).hasMessage("'ide2' is not a disk");
-    assertThatThrownBy(() -> resize("tpmstate0", "+1G")).hasMessageContaining("cannot be changed");
+    assertThatThrownBy(() -> resize("tpmstate0", "+1G")).hasMessageContaining("cannot be resized");
     assertThatThrownBy(() -> resize("ide2", "-1G")).hasMessageContaining("is not a disk size");
     node.guests.changes().set(VM, ConfigChange.set(Map.of("lock", "backup")), Progress.SILENT);
     assertThatThrownBy(() -> resize("tpmstate0", "+1G")).hasMessageContaining("is locked (backup)");
@@ -122,7 +123,7 @@ class DisksTest {
     assertThat(dir.resolve("other/images/101/vm-101-data.qcow2")).isRegularFile();
     assertThatThrownBy(
             () -> node.guests.imports().copy(from, VolumeId.parse("other:a"), Progress.SILENT))
-        .hasMessageContaining("is no disk");
+        .hasMessageContaining("is not a valid disk name");
   }
 
   @Test
@@ -201,13 +202,13 @@ class DisksTest {
     assertThat(option("unused0")).isEqualTo("store:100/vm-100-disk-0.raw");
     assertThat(dir.resolve("other/images/100/vm-100-disk-0.raw")).hasBinaryContent(bytes);
     assertThatThrownBy(() -> move("scsi0", "other", Optional.empty(), true))
-        .hasMessage("scsi0 is on 'other' already: give another storage or format");
+        .hasMessage("scsi0 is already on 'other': specify another storage or format");
     move("scsi0", "other", Optional.of(DiskFormat.QCOW2), true);
     assertThat(option("scsi0")).startsWith("other:100/vm-100-disk-1.qcow2,");
     assertThat(dir.resolve("other/images/100/vm-100-disk-0.raw")).doesNotExist();
     node.guests.snapshots().take(VM, "first", "", Progress.SILENT);
     assertThatThrownBy(() -> move("scsi0", "store", Optional.empty(), true))
-        .hasMessageStartingWith("scsi0 is needed by snapshots");
+        .hasMessageStartingWith("scsi0 is used by snapshots");
     move("scsi0", "store", Optional.empty(), false);
     node.guests.snapshots().rollback(VM, "first", Progress.SILENT);
     assertThat(option("scsi0")).startsWith("other:100/vm-100-disk-1.qcow2,");
@@ -231,7 +232,7 @@ class DisksTest {
     Files.write(old, new byte[] {7}, StandardOpenOption.WRITE);
     byte[] bytes = Files.readAllBytes(old);
     assertThatThrownBy(() -> give("scsi0", taker, "scsi0"))
-        .hasMessage("VM 101 has a disk 'scsi0': give another one, as --target-disk");
+        .hasMessage("VM 101 already has a disk 'scsi0': specify another key with --target-disk");
     give("scsi0", taker, "virtio3");
     assertThat(node.guests.config(taker).get("virtio3"))
         .contains("store:101/vm-101-disk-1.raw,cache=writeback,size=11M");
@@ -254,7 +255,7 @@ class DisksTest {
     String before = node.guests.config(VM).text();
     assertThatThrownBy(() -> move("scsi0", "other", Optional.empty(), true))
         .isInstanceOf(IOException.class)
-        .hasMessageStartingWith("scsi0 could not be copied");
+        .hasMessageStartingWith("cannot copy scsi0");
     assertThat(node.guests.config(VM).text()).isEqualTo(before);
     assertThat(dir.resolve("other/images/100")).doesNotExist();
     assertThat(disk).exists();

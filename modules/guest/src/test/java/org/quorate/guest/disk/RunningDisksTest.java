@@ -198,7 +198,7 @@ class RunningDisksTest {
       node.guests.creation().create(new VmId(900_102), Map.of("scsi0", "other:1"), telling);
       assertThat(told)
           .contains(
-              "WARN: storage 'other' has 4 MiB free, less than this disk of 1G may come to need");
+              "WARN: storage 'other' has 4 MiB free, less than the full size of this disk (1G)");
       Files.write(full.resolve("filling"), new byte[4 << 20]);
       assertThatThrownBy(() -> move("scsi0", "other", "raw", true))
           .hasMessageContaining("'other' is full");
@@ -282,7 +282,7 @@ class RunningDisksTest {
       }
       List<String> told = new ArrayList<>();
       node.wiring().volumes.diskMoveFactory.resolveInterrupted(VM, told::add);
-      assertThat(told).singleElement().asString().endsWith(named ? "is done" : "is given up");
+      assertThat(told).singleElement().asString().endsWith(named ? "is complete" : "was aborted");
       assertThat(node.wiring().runtime.storages.find(copy.id()).isPresent()).isEqualTo(named);
       write("scsi0", "-P 7 4M 1M");
       read("scsi0", "-P 6 3M 1M");

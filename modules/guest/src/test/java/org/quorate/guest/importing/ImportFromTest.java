@@ -298,7 +298,7 @@ class ImportFromTest {
         Map.of(
             "scsi0", "store:0,import-from=store:import/ok.raw",
             "scsi1", "store:0,import-from=store:import/broken.vmdk");
-    assertThatThrownBy(() -> node.create(VM, drives)).hasMessageContaining("could not be copied");
+    assertThatThrownBy(() -> node.create(VM, drives)).hasMessageContaining("cannot copy");
     assertThat(node.guests.configs().everywhere()).isEmpty();
     assertThat(dir.resolve("store/images/100")).doesNotExist();
   }

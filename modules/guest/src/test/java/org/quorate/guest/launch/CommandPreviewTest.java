@@ -49,8 +49,8 @@ class CommandPreviewTest {
         .contains(
             "scsi0: storage 'local-lvm' is not defined in storage.cfg",
             "scsi1: volume 'store:100/vm-100-disk-1.qcow2' does not exist on this node",
-            "scsi2: this node has no '/dev/disk/by-id/none'",
-            "scsi3: disk 'store:32' was never allocated: set it anew",
+            "scsi2: '/dev/disk/by-id/none' does not exist on this node",
+            "scsi3: disk 'store:32' was never allocated: set the option again",
             "bridge 'nobr9' does not exist on this node")
         .anyMatch(what -> what.startsWith("hostpci0: "));
   }

@@ -258,7 +258,7 @@ class RunningGuestTest {
         .hasMessageContaining("lock");
     assertThat(log).isEmpty();
     another.start(VM, false, true, StartOverrides.NOTHING, () -> {}, progress).kill();
-    assertThat(log).last().asString().contains("proven gone").contains("without image locks");
+    assertThat(log).last().asString().contains("was fenced").contains("without image locks");
 
     GuestStart real = wiring.lifecycle.guestStart;
     await().until(() -> wiring.runtime.processes.find(VM).isEmpty());
@@ -356,7 +356,7 @@ class RunningGuestTest {
                 guests
                     .disks()
                     .resize(VM, "virtio0", "+1M", Optional.empty(), false, Progress.SILENT))
-        .hasMessage("virtio0 has snapshot=1, and the VM runs: shut it down to make it larger");
+        .hasMessage("virtio0 has snapshot=1, and the VM is running: shut it down to resize it");
     guests.driver().stop(VM, false, Progress.SILENT);
     assertThat(Files.readAllBytes(dir.resolve("store/images/100/vm-100-disk-0.raw")))
         .containsOnly(0);
@@ -404,7 +404,7 @@ class RunningGuestTest {
         .set(
             VM, ConfigChange.set(Map.of("hookscript", "store:snippets/turns.sh")), Progress.SILENT);
     assertThatThrownBy(() -> guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
-        .hasMessageContaining("is not executable: chmod +x it");
+        .hasMessageContaining("is not executable: run chmod +x on it");
     assertThat(script.toFile().setExecutable(true)).isTrue();
     guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     guests.driver().stop(VM, false, Progress.SILENT);
@@ -423,8 +423,8 @@ class RunningGuestTest {
         .isEqualTo(life + life.replace("100 pre-stop\n", "") + life);
     Files.createFile(dir.resolve("no"));
     assertThatThrownBy(() -> guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
-        .hasMessageContaining("VM 100 is not started")
-        .hasMessageContaining("ended with 3 at pre-start: busy");
+        .hasMessageContaining("cannot start VM 100")
+        .hasMessageContaining("exited with code 3 in phase pre-start: busy");
     assertThat(guests.driver().status(VM).run()).isEmpty();
   }
 
@@ -587,7 +587,7 @@ class RunningGuestTest {
     guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     Duration wait = Duration.ofSeconds(1);
     assertThatThrownBy(() -> guests.agents().ping(VM, wait))
-        .hasMessageContaining("does not answer");
+        .hasMessageContaining("does not respond");
     Path agent = dir.resolve("run/qemu-server/100.qga");
     try (SocketChannel other = SocketChannel.open(StandardProtocolFamily.UNIX)) {
       other.connect(UnixDomainSocketAddress.of(agent));

@@ -160,7 +160,7 @@ class StartCheckTest {
               public void warn(String text) {}
             });
     assertThat(log)
-        .anyMatch(line -> line.startsWith("WARN: " + drive + ": the CD image is ejected"));
+        .anyMatch(line -> line.startsWith("WARN: " + drive + ": starting without the ISO image"));
     assertThat(node.wiring().volumes.cdImages.unused(VM, node.guests.config(VM)))
         .containsExactly(drive);
     node.guests

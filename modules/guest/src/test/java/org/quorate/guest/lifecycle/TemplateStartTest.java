@@ -78,6 +78,6 @@ class TemplateStartTest {
     Path base =
         Files.createDirectories(dir.resolve("store/images/900")).resolve("base-900-disk-0.raw");
     Files.createSymbolicLink(disk, Files.move(disk, base));
-    assertRefused("is a template's disk");
+    assertRefused("is a template's read-only base image");
   }
 }

@@ -27,7 +27,7 @@ class ValuesTest {
             "migration active, transferred 102.4 MiB of 2.0 GiB VM-state, remaining 1.0 GiB,"
                 + " 112.6 MiB/s, about 10 s left");
     assertThat(sending(1 << 30, 944.4, 200 << 20).line())
-        .endsWith(" 112.6 MiB/s, the VM changes 200.0 MiB/s");
+        .endsWith(" 112.6 MiB/s, dirty rate 200.0 MiB/s");
     assertThat(sending(1 << 30, 0, 0).line()).endsWith("remaining 1.0 GiB, 0.0 B/s");
     assertThat(new TransferStats("completed", "", 50 << 20, 0, 0, 0, 0, 3, 34, 1_000).summary())
         .isEqualTo("average migration speed: 50.0 MiB/s - downtime 34 ms");

@@ -189,7 +189,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
   void aFailedWriteIsRepeatedUntilItSucceeds() throws Exception {
     pausedByAFailedWrite();
     await().atMost(LIMIT).until(() -> polled().isEmpty() && heard.contains("recovered"));
-    assertThat(heard.getFirst()).contains("fails to read or write (disk virtio5)");
+    assertThat(heard.getFirst()).contains("has I/O errors (disk virtio5)");
   }
 
   @Test

@@ -129,7 +129,7 @@ class TapCommandsTest {
         .hasMessageContaining("the host's address on '" + vlan + "'");
     assertThatThrownBy(() -> TapCommands.of(tap(5, ""), plain(Map.of(vlan, "vmbr5"), Set.of())))
         .isInstanceOf(InvalidInput.class)
-        .hasMessageContaining("connect the card to 'vmbr5' without a tag");
+        .hasMessageContaining("connect the network device to 'vmbr5' without a tag");
     assertThat(TapCommands.of(tap(6, ""), addressed).links()).contains("link set dev vmbr0v6 up");
   }
 

@@ -102,23 +102,23 @@ class OvfImportTest {
     Map<String, String> wrong =
         Map.of(
             good.replace("<Envelope", "<!DOCTYPE x [<!ENTITY e SYSTEM \"disk.raw\">]><Envelope"),
-            "declares a document type",
+            "has a DOCTYPE declaration",
             good.replace("web%20disk.vmdk", "../disk.raw"),
-            "is not beside it",
+            "is not in the OVF descriptor's directory",
             good.replace("web%20disk.vmdk", "%2e%2e%2fdisk.raw"),
-            "is not beside it",
+            "is not in the OVF descriptor's directory",
             good.replace("web%20disk.vmdk", "http://localhost/disk.vmdk"),
-            "is not beside it",
+            "is not in the OVF descriptor's directory",
             good.replace("web%20disk.vmdk", "link.vmdk"),
             "points outside",
             DESCRIPTOR.replace("SIZE", "12345"),
-            "bytes and not 12345",
+            "bytes, but the OVF descriptor specifies 12345",
             good.replace("capacity=\"4\"", "capacity=\"3\""),
-            "is a disk of 4M and not of 3M",
+            "has a virtual size of 4M, but the OVF descriptor specifies 3M",
             good.replace("</Envelope>", ""),
             "is not well-formed in line",
             "<Envelope/>",
-            "no OVF descriptor");
+            "does not describe a VM");
     for (Map.Entry<String, String> one : wrong.entrySet()) {
       assertThatThrownBy(() -> take(one.getKey(), StandardCharsets.UTF_8))
           .isInstanceOf(InvalidInput.class)

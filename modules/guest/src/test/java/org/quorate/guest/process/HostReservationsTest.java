@@ -44,7 +44,7 @@ class HostReservationsTest {
   void aHostWithoutRoomKeepsWhatItHas() throws IOException {
     // No kernel backs these files, so none of the new pages becomes free.
     assertThatThrownBy(() -> of("100").take(new HugePages(2048, 512, false)))
-        .hasMessageContaining("can make 4 pages of 2 MiB ready and the VM needs 512");
+        .hasMessageContaining("can allocate 4 pages of 2 MiB and the VM needs 512");
     assertThat(pages()).isEqualTo("10");
   }
 
@@ -75,7 +75,7 @@ class HostReservationsTest {
     assertThat(remove).hasContent("1");
     assertThatThrownBy(
             () -> of("100").divide(new MediatedDevice("0000:00:02.0", "no", "a"), directory))
-        .hasMessageContaining("gives no part 'no'");
+        .hasMessageContaining("has no mediated device type 'no'");
   }
 
   @Test

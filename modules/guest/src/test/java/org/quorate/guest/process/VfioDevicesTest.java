@@ -38,7 +38,8 @@ class VfioDevicesTest {
     assertThat(new VfioDevices(bus).functions()).containsExactly(CARD);
     assertThatThrownBy(() -> new VfioDevices(bus).lend(CARD))
         .isInstanceOf(IOException.class)
-        .hasMessage("PCI device " + CARD + " stays with the driver nvidia: see 'dmesg'");
+        .hasMessage(
+            "cannot rebind PCI device " + CARD + ", which has the driver nvidia: see 'dmesg'");
     assertThat(device.resolve("driver_override")).content().isEqualTo("vfio-pci");
     assertThat(bus.resolve("drivers/nvidia/unbind")).content().isEqualTo(CARD);
     assertThat(bus.resolve("drivers_probe")).content().isEqualTo(CARD);

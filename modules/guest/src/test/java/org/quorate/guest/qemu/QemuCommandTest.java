@@ -100,7 +100,7 @@ class QemuCommandTest {
         .singleElement()
         .extracting(HostRequirement::otherwise)
         .asString()
-        .startsWith("machine type 'pc-q35-9.2' came with a later QEMU than this node's 7.2.22");
+        .startsWith("machine type 'pc-q35-9.2' is newer than this node's QEMU 7.2.22");
     assertThat(build(values("machine: pc-q35-7.2"), host("7.2.22", false)).needs()).isEmpty();
   }
 
@@ -135,7 +135,7 @@ class QemuCommandTest {
             "qemu64-x86_64-cpu,id=cpu2,socket-id=0,core-id=2,thread-id=0")
         .anyMatch(word -> word.startsWith("pci-bridge,"));
     assertThatThrownBy(() -> DeviceTopology.parse("generation=4"))
-        .hasMessageContaining("bring this node's Quorate up to date first");
+        .hasMessageContaining("upgrade Quorate on this node first");
   }
 
   @Test
@@ -157,7 +157,8 @@ class QemuCommandTest {
                 .argv())
         .contains("EPYC-v4,-pcid")
         .doesNotContain("host,enforce");
-    assertThatThrownBy(() -> ForcedCpu.require("host -S")).hasMessageContaining("is no CPU");
+    assertThatThrownBy(() -> ForcedCpu.require("host -S"))
+        .hasMessageContaining("is not a valid QEMU CPU specification");
   }
 
   @Test
@@ -256,22 +257,25 @@ class QemuCommandTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "virtiofs0: data|virtiofs0: where 'data' lies is not known",
+        "virtiofs0: data|virtiofs0: cannot resolve directory mapping 'data'",
         "amd-sev: std|amd-sev needs bios: ovmf",
-        "amd-sev: std\\nintel-tdx: tdx|amd-sev and intel-tdx exclude each other: delete one",
+        "amd-sev: std\\nintel-tdx: tdx|amd-sev and intel-tdx are mutually exclusive: delete one",
         "hostpci0: 01:00,pcie=1|hostpci0: pcie=1 needs the machine type q35",
-        "hostpci0: mapping=gpu|hostpci0: what 'gpu' means is not known",
+        "hostpci0: mapping=gpu|hostpci0: cannot resolve mapping 'gpu'",
         "hostpci0: 01:00;02:00,mdev=nvidia-11|hostpci0: mdev needs the address of one device",
-        "arch: aarch64|arch 'aarch64': VMs run on processors of their host's kind: use 'x86_64'",
-        "net0: virtio,bridge=vmbr0|net0 has no MAC address: set it anew",
+        "arch: aarch64|arch 'aarch64': only the host's architecture is supported: use 'x86_64'",
+        "net0: virtio,bridge=vmbr0|net0 has no MAC address: set the option again",
         "net0: virtio=BC:24:11:00:00:01,bridge=vmbr0,tag=5000|net0: tag '5000' is outside 1 to"
             + " 4094",
-        "net0: virtio=BC:24:11:00:00:01,bridge=vmbr0,trunks=a|net0: trunks 'a' are no VLANs",
-        "net3: virtio=BC:24:11:00:00:01,mtu=5|net3: mtu 5 is below 68: use 1 for its bridge's",
+        "net0: virtio=BC:24:11:00:00:01,bridge=vmbr0,trunks=a|net0: trunks 'a' is not a"
+            + " valid VLAN list",
+        "net3: virtio=BC:24:11:00:00:01,mtu=5|net3: mtu 5 is below 68: use 1 to inherit the"
+            + " bridge's MTU",
         "net3: virtio=BC:24:11:00:00:01,mtu=x|net3: mtu 'x' is outside 1 to 65520",
         "machine: pc,viommu=intel|machine: viommu=intel needs the type q35",
         "machine: q35,viommu=amd|machine: 'viommu=amd' is not known",
-        "numa: 1\\nnuma0: cpus=0,memory=100|numa: the nodes have 100 MiB and the VM has 512",
+        "numa: 1\\nnuma0: cpus=0,memory=100|numa: the NUMA nodes have 100 MiB in total and"
+            + " the VM has 512",
         "hugepages: 1024|hugepages 1024: memory must be a multiple of 1024 MiB",
         "vcpus: 3|vcpus 3 exceeds sockets times cores, 1",
         "virtio0: none,media=cdrom|virtio0: a CD drive cannot be of type virtio",

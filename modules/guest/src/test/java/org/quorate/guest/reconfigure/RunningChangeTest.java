@@ -135,7 +135,7 @@ class RunningChangeTest {
     guests
         .changes()
         .set(VM, ConfigChange.set(Map.of("memory", "32", "cores", "2", "name", "new")), progress);
-    assertThat(told).containsExactly("cores, memory take effect when the VM is started next");
+    assertThat(told).containsExactly("cores, memory take effect at the next start of the VM");
     set("memory", "16");
     assertThat(told).as("as it is, so nothing waits").isEmpty();
     assertThat(guests.config(VM).pending().values()).containsOnlyKeys("cores");
@@ -178,8 +178,8 @@ class RunningChangeTest {
     guests.changes().set(VM, ConfigChange.delete("net0"), progress);
     assertThat(told)
         .containsExactly(
-            "net0: not while the VM runs: the VM's system does not let go of 'net0'",
-            "net0 takes effect when the VM is started next");
+            "net0: cannot hot-plug this change: the guest OS did not release device 'net0'",
+            "net0 takes effect at the next start of the VM");
     assertThat(guests.config(VM).values()).containsKey("net0");
     assertThat(guests.config(VM).pending().deletes()).containsExactly("net0");
   }
@@ -257,8 +257,12 @@ class RunningChangeTest {
     Files.delete(dir.resolve("store/template/iso/b.iso"));
     Files.createDirectory(dir.resolve("store/template/iso/b.iso"));
     set("ide2", "store:iso/b.iso,media=cdrom,size=1M");
-    assertThat(told).hasSize(2).first().asString().startsWith("ide2: not while the VM runs: ");
-    assertThat(told).last().isEqualTo("ide2 takes effect when the VM is started next");
+    assertThat(told)
+        .hasSize(2)
+        .first()
+        .asString()
+        .startsWith("ide2: cannot hot-plug this change: ");
+    assertThat(told).last().isEqualTo("ide2 takes effect at the next start of the VM");
     assertThat(medium("ide2")).isEqualTo("a.iso");
     assertThat(guests.config(VM).get("ide2").orElseThrow()).contains("a.iso");
     guests

@@ -236,8 +236,8 @@ class EndedCommandsTest {
     if (command.name().equals("clone")) {
       assertThat(told)
           .contains(
-              "900120: VM 900121, which was being made, and its disk"
-                  + " 'other:900121/vm-900121-disk-0.qcow2' were removed");
+              "900120: the incomplete VM 900121 and its disk 'other:900121/vm-900121-disk-0.qcow2'"
+                  + " were removed");
     }
   }
 
@@ -255,11 +255,11 @@ class EndedCommandsTest {
             "disk reassign",
             "'store:900121/vm-900121-disk-0.qcow2' is virtio0 of VM 900121",
             "snapshot",
-            "snapshot 'kept' is deleted",
+            "deleted snapshot 'kept'",
             "rollback",
-            "VM 900120 is as it was at snapshot 'kept'",
+            "rolled back VM 900120 to snapshot 'kept'",
             "delsnapshot",
-            "snapshot 'kept' is deleted");
+            "deleted snapshot 'kept'");
     return OF_STOPPED_GUESTS.stream()
         .filter(command -> told.containsKey(command.name()))
         .map(command -> Arguments.of(command, told.get(command.name())));

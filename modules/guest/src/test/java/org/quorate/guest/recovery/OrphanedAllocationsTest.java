@@ -80,7 +80,7 @@ class OrphanedAllocationsTest {
     wiring.runtime.store.write(VM, node.guests.config(VM).with("scsi1", DISK + ",size=11M"));
     look();
     assertThat(isThere()).isTrue();
-    assertThat(told).containsExactly("VM 900131, which was being made, was removed");
+    assertThat(told).containsExactly("the incomplete VM 900131 was removed");
     assertThat(node.guests.configs().everywhere()).containsOnlyKeys(VM);
   }
 

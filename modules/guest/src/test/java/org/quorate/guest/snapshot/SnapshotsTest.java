@@ -140,7 +140,8 @@ class SnapshotsTest {
   @Test
   void whatCannotBeKeptIsRefusedWithTheRemedy() throws Exception {
     take("there");
-    assertThatThrownBy(() -> take("there")).hasMessageContaining("already: delete it first");
+    assertThatThrownBy(() -> take("there"))
+        .hasMessageContaining("already has a snapshot 'there': delete it first");
     assertThatThrownBy(() -> take("current")).isInstanceOf(InvalidInput.class);
     assertThatThrownBy(() -> rollback("nope")).hasMessage("VM 100 has no snapshot 'nope'");
     node.guests.changes().set(VM, ConfigChange.set(Map.of("scsi2", "store:0.01")), Progress.SILENT);
@@ -148,8 +149,8 @@ class SnapshotsTest {
     assertThatThrownBy(() -> take("more"))
         .isInstanceOf(Refused.class)
         .hasMessage(
-            "scsi2: 'store:100/vm-100-disk-1.raw' is raw and cannot have snapshots: use 'qm disk"
-                + " move' with --format qcow2 and a storage of files");
+            "scsi2: 'store:100/vm-100-disk-1.raw' is raw and does not support snapshots: use 'qm"
+                + " disk move' with --format qcow2 and a file-based storage");
     assertThat(config().text()).isEqualTo(before);
   }
 

@@ -140,7 +140,8 @@ class VolumeChainsTest {
   @Test
   void swtpmNeverGetsAQcow2State() throws Exception {
     Map<String, String> fresh = Map.of("tpmstate0", "store:1,format=qcow2,version=v2.0");
-    assertThatThrownBy(() -> node.create(OTHER, fresh)).hasMessageContaining("can only be raw");
+    assertThatThrownBy(() -> node.create(OTHER, fresh))
+        .hasMessageContaining("supports only the raw format");
 
     VmConfig config = VmConfig.empty().with("tpmstate0", DISK + ",version=v2.0");
     node.wiring().runtime.store.write(VM, config);

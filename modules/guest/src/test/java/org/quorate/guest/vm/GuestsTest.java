@@ -165,7 +165,7 @@ class GuestsTest {
     create(Map.of("scsi0", lun));
     assertThatThrownBy(() -> guests.creation().create(other, Map.of("scsi1", lun), Progress.SILENT))
         .isInstanceOf(InvalidInput.class)
-        .hasMessage("scsi1: VM 100 has this disk already: add shared=1 if both may write to it");
+        .hasMessage("scsi1: VM 100 already uses this disk: add shared=1 if both may write to it");
     guests.creation().create(other, Map.of("scsi1", lun + ",shared=1"), Progress.SILENT);
     set(ConfigChange.set(Map.of("scsi0", lun + ",cache=none")));
   }
@@ -234,8 +234,7 @@ class GuestsTest {
     assertThat(Files.readString(file())).isEqualTo("memory: 64\n");
     assertThat(told)
         .containsExactly(
-            "WARN 'gone:100/vm-100-disk-0.raw' was left: storage 'gone' is not defined in"
-                + " storage.cfg");
+            "WARN cannot free 'gone:100/vm-100-disk-0.raw': storage 'gone' is not defined in storage.cfg");
   }
 
   @Test
@@ -249,7 +248,7 @@ class GuestsTest {
       assertThatThrownBy(() -> set(ConfigChange.delete("unused0")))
           .isInstanceOf(InvalidInput.class)
           .hasMessageStartingWith(
-              "'away:100/vm-100-disk-0.raw' cannot be freed, so nothing was changed: ");
+              "cannot free 'away:100/vm-100-disk-0.raw', so nothing was changed: ");
       assertThat(Files.readString(file())).isEqualTo(text);
     }
   }

@@ -62,7 +62,7 @@ class IscsiGuestTest extends TwoNodes {
       assertThat(at(server, 1 << 20)).isEqualTo(5);
       assertThat(at(server, 2 << 20)).isEqualTo(6);
 
-      assertThatThrownBy(() -> leave(true)).hasMessageContaining("stays on its server");
+      assertThatThrownBy(() -> leave(true)).hasMessageContaining("cannot be deleted on its server");
       leave(false);
       assertThat(destination.config(VM).get("virtio1").orElseThrow()).startsWith("store:100/");
       assertThat(destination.config(VM).get("unused0")).contains("san:lun1");

@@ -195,7 +195,7 @@ class CopyPathsTest extends TwoNodes {
     write(disk("discard=on,iothread=" + ioThread), 7, "0 1M");
     start();
     AtomicBoolean done = new AtomicBoolean();
-    migrate(guestRunsAt("all disks are equal", done, "aio_write -q -z -u " + range));
+    migrate(guestRunsAt("all disk mirrors are in sync", done, "aio_write -q -z -u " + range));
     assertThat(done).isTrue();
     assertHolds(file(destination, "own-node2"), 0, range);
   }
@@ -271,7 +271,7 @@ class CopyPathsTest extends TwoNodes {
     Path disk = disk("cache=" + cache);
     failing("other-node1");
     start();
-    Progress late = guestRunsAt("are alike", new AtomicBoolean(), "write -P 9 " + MUCH);
+    Progress late = guestRunsAt("the mirror is in sync", new AtomicBoolean(), "write -P 9 " + MUCH);
     assertThatThrownBy(() -> move(DiskFormat.RAW, late)).hasMessageContaining("cannot flush");
     assertThat(state(source)).isEqualTo("running");
     assertKept(disk);
@@ -283,7 +283,8 @@ class CopyPathsTest extends TwoNodes {
     Path disk = disk("cache=" + cache);
     failing("own-node2");
     start();
-    Progress late = guestRunsAt("all disks are equal", new AtomicBoolean(), "write -P 9 " + MUCH);
+    Progress late =
+        guestRunsAt("all disk mirrors are in sync", new AtomicBoolean(), "write -P 9 " + MUCH);
     assertThatThrownBy(() -> migrate(late)).isInstanceOf(IOException.class);
     assertThat(state(source)).isEqualTo("running");
     assertKept(disk);

@@ -38,8 +38,8 @@ class MisplacedGuestAlarmTest {
     assertThat(told)
         .singleElement()
         .asString()
-        .startsWith("VM 210 runs on node 'node2', but its configuration is on node 'node1'")
-        .endsWith("end it with 'qm shutdown 210' or 'qm stop 210' on 'node2'");
+        .startsWith("VM 210 is running on node 'node2', but its configuration is on node 'node1'")
+        .endsWith("stop it with 'qm shutdown 210' or 'qm stop 210' on 'node2'");
     look(2, "node1");
     look(4 * MINUTE, "node1");
     assertThat(told).hasSize(1);
@@ -53,7 +53,7 @@ class MisplacedGuestAlarmTest {
     look(1, "");
     look(2);
     look(3, "");
-    assertThat(told).singleElement().asString().contains("its configuration is gone");
+    assertThat(told).singleElement().asString().contains("its configuration no longer exists");
     look(4, "");
     assertThat(told).hasSize(2);
   }

@@ -58,7 +58,7 @@ class ProbeRunnerTest {
 
   @Test
   void anAgentThatCouldNotBeAskedIsNoStrike() {
-    assertThat(answer(new LocalApi.Refused(503, "another program talks with the guest agent now")))
+    assertThat(answer(new LocalApi.Refused(503, "another program is using the guest agent")))
         .isEqualTo(Answer.UNKNOWN);
     assertThat(answer(new IOException("no answer"))).isEqualTo(Answer.UNKNOWN);
   }

@@ -22,13 +22,13 @@ public final class MissingProgram extends IOException {
           "zfsutils-linux");
 
   MissingProgram(String program, IOException cause) {
-    super("this node has no '" + program + "': " + remedy(program), cause);
+    super("'" + program + "' is not installed on this node: " + remedy(program), cause);
   }
 
   private static String remedy(String program) {
     String from = program.matches("(pv|vg|lv)[a-z]+") ? "lvm2" : PACKAGES.get(program);
     return from == null
-        ? "install the package that brings it"
+        ? "install the package that provides it"
         : "install it with 'apt install " + from + "'";
   }
 }

@@ -50,7 +50,7 @@ public record BlockDevice(
       JsonNode devices = JsonMapper.shared().readTree(host.run(LSBLK)).path("blockdevices");
       return StreamSupport.stream(devices.spliterator(), false).map(BlockDevice::of).toList();
     } catch (JacksonException unreadable) {
-      throw new IOException("lsblk answered what is no JSON: " + unreadable.getOriginalMessage());
+      throw new IOException("lsblk returned invalid JSON: " + unreadable.getOriginalMessage());
     }
   }
 

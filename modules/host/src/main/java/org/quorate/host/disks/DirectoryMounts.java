@@ -77,7 +77,7 @@ public final class DirectoryMounts {
 
     Map<String, String> where = Map.of("path", MOUNTS + name);
     if (Files.exists(unit(name))) {
-      throw new Refused("'" + MOUNTS + name + "' is another disk's place already");
+      throw new Refused("mount point '" + MOUNTS + name + "' is already used by another disk");
     }
     if (addStorage) {
       storages.requireFree("dir", name, where);
@@ -88,7 +88,7 @@ public final class DirectoryMounts {
         name,
         log -> {
           UUID uuid = UUID.randomUUID();
-          log.line("making a file system of type " + type + " on '" + disk.name() + "'");
+          log.line("creating a file system of type " + type + " on '" + disk.name() + "'");
           host.runToEnd(
               type.equals("xfs")
                   ? List.of("mkfs.xfs", "-m", "uuid=" + uuid, disk.name())
@@ -98,10 +98,10 @@ public final class DirectoryMounts {
           host.run(List.of("systemctl", "daemon-reload"));
           host.run(List.of("udevadm", "settle", "--timeout=30"));
           host.run(List.of("systemctl", "enable", "--now", unit(name).getFileName().toString()));
-          log.line("mounted it at '" + MOUNTS + name + "'");
+          log.line("mounted the file system at '" + MOUNTS + name + "'");
           if (addStorage) {
             storages.add("dir", name, where, CONTENT);
-            log.line("defined storage '" + name + "'");
+            log.line("added storage '" + name + "'");
           }
         });
   }

@@ -87,7 +87,7 @@ public final class DiskHealth {
       // The exit code describes the disk: a failing disk is not a failure of the program.
       return JsonMapper.shared().readTree(host.output(argv));
     } catch (JacksonException unreadable) {
-      throw new IOException("smartctl answered what is no JSON", unreadable);
+      throw new IOException("smartctl returned invalid JSON", unreadable);
     }
   }
 

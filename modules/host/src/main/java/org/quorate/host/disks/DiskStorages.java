@@ -95,7 +95,7 @@ public final class DiskStorages {
                 log.warn(
                     "storage '"
                         + storage.id()
-                        + "' is defined for all nodes: name those that have it, with 'pvesm set "
+                        + "' is configured for all nodes: restrict it to the nodes that have it, with 'pvesm set "
                         + storage.id()
                         + " --nodes ...'");
               } else {

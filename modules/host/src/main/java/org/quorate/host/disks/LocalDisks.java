@@ -43,7 +43,9 @@ public final class LocalDisks {
       }
     }
     throw new InvalidInput(
-        "'" + Quoted.of(name) + "' is no disk of this node: use /dev/sdb, see 'lsblk'");
+        "'"
+            + Quoted.of(name)
+            + "' is not a disk of this node: use a path such as /dev/sdb, see 'lsblk'");
   }
 
   /** The disk, its partitions and the devices built on them, in their current state. */
@@ -73,7 +75,7 @@ public final class LocalDisks {
       if (one.isMounted()) {
         use = one.mountpoint().startsWith("/") ? "mounted at '" + one.mountpoint() + "'" : "swap";
       } else if (!TAKEN.contains(one.type())) {
-        use = "it is made of '" + one.parent() + "'";
+        use = "it is a device on top of '" + one.parent() + "'";
       } else if (groups.containsKey(one.name())) {
         use = "it belongs to volume group '" + groups.get(one.name()) + "'";
       } else if (pools.contains(one.name())) {
@@ -117,10 +119,10 @@ public final class LocalDisks {
       throw new InvalidInput(
           "'"
               + disk.name()
-              + "' is not empty, it holds "
+              + "' is not empty, it contains "
               + held
-              + ": if nobody needs that, wipe it with 'pvesh set /nodes/localhost/disks/wipedisk"
-              + " --disk "
+              + ": if that data is not needed, wipe it with 'pvesh set"
+              + " /nodes/localhost/disks/wipedisk --disk "
               + disk.name()
               + "'");
     }

@@ -54,7 +54,7 @@ public final class PhysicalDisks {
         disk.name().replaceFirst("^/dev/", ""),
         log -> {
           disks.writeGpt(disk, uuid);
-          log.line("'" + disk.name() + "' has an empty partition table");
+          log.line("created an empty partition table on '" + disk.name() + "'");
         });
   }
 
@@ -66,7 +66,7 @@ public final class PhysicalDisks {
         disk.name().replaceFirst("^/dev/", ""),
         log -> {
           disks.wipe(disk);
-          log.line("'" + disk.name() + "' is empty");
+          log.line("wiped '" + disk.name() + "'");
         });
   }
 

@@ -103,7 +103,7 @@ public final class VolumeGroups {
     Map<String, String> where =
         thin ? Map.of("vgname", name, "thinpool", name) : Map.of("vgname", name);
     if (report("vgs", "vg_name").stream().anyMatch(words -> words[0].equals(name))) {
-      throw new Refused("this node has a volume group '" + name + "' already");
+      throw new Refused("volume group '" + name + "' already exists on this node");
     }
     if (addStorage) {
       storages.requireFree(type, name, where);
@@ -115,7 +115,7 @@ public final class VolumeGroups {
         log -> {
           host.run(List.of("pvcreate", "--yes", disk.name()));
           host.run(List.of("vgcreate", name, disk.name()));
-          log.line("made volume group '" + name + "' of '" + disk.name() + "'");
+          log.line("created volume group '" + name + "' on '" + disk.name() + "'");
           if (thin) {
             // The remaining space lets the pool's metadata grow and be repaired.
             host.runToEnd(
@@ -129,11 +129,11 @@ public final class VolumeGroups {
                     "--name",
                     name,
                     name));
-            log.line("made thin pool '" + name + "'");
+            log.line("created thin pool '" + name + "'");
           }
           if (addStorage) {
             storages.add(type, name, where, CONTENT);
-            log.line("defined storage '" + name + "'");
+            log.line("added storage '" + name + "'");
           }
         });
   }
@@ -143,12 +143,12 @@ public final class VolumeGroups {
     if (!volumes.isEmpty()) {
       throw new Refused(
           what
-              + " still holds "
+              + " still contains "
               + volumes.stream()
                   .limit(3)
                   .map(words -> words[1])
                   .collect(Collectors.joining(", ", "", volumes.size() > 3 ? ", …" : ""))
-              + ": move or remove that first");
+              + ": move or remove those volumes first");
     }
   }
 
@@ -207,7 +207,7 @@ public final class VolumeGroups {
     List<String> members = members(group);
     if (cleanup.disks() && all.size() > 1) {
       throw Refused.parameter(
-          "cleanup-disks", "The disks of '" + group + "' hold other volumes as well.");
+          "cleanup-disks", "The disks of '" + group + "' also contain other volumes.");
     }
     return new DiskOperation(
         "lvmthinremove",

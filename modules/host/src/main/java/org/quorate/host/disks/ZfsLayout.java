@@ -28,20 +28,20 @@ public final class ZfsLayout {
   public static List<String> of(String level, String draid, List<String> devices) {
     int fewest = FEWEST.getOrDefault(level, 1);
     if (devices.size() < fewest) {
-      throw Refused.parameter("devices", "'" + level + "' needs " + fewest + " at least.");
+      throw Refused.parameter("devices", "'" + level + "' requires at least " + fewest + " disks.");
     }
     if (new HashSet<>(devices).size() < devices.size()) {
-      throw Refused.parameter("devices", "One is named twice.");
+      throw Refused.parameter("devices", "A disk is listed twice.");
     }
     if (!draid.isEmpty() && !level.startsWith("draid")) {
-      throw Refused.parameter("draid-config", "It goes with a 'raidlevel' of draid.");
+      throw Refused.parameter("draid-config", "This option requires a draid 'raidlevel'.");
     }
     List<String> words = new ArrayList<>();
     switch (level) {
       case "single" -> words.addAll(devices);
       case "raid10" -> {
         if (devices.size() % 2 == 1) {
-          throw Refused.parameter("devices", "'raid10' needs an even number of them.");
+          throw Refused.parameter("devices", "'raid10' requires an even number of disks.");
         }
         for (int i = 0; i < devices.size(); i += 2) {
           words.add("mirror");

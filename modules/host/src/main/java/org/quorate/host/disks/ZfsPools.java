@@ -83,18 +83,18 @@ public final class ZfsPools {
     List<String> layout = ZfsLayout.of(wanted.raidLevel(), wanted.draid(), given);
     Map<String, String> where = Map.of("pool", name);
     if (list().stream().anyMatch(pool -> name.equals(pool.get("name")))) {
-      throw new Refused("this node has a ZFS pool '" + name + "' already");
+      throw new Refused("ZFS pool '" + name + "' already exists on this node");
     }
     if (addStorage) {
       storages.requireFree("zfspool", name, where);
     }
     for (String device : given) {
       if (!device.startsWith("/dev/")) {
-        throw Refused.parameter("devices", "Name disks of the node: /dev/sdb,/dev/sdc");
+        throw Refused.parameter("devices", "Specify disks of the node, such as /dev/sdb,/dev/sdc");
       }
       String same = disks.requireEmpty(device).name();
       if (!same.equals(device) && given.contains(same)) {
-        throw Refused.parameter("devices", "'" + same + "' is named twice.");
+        throw Refused.parameter("devices", "'" + same + "' is listed twice.");
       }
     }
     List<String> argv = new ArrayList<>(List.of("zpool", "create"));
@@ -106,10 +106,10 @@ public final class ZfsPools {
         name,
         log -> {
           host.runToEnd(argv);
-          log.line("made ZFS pool '" + name + "' of " + String.join(", ", given));
+          log.line("created ZFS pool '" + name + "' on " + String.join(", ", given));
           if (addStorage) {
             storages.add("zfspool", name, where, "images,rootdir");
-            log.line("defined storage '" + name + "'");
+            log.line("added storage '" + name + "'");
           }
         });
   }
@@ -128,10 +128,10 @@ public final class ZfsPools {
       throw new Refused(
           "ZFS pool '"
               + name
-              + "' still holds "
+              + "' still contains "
               + String.join(", ", held.subList(0, Math.min(SHOWN, held.size())))
               + (held.size() > SHOWN ? ", …" : "")
-              + ": move or remove that first");
+              + ": move or remove those volumes first");
     }
     List<String> members =
         cleanup.disks()

@@ -20,7 +20,7 @@ import org.quorate.model.config.PropertyString;
 public enum MappingKind {
   PCI(
       "PCI devices",
-      "On one node: node=node1,path=0000:01:00.0,id=10de:2204",
+      "One entry per node, such as node=node1,path=0000:01:00.0,id=10de:2204",
       Map.of(
           "path",
           "(?:[0-9a-f]{4}:)?[0-9a-f]{2}:[0-9a-f]{2}(?:\\.[0-7])?(?:;[0-9a-f:.]+)*",
@@ -29,12 +29,12 @@ public enum MappingKind {
       Map.of("subsystem-id", "[0-9a-f]{4}:[0-9a-f]{4}", "iommugroup", "-?[0-9]{1,5}")),
   USB(
       "USB devices",
-      "On one node: node=node1,id=046d:c542, or with path=1-2 the one in that port",
+      "One entry per node, such as node=node1,id=046d:c542; add path=1-2 to select a port",
       Map.of("id", "[0-9a-f]{4}:[0-9a-f]{4}"),
       Map.of("path", "[0-9]{1,3}-[0-9]{1,3}(?:\\.[0-9]{1,3})*")),
   DIR(
       "directories",
-      "On one node: node=node1,path=/srv/media",
+      "One entry per node, such as node=node1,path=/srv/media",
       Map.of("path", "/[^\\p{Cntrl}]*"),
       Map.of());
 
@@ -106,7 +106,8 @@ public enum MappingKind {
   }
 
   private Refused refused(String map) {
-    return Refused.parameter("map", "'" + Quoted.of(map) + "' is none. " + form);
+    return Refused.parameter(
+        "map", "'" + Quoted.of(map) + "' is not a valid mapping entry. " + form);
   }
 
   /** What this node lacks of it, a sentence each. */
@@ -120,9 +121,8 @@ public enum MappingKind {
                   .filter(device -> id.equals(device.get("vendid") + ":" + device.get("prodid")))
                   .anyMatch(device -> path.isEmpty() || path.equals(device.get("usbpath")))
               ? List.of()
-              : List.of(
-                  "there is no device " + id + (path.isEmpty() ? "" : " in the port " + path));
-      case DIR -> isDirectory(path) ? List.of() : List.of("there is no directory " + path);
+              : List.of("device " + id + " not found" + (path.isEmpty() ? "" : " on port " + path));
+      case DIR -> isDirectory(path) ? List.of() : List.of("directory " + path + " does not exist");
     };
   }
 
@@ -142,12 +142,12 @@ public enum MappingKind {
       String address = domain.contains(".") ? domain : domain + ".0";
       Optional<Map<String, Object>> found = devices.pci(address);
       if (found.isEmpty()) {
-        faults.add("there is no device at " + path);
+        faults.add("no device found at " + path);
         continue;
       }
       String is = (found.get().get("vendor") + ":" + found.get().get("device")).replace("0x", "");
       if (!id.isEmpty() && !id.equals(is)) {
-        faults.add("at " + path + " is " + is + ", not " + id);
+        faults.add("the device at " + path + " has ID " + is + ", not " + id);
       }
       String now = String.valueOf(found.get().get("iommugroup"));
       if (group.isPresent() && !group.get().equals(now)) {

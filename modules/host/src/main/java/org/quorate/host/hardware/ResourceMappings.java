@@ -63,7 +63,11 @@ public final class ResourceMappings {
     List<PropertyString> here = entry.on(self);
     if (here.isEmpty()) {
       return List.of(
-          Map.of("severity", "warning", "message", "it has nothing for node '" + self + "'"));
+          Map.of(
+              "severity",
+              "warning",
+              "message",
+              "the mapping has no entry for node '" + self + "'"));
     }
     List<Map<String, Object>> faults = new ArrayList<>();
     for (PropertyString map : here) {
@@ -148,7 +152,7 @@ public final class ResourceMappings {
             ? Arrays.stream(given.get().split("\0", -1)).filter(map -> !map.isBlank()).toList()
             : before.maps();
     if (maps.isEmpty()) {
-      throw Refused.parameter("map", "name at least one node: " + kind.form());
+      throw Refused.parameter("map", "specify at least one node: " + kind.form());
     }
     maps.forEach(kind::require);
     return new Entry(maps, properties);

@@ -156,13 +156,14 @@ public record InterfaceChange(
       }
       case "bond" -> {
         if (!given.containsKey("slaves")) {
-          throw Refused.parameter("slaves", "a bond needs cards");
+          throw Refused.parameter("slaves", "a bond requires member interfaces");
         }
         yield Map.of("bond-miimon", "100", "bond-mode", "balance-rr");
       }
       case "vlan" -> {
         if (!name.matches(".+\\.[0-9]{1,4}") && !given.containsKey("vlan-raw-device")) {
-          throw Refused.parameter("vlan-raw-device", "a VLAN needs its card, or a name as eno1.5");
+          throw Refused.parameter(
+              "vlan-raw-device", "a VLAN requires a parent interface, or a name such as eno1.5");
         }
         yield Map.of();
       }
@@ -186,7 +187,7 @@ public record InterfaceChange(
     for (String key : List.of("bridge-ports", "bond-slaves")) {
       Set<String> wanted = new HashSet<>(ports(options.get(key)));
       if (wanted.contains(name)) {
-        throw Refused.parameter("type", "'" + name + "' cannot be a part of itself");
+        throw Refused.parameter("type", "'" + name + "' cannot be its own port or member");
       }
       others.forEach(
           (other, settings) -> {
@@ -197,7 +198,7 @@ public record InterfaceChange(
               if (!both.isEmpty()) {
                 throw Refused.parameter(
                     key.equals("bond-slaves") ? "slaves" : "bridge_ports",
-                    both + " are in '" + other + "' already");
+                    both + " already used by '" + other + "'");
               }
             }
           });

@@ -71,11 +71,11 @@ public final class NetworkReload {
     if (!Files.exists(root.resolve("usr/sbin/ifreload"))
         && !Files.exists(root.resolve("sbin/ifreload"))) {
       throw new Refused(
-          "changes cannot be applied while the host runs: install ifupdown2, or move"
-              + " /etc/network/interfaces.new over /etc/network/interfaces and restart the host");
+          "cannot apply the changes without a reboot: install ifupdown2, or move"
+              + " /etc/network/interfaces.new over /etc/network/interfaces and reboot the host");
     }
     if (files.isApplying()) {
-      throw new Refused("changes of the network are being applied: wait for their task");
+      throw new Refused("network changes are being applied: wait for that task to finish");
     }
   }
 
@@ -108,11 +108,11 @@ public final class NetworkReload {
         files.keep();
         return;
       }
-      throw new IOException("this node no longer saw " + lost);
+      throw new IOException("this node lost contact with " + lost);
     } catch (IOException | InterruptedException failed) {
       rollBack();
       Uninterruptible.run(() -> reconnect(log));
-      log.line("the configuration from before is in place again; the changes still wait");
+      log.line("restored the previous network configuration; the changes are still pending");
       throw failed;
     }
   }
@@ -177,7 +177,7 @@ public final class NetworkReload {
     } else if (files.isApplying()) {
       Thread.sleep(rejoinLimit);
       if (members.get().isEmpty()) {
-        log.warn("no quorum after a change of the network: the one from before is put back");
+        log.warn("no quorum after a network change: restoring the previous configuration");
         rollBack();
       } else {
         files.keep();

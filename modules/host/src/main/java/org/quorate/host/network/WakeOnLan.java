@@ -61,7 +61,7 @@ public final class WakeOnLan {
     try {
       return InetAddress.ofLiteral(address);
     } catch (IllegalArgumentException malformed) {
-      throw new Refused("broadcast-address '" + Quoted.of(address) + "' is no address");
+      throw new Refused("broadcast-address '" + Quoted.of(address) + "' is not a valid address");
     }
   }
 

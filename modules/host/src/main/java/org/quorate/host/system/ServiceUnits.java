@@ -53,7 +53,7 @@ public final class ServiceUnits {
     String name = service.replaceFirst("\\.service$", "");
     String unit = UNITS.get(name);
     if (unit == null) {
-      throw Refused.parameter("service", "there is no service '" + Quoted.of(name) + "' here");
+      throw Refused.parameter("service", "unknown service '" + Quoted.of(name) + "'");
     }
     return unit;
   }
@@ -100,7 +100,8 @@ public final class ServiceUnits {
       rows.add(row);
     }
     if (rows.size() < units.size()) {
-      throw new IOException("systemctl told of " + rows.size() + " units of " + units.size());
+      throw new IOException(
+          "systemctl reported only " + rows.size() + " of " + units.size() + " units");
     }
     return rows;
   }
@@ -113,7 +114,9 @@ public final class ServiceUnits {
     String unit = unit(service);
     if (unit.equals(API) && !verb.equals("restart") && !verb.equals("reload")) {
       throw new Refused(
-          "quorate-api answers this call itself: use 'systemctl " + verb + "' on the host");
+          "quorate-api cannot do this to itself while it handles the request: use 'systemctl "
+              + verb
+              + "' on the host");
     }
     String how = unit.equals(API) ? "--no-block" : "--job-mode=replace";
     return new Action(

@@ -66,7 +66,7 @@ public final class SystemSettings {
     lines.add("search " + search);
     servers.forEach(server -> lines.add("nameserver " + server));
     if (lines.size() == 1) {
-      throw Refused.parameter("dns1", "a host needs a name server");
+      throw Refused.parameter("dns1", "at least one DNS server is required");
     }
     text("resolv.conf")
         .lines()
@@ -97,7 +97,7 @@ public final class SystemSettings {
   public void setTimeZone(String zone) throws IOException, InterruptedException {
 
     if (!Files.isRegularFile(root.resolve("usr/share/zoneinfo").resolve(zone))) {
-      throw Refused.parameter("timezone", "there is no time zone '" + zone + "'");
+      throw Refused.parameter("timezone", "unknown time zone '" + zone + "'");
     }
     var unused = host.run(List.of("timedatectl", "set-timezone", zone));
   }

@@ -31,7 +31,7 @@ public final class Systemctl implements Services {
       result = Program.of(List.of("systemctl", verb, unit)).mergeErrors().run(LIMIT);
     } catch (Program.TimedOut hung) {
       throw new IOException(
-          "'systemctl " + verb + " " + unit + "' did not end within " + LIMIT.toSeconds() + " s",
+          "'systemctl " + verb + " " + unit + "' timed out after " + LIMIT.toSeconds() + " s",
           hung);
     }
     if (result.exitCode() != 0) {

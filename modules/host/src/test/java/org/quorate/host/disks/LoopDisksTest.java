@@ -56,7 +56,7 @@ public class LoopDisksTest {
   void aMountedDiskStaysAndAnEmptiedOneIsEmpty() throws Exception {
     BlockDevice disk = disks.requireEmpty(loop);
     host.run(List.of("mkfs.ext4", "-q", loop));
-    assertThatThrownBy(() -> disks.requireEmpty(loop)).hasMessageContaining("it holds ext4");
+    assertThatThrownBy(() -> disks.requireEmpty(loop)).hasMessageContaining("it contains ext4");
     Path mounted = Files.createDirectory(directory.resolve("mounted"));
     host.run(List.of("mount", loop, mounted.toString()));
     try {

@@ -21,28 +21,37 @@ final class InterfaceParameters {
 
   static Parameters.Builder declare(Parameters.Builder to) {
     return to.notHere(
-            "guests are connected to bridges of the kernel: use bridge_ports, slaves and vlan-id",
+            "only Linux bridges are supported: use bridge_ports, slaves and vlan-id",
             "ovs_bonds",
             "ovs_bridge",
             "ovs_options",
             "ovs_ports",
             "ovs_tag")
         .required(
-            "type", Type.oneOf("bridge", "bond", "eth", "alias", "vlan", "unknown"), "What it is")
-        .optional("cidr", network("IPv4 network", false), "Its address, as 192.0.2.10/24")
-        .optional("address", FOUR, "Its address, with netmask")
+            "type",
+            Type.oneOf("bridge", "bond", "eth", "alias", "vlan", "unknown"),
+            "Interface type")
+        .optional(
+            "cidr",
+            network("IPv4 network", false),
+            "IPv4 address in CIDR notation, such as 192.0.2.10/24")
+        .optional("address", FOUR, "IPv4 address; requires netmask")
         .optional("netmask", Type.matching("[0-9]{1,2}|([0-9]{1,3}\\.){3}[0-9]{1,3}"), "As 24")
-        .optional("gateway", FOUR, "Where all else goes")
-        .optional("cidr6", network("IPv6 network", true), "Its address, as 2001:db8::10/64")
-        .optional("address6", SIX, "Its address, with netmask6")
+        .optional("gateway", FOUR, "Default gateway")
+        .optional(
+            "cidr6",
+            network("IPv6 network", true),
+            "IPv6 address in CIDR notation, such as 2001:db8::10/64")
+        .optional("address6", SIX, "IPv6 address; requires netmask6")
         .optional("netmask6", Type.integer(0, 128), "As 64")
-        .optional("gateway6", SIX, "Where all else goes")
-        .optional("autostart", Type.BOOLEAN, "Whether it comes up with the host")
-        .optional("mtu", Type.integer(1280, 65_520), "The longest packet")
-        .optional("bridge_ports", NAMES, "For a bridge: the cards in it")
-        .optional("bridge_vlan_aware", Type.BOOLEAN, "For a bridge: whether guests have VLANs")
-        .optional("bridge_vids", Type.matching("[0-9 ,;-]{0,256}"), "For a bridge: which ones")
-        .optional("slaves", NAMES, "For a bond: its cards")
+        .optional("gateway6", SIX, "Default gateway")
+        .optional("autostart", Type.BOOLEAN, "Bring the interface up at boot")
+        .optional("mtu", Type.integer(1280, 65_520), "Maximum transmission unit (MTU)")
+        .optional("bridge_ports", NAMES, "Bridge ports")
+        .optional("bridge_vlan_aware", Type.BOOLEAN, "Make the bridge VLAN aware")
+        .optional(
+            "bridge_vids", Type.matching("[0-9 ,;-]{0,256}"), "VLAN IDs allowed on the bridge")
+        .optional("slaves", NAMES, "Member interfaces of the bond")
         .optional(
             "bond_mode",
             Type.oneOf(
@@ -53,14 +62,16 @@ final class InterfaceParameters {
                 "802.3ad",
                 "balance-tlb",
                 "balance-alb"),
-            "For a bond: how the cards share the work")
-        .optional("bond-primary", NAME, "For active-backup: the preferred card")
+            "Bonding mode")
+        .optional("bond-primary", NAME, "Primary interface of an active-backup bond")
         .optional(
-            "bond_xmit_hash_policy", Type.oneOf("layer2", "layer2+3", "layer3+4"), "For a bond")
-        .optional("vlan-id", Type.integer(1, 4094), "For a VLAN")
-        .optional("vlan-raw-device", NAME, "For a VLAN: its card")
-        .optional("comments", Type.text(4096), "What it is for")
-        .optional("comments6", Type.text(4096), "The same, at its IPv6 address");
+            "bond_xmit_hash_policy",
+            Type.oneOf("layer2", "layer2+3", "layer3+4"),
+            "Transmit hash policy of the bond")
+        .optional("vlan-id", Type.integer(1, 4094), "VLAN ID")
+        .optional("vlan-raw-device", NAME, "Parent interface of the VLAN")
+        .optional("comments", Type.text(4096), "Comment")
+        .optional("comments6", Type.text(4096), "Comment for the IPv6 configuration");
   }
 
   private static Type address(String what, boolean six) {
@@ -75,7 +86,7 @@ final class InterfaceParameters {
           if (parts.length != 2
               || !parts[1].matches("[0-9]{1,3}")
               || Integer.parseInt(parts[1]) > (six ? 128 : 32)) {
-            throw new InvalidInput("no network");
+            throw new InvalidInput("invalid CIDR");
           }
           return checked(parts[0], six);
         });
@@ -89,6 +100,6 @@ final class InterfaceParameters {
     } catch (IllegalArgumentException malformed) {
       // Refused below.
     }
-    throw new InvalidInput("no address");
+    throw new InvalidInput("invalid address");
   }
 }

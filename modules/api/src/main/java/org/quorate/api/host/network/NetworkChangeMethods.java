@@ -35,41 +35,43 @@ public final class NetworkChangeMethods implements MethodSet {
         new Method(
             Verb.POST,
             ALL,
-            "Prepare a new network interface.",
+            "Create a network interface, as a pending change.",
             InterfaceParameters.declare(
-                    Parameters.builder().required("iface", InterfaceParameters.NAME, "Its name"))
+                    Parameters.builder()
+                        .required("iface", InterfaceParameters.NAME, "Interface name"))
                 .build(),
             MAY_CHANGE,
             this::create),
         new Method(
             Verb.PUT,
             ONE,
-            "Prepare a change of a network interface.",
+            "Update a network interface, as a pending change.",
             InterfaceParameters.declare(Parameters.builder())
-                .optional("delete", Type.LIST, "Settings to take away")
+                .optional("delete", Type.LIST, "Settings to delete")
                 .build(),
             MAY_CHANGE,
             this::change),
         new Method(
             Verb.DELETE,
             ONE,
-            "Prepare the end of a network interface.",
+            "Delete a network interface, as a pending change.",
             Parameters.none(),
             MAY_CHANGE,
             this::remove),
         new Method(
             Verb.PUT,
             ALL,
-            "Apply the prepared changes; what costs the node its cluster is taken back.",
+            "Apply the pending network changes. They are rolled back if the node loses contact"
+                + " with the cluster.",
             Parameters.builder()
-                .optional("regenerate-frr", Type.BOOLEAN, "Without effect: there is no FRR here")
+                .optional("regenerate-frr", Type.BOOLEAN, "Has no effect: FRR is not supported")
                 .build(),
             MAY_CHANGE,
             this::apply),
         new Method(
             Verb.DELETE,
             ALL,
-            "Forget the prepared changes.",
+            "Discard the pending network changes.",
             Parameters.none(),
             MAY_CHANGE,
             call -> forget()));

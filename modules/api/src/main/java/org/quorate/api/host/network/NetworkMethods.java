@@ -35,7 +35,7 @@ public final class NetworkMethods implements MethodSet {
     return List.of(
         get(
             ALL,
-            "A node's network interfaces.",
+            "List a node's network interfaces.",
             Parameters.builder()
                 .optional(
                     "type",
@@ -54,19 +54,19 @@ public final class NetworkMethods implements MethodSet {
                         "any_bridge",
                         "any_local_bridge",
                         "include_sdn"),
-                    "Only these")
+                    "Only list interfaces of this type")
                 .build(),
             Permission.partial("pending changes with Sys.Audit or Sys.Modify on /nodes/{node}"),
             this::list),
         get(
             ALL + "/{iface}",
-            "A network interface.",
+            "Get a network interface's configuration.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.Audit"),
             call -> status.get(call.path("iface"))),
         get(
             "/nodes/{node}/netstat",
-            "What guests' network cards have carried, in bytes.",
+            "Get the traffic counters of the guests' network devices, in bytes.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.Audit"),
             call -> status.guestCounters()));

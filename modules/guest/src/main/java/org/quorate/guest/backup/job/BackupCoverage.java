@@ -58,13 +58,13 @@ public final class BackupCoverage {
   /** Why backups leave out the drive; empty if they include it. */
   public static Optional<String> exclusion(Drive drive) {
     if (drive.cdrom()) {
-      return Optional.of("a CD is not saved");
+      return Optional.of("CD-ROM drives are not backed up");
     }
     if (drive.volume().isEmpty()) {
-      return Optional.of("it lies on no storage");
+      return Optional.of("not a storage volume");
     }
     return drive.properties().flag("backup", true)
         ? Optional.empty()
-        : Optional.of("it has backup=0");
+        : Optional.of("excluded by backup=0");
   }
 }

@@ -27,7 +27,7 @@ public final class BackupJobEditor {
   public void create(Optional<String> name, Map<String, String> options) {
     String id = name.orElseGet(() -> "backup-" + UUID.randomUUID().toString().substring(0, 13));
     if (!options.containsKey("schedule") && !options.containsKey("starttime")) {
-      throw Refused.parameter("schedule", "A job needs one, as 'mon..fri 02:00'.");
+      throw Refused.parameter("schedule", "A job requires a schedule, such as 'mon..fri 02:00'.");
     }
     Section job = changed(Section.of(BackupJobs.TYPE, id), options, List.of());
     file.edit(

@@ -67,7 +67,7 @@ public final class BackupJobs {
       start(due(seen, now), tasks);
       return now;
     } catch (IOException | RuntimeException again) {
-      LOG.warn("backup jobs wait: {}", again.getMessage());
+      LOG.warn("backup jobs are postponed: {}", again.getMessage());
       return seen;
     }
   }
@@ -110,6 +110,6 @@ public final class BackupJobs {
                 throw failed;
               }
             });
-    LOG.info("backup jobs run as {}", started);
+    LOG.info("backup jobs started as task {}", started);
   }
 }

@@ -70,14 +70,14 @@ public record BackupRequest(
     if (options.containsKey("dumpdir") || isSet(options, "stdout", false)) {
       throw new InvalidInput(
           (options.containsKey("dumpdir") ? "dumpdir" : "stdout")
-              + ": backups go to a storage: give --storage, see 'pvesm status'");
+              + ": backups require a storage: specify --storage, see 'pvesm status'");
     }
     List<VmId> guests = ids(options.getOrDefault("vmid", ""));
     List<VmId> exclude = ids(options.getOrDefault("exclude", ""));
     String pool = options.getOrDefault("pool", "");
     // vzdump(1): exclude assumes all.
     if (guests.isEmpty() && pool.isEmpty() && exclude.isEmpty() && !isSet(options, "all", false)) {
-      throw new InvalidInput("say which guests: their numbers, --all 1 or --pool NAME");
+      throw new InvalidInput("no guests selected: specify VMIDs, --all 1 or --pool NAME");
     }
     List<String> warnings = new ArrayList<>(defaults.warnings());
     List<String> remarks = new ArrayList<>();
@@ -125,11 +125,11 @@ public record BackupRequest(
         storages.storage(storage).orElseThrow(() -> new InvalidInput(storages.absence(storage)));
     String why = "";
     if (!target.isDirectory()) {
-      why = "backups to type '" + target.type() + "' are not supported";
+      why = "storage type '" + target.type() + "' does not support backups";
     } else if (target.disabled()) {
       why = "it is disabled";
     } else if (!target.content().contains(Content.BACKUP.word())) {
-      why = "its content lacks 'backup'";
+      why = "it does not have content type 'backup'";
     }
     if (!why.isEmpty()) {
       throw new InvalidInput(
@@ -150,7 +150,8 @@ public record BackupRequest(
   /** A job may have been written by hand. */
   private static long number(String option, String text, String unit) {
     if (!text.matches("[0-9]{1,10}")) {
-      throw new InvalidInput(option + ": '" + Quoted.of(text) + "' is no number of " + unit);
+      throw new InvalidInput(
+          option + ": '" + Quoted.of(text) + "' is not a valid number of " + unit);
     }
     return Long.parseLong(text);
   }

@@ -153,7 +153,7 @@ public final class BackupRunner {
     DirectoryFiles files = target(request); // checked before a guest is shut down
     boolean down = request.stopped() && driver.running(vmid);
     if (down && ha.isSteered(vmid)) {
-      log.warn("VM " + vmid + " is kept running by HA: it is saved while it runs");
+      log.warn("VM " + vmid + " is managed by HA and is backed up without a shutdown");
       down = false;
     }
     if (down) {

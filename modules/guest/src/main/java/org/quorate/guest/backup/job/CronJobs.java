@@ -53,7 +53,7 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
             new FileNotice(
                 FILE,
                 number,
-                "this line does not run: "
+                "this line is ignored: "
                     + unusable.getMessage()
                     + ". Replace it with a job: pvesh create /cluster/backup"));
       }
@@ -126,7 +126,7 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
     String day = fields[2];
     String weekday = fields[4];
     if (!day.startsWith("*") && !weekday.startsWith("*")) {
-      throw new InvalidInput("it names both days of the month and weekdays");
+      throw new InvalidInput("it specifies both days of the month and weekdays");
     }
     String schedule =
         (weekday.equals("*") ? "" : weekdays(weekday) + " ")

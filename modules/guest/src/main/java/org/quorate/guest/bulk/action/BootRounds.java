@@ -100,7 +100,7 @@ public final class BootRounds {
         }
       } catch (IOException | Refused | InvalidInput unreadable) {
         if (ownership.isPresent()) { // else /etc/pve is restarting
-          log.warn("VM " + vmid + " is left out: " + unreadable.getMessage());
+          log.warn("skipping VM " + vmid + ": " + unreadable.getMessage());
           queue.settle(vmid);
         }
       }
@@ -173,7 +173,7 @@ public final class BootRounds {
       boolean awaited = holding && other.getValue().stream().allMatch(o -> o.kind().isTransient());
       // Its storage may have come up since its turn: then it goes first in the next round.
       if (awaited || driver.startObstacles(other.getKey()).isEmpty()) {
-        note(vmid, "waiting to start: VM " + other.getKey() + " is before it in the start order");
+        note(vmid, "waiting to start: VM " + other.getKey() + " precedes it in the start order");
         return true;
       }
     }
@@ -200,7 +200,10 @@ public final class BootRounds {
     node.requireNoHaObstacle(vmid);
     log.line("VM " + vmid + ": starting");
     boolean started = driver.startQueued(vmid, new GuestProgress(log, vmid));
-    log.line("VM " + vmid + (started ? ": started" : ": somebody else started or stopped it"));
+    log.line(
+        "VM "
+            + vmid
+            + (started ? ": started" : ": already started or stopped by another operation"));
     return started;
   }
 }

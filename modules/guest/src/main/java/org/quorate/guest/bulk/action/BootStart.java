@@ -141,7 +141,7 @@ public final class BootStart {
       }
       return last;
     } catch (IOException | Refused | InvalidInput again) {
-      LOG.debug("guests to start after the boot cannot be looked for", again);
+      LOG.debug("cannot list the guests to start at boot", again);
       return false;
     }
   }
@@ -155,7 +155,7 @@ public final class BootStart {
         enqueue(); // only now are the files known to be in sync with the cluster
         Duration delay = delay();
         if (delay.isPositive()) {
-          log.line("the first guest follows in " + delay.toSeconds() + " s");
+          log.line("starting the first guest in " + delay.toSeconds() + " s");
           Thread.sleep(delay);
         }
         Files.writeString(mark, QUEUED);

@@ -120,7 +120,7 @@ public final class BulkActions {
             wanted.put(vmid, startup(vmid, options, log));
           }
         } catch (IOException | Refused | InvalidInput unreadable) {
-          log.warn("VM " + vmid + " is left out: " + unreadable.getMessage());
+          log.warn("skipping VM " + vmid + ": " + unreadable.getMessage());
         }
       }
       BulkRunner.run(
@@ -187,7 +187,7 @@ public final class BulkActions {
         () -> {
           if (ha.controls(service(vmid))) {
             ha.start(service(vmid));
-            log.line("VM " + vmid + ": HA is asked to start it");
+            log.line("VM " + vmid + ": requested HA start");
             return;
           }
           requireNoHaObstacle(vmid);
@@ -290,11 +290,12 @@ public final class BulkActions {
                 () -> {
                   if (!toDisk) {
                     driver.pause(vmid);
-                    log.line("VM " + vmid + ": its processors are stopped");
+                    log.line("VM " + vmid + ": paused");
                     return;
                   }
                   if (ha.controls(service(vmid))) {
-                    throw new Refused("HA would start it again: 'ha-manager set' its state first");
+                    throw new Refused(
+                        "HA would restart it: change its state with 'ha-manager set' first");
                   }
                   driver.hibernate(vmid, storage, new GuestProgress(log, vmid));
                   log.line("VM " + vmid + ": suspended to disk");
@@ -305,7 +306,7 @@ public final class BulkActions {
   private static void sayWhichDoNotRun(GuestSelection selection, Set<VmId> running, Progress log) {
     selection.named().stream()
         .filter(vmid -> !running.contains(vmid))
-        .forEach(vmid -> log.line("VM " + vmid + " does not run on this node"));
+        .forEach(vmid -> log.line("VM " + vmid + " is not running on this node"));
   }
 
   private void endStarts() throws InterruptedException {
@@ -320,11 +321,12 @@ public final class BulkActions {
     try {
       boolean steered = ha.controls(service(vmid)) && !ha.isAbsent();
       if (steered) {
-        log.line("VM " + vmid + " is left to HA and its shutdown policy");
+        log.line("skipping VM " + vmid + ": the HA shutdown policy applies to it");
       }
       return steered;
     } catch (IOException | Refused unknown) {
-      log.warn("VM " + vmid + ": whether it is under HA is not known: " + unknown.getMessage());
+      log.warn(
+          "VM " + vmid + ": cannot determine whether it is managed by HA: " + unknown.getMessage());
       return false;
     }
   }
@@ -333,7 +335,7 @@ public final class BulkActions {
     try {
       return startup(vmid, BootOptions.read(driver, vmid), log);
     } catch (IOException | Refused | InvalidInput unreadable) {
-      log.warn("VM " + vmid + ": its order is not known: " + unreadable.getMessage());
+      log.warn("VM " + vmid + ": cannot read its startup order: " + unreadable.getMessage());
       return Startup.UNSAID;
     }
   }
@@ -353,7 +355,7 @@ public final class BulkActions {
         () -> {
           if (!selection.everything() && ha.controls(service(vmid))) {
             ha.stop(service(vmid), limit);
-            log.line("VM " + vmid + ": HA is asked to stop it");
+            log.line("VM " + vmid + ": requested HA stop");
           } else {
             new GuestShutdown(driver, vmid, limit, force, log).run();
           }

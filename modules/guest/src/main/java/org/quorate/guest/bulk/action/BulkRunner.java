@@ -60,7 +60,7 @@ final class BulkRunner {
       if (step.lookAtMs().isPresent()) {
         long waitMs = step.lookAtMs().getAsLong() - nowMs;
         if (input instanceof Input.Ended) {
-          log.line("the next guest follows in " + (waitMs + 999) / 1000 + " s");
+          log.line("starting the next guest in " + (waitMs + 999) / 1000 + " s");
         }
         end = ends.poll(waitMs, TimeUnit.MILLISECONDS);
       } else {

@@ -12,7 +12,7 @@ record GuestShutdown(GuestDriver driver, VmId vmid, int seconds, boolean force, 
   private static final Duration RETRY = Duration.ofMillis(200);
 
   void run() throws IOException, InterruptedException {
-    log.line("VM " + vmid + ": power button pressed, it has " + seconds + " s");
+    log.line("VM " + vmid + ": ACPI shutdown requested, timeout " + seconds + " s");
     long began = System.nanoTime();
     Duration left = Duration.ofSeconds(seconds);
     boolean orderly;
@@ -36,7 +36,7 @@ record GuestShutdown(GuestDriver driver, VmId vmid, int seconds, boolean force, 
     }
     long took = Duration.ofNanos(System.nanoTime() - began).toSeconds();
     if (!orderly) {
-      log.warn("VM " + vmid + " did not shut down within " + seconds + " s: ended by force");
+      log.warn("VM " + vmid + " did not shut down within " + seconds + " s: stopped by force");
     } else {
       log.line("VM " + vmid + ": shut down after " + took + " s");
     }

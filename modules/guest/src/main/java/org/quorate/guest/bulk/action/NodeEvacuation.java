@@ -58,7 +58,7 @@ final class NodeEvacuation {
         .forEach(vmid -> log.warn("VM " + vmid + " is not on this node"));
     BulkRunner.run(BulkScheduler.toStart(leaving, workers), vmid -> move(vmid, target, log), log);
     long left = driver.local().stream().filter(selection::has).count();
-    log.line(left == 0 ? "no VM is left here" : left + " VMs are still here");
+    log.line(left == 0 ? "no VMs remain on this node" : left + " VMs remain on this node");
   }
 
   private boolean move(VmId vmid, Optional<NodeName> target, Progress log)
@@ -69,13 +69,13 @@ final class NodeEvacuation {
       ServiceId sid = driver.type().service(vmid);
       if (ha.controls(sid)) {
         ha.migrate(sid, to);
-        log.line("VM " + vmid + ": HA is asked to move it to node '" + to + "'");
+        log.line("VM " + vmid + ": requested HA migration to node '" + to + "'");
         return true;
       }
       guest.migrate(to, new GuestProgress(log, vmid));
       return true;
     } catch (IOException | RuntimeException stays) {
-      log.warn("VM " + vmid + " stays: " + stays.getMessage());
+      log.warn("VM " + vmid + " was not migrated: " + stays.getMessage());
       return false;
     }
   }

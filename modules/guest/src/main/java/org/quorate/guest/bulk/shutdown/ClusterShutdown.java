@@ -102,7 +102,7 @@ public final class ClusterShutdown {
     } catch (IOException refused) {
 
       log.warn(
-          "node '%s' takes no part in the shutdown order, its guests go down when it powers off: %s"
+          "node '%s' is excluded from the ordered shutdown; its guests stop when it powers off: %s"
               .formatted(node, refused.getMessage()));
       return false;
     }
@@ -115,7 +115,7 @@ public final class ClusterShutdown {
         try {
           nodes.pauseHa(node);
         } catch (IOException | Refused away) {
-          log.line("node '" + node + "' does not answer: " + away.getMessage());
+          log.line("node '" + node + "' is unreachable: " + away.getMessage());
         }
       }
     } catch (InterruptedException over) {
@@ -136,7 +136,7 @@ public final class ClusterShutdown {
                 .formatted(node, nodes.pauseDuration().toSeconds(), away.getMessage()));
       }
     }
-    log.line("the shutdown is cancelled: HA starts its guests again, the others stay as they are");
+    log.line("shutdown cancelled: HA restarts its guests; other guests keep their current state");
   }
 
   private void shutDownGuests() throws InterruptedException {

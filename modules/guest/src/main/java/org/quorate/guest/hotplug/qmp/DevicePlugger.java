@@ -126,7 +126,7 @@ public final class DevicePlugger {
                 LIMIT)
             .isPresent();
     if (!deleted) {
-      throw new IOException("the VM's system does not let go of '" + device + "'");
+      throw new IOException("the guest OS did not release device '" + device + "'");
     }
   }
 
@@ -151,7 +151,7 @@ public final class DevicePlugger {
     long has = slots.stream().filter(slot -> slot.has("qom-path")).count();
     for (int next = (int) has; next < wanted; next++) {
       if (next >= slots.size()) {
-        throw new IOException("it was started with room for " + slots.size() + " processors");
+        throw new IOException("the VM was started with a maximum of " + slots.size() + " vCPUs");
       }
       JsonNode slot = slots.get(next);
       StringBuilder line = new StringBuilder("device_add ");
@@ -164,7 +164,8 @@ public final class DevicePlugger {
     }
     for (int last = (int) has - 1; last >= wanted; last--) {
       if (!slots.get(last).path("qom-path").asString("").endsWith("/cpu" + last)) {
-        throw new IOException("it was started with " + (last + 1) + " processors and keeps them");
+        throw new IOException(
+            "the VM was started with " + (last + 1) + " vCPUs, which cannot be unplugged");
       }
       remove("cpu" + last);
     }

@@ -84,7 +84,7 @@ public final class MigrationPreconditions {
             drive.key()
                 + ": '"
                 + drive.device().orElseThrow()
-                + "' is a disk of this host: mark it shared=1 if every node sees it");
+                + "' is a local host device: set shared=1 if every node can access it");
       }
     }
     if (!found.isEmpty()) {
@@ -168,8 +168,8 @@ public final class MigrationPreconditions {
       return Optional.of(
           "'"
               + volume
-              + "' is on a local storage: "
-              + (image ? "eject it first" : "move it to a shared one first"));
+              + "' is on local storage: "
+              + (image ? "eject it first" : "move it to shared storage first"));
     }
     return storage.get().refusal(target);
   }
@@ -253,14 +253,13 @@ public final class MigrationPreconditions {
 
   private static String stays(String device) {
     if (device.matches("amd-sev|intel-tdx")) {
-      return device + " ties the VM's memory to this host's processor: shut the VM down to move it";
+      return device + " ties the VM's memory to this host's CPU: shut the VM down to migrate it";
     }
     if (device.matches("(ide|sata|scsi|virtio)[0-9]+")) {
       return device
-          + " has snapshot=1, and what the VM wrote since its start stays here: shut the VM down to"
-          + " move it";
+          + " has snapshot=1, and its temporary writes cannot be migrated: shut the VM down to migrate it";
     }
-    return device + " is a device of this host: delete the option or shut the VM down to move it";
+    return device + " is a local device: delete the option, or shut the VM down to migrate it";
   }
 
   /** The CPU flags of all online nodes; none for a node that does not report them. */
@@ -403,7 +402,7 @@ public final class MigrationPreconditions {
     VmConfig config = store.require(vmid);
     ConfigLock.requireUnlocked(vmid, config, ignoreLock);
     if (target.equals(settings.node())) {
-      throw new Refused("VM " + vmid + " is on node '" + target + "' already");
+      throw new Refused("VM " + vmid + " is already on node '" + target + "'");
     }
     if (!cluster.online().contains(target)) {
       throw new Refused(
@@ -434,7 +433,7 @@ public final class MigrationPreconditions {
       reasons = List.of(String.valueOf(silent.getMessage()));
     }
     for (String why : reasons) {
-      throw new Refused("node '" + target + "' cannot take VM " + vmid + ": " + why);
+      throw new Refused("cannot migrate VM " + vmid + " to node '" + target + "': " + why);
     }
   }
 
@@ -463,7 +462,7 @@ public final class MigrationPreconditions {
       Optional<String> no = copied.refusal(disk.getValue(), target);
       if (no.isPresent()) {
         throw new Refused(
-            disk.getKey() + ": " + no.get() + "; send it to another one with --targetstorage");
+            disk.getKey() + ": " + no.get() + "; choose another storage with --targetstorage");
       }
       if (!LostSnapshots.without(config).snapshots().isEmpty()) {
         throw new Refused(
@@ -487,7 +486,9 @@ public final class MigrationPreconditions {
     }
     if (there.isEmpty()) {
       progress.warn(
-          "it is not known whether the CPU of node '" + target + "' has all that this one has");
+          "cannot determine whether the CPU of node '"
+              + target
+              + "' has all features of this node's CPU");
       return;
     }
     Set<String> missing =
@@ -501,7 +502,7 @@ public final class MigrationPreconditions {
               + target
               + "' lacks "
               + String.join(", ", missing)
-              + ": shut the VM down to move it, or give it a type that both have");
+              + ": shut the VM down to migrate it, or use a CPU type that both nodes support");
     }
   }
 
@@ -510,7 +511,7 @@ public final class MigrationPreconditions {
       throws IOException {
     List<String> found = new ArrayList<>();
     for (String device : localDevices(config)) {
-      found.add(device + " is a device of its host");
+      found.add(device + " is a local device");
     }
     found.addAll(obstacles(vmid, config, target).values());
     return found;

@@ -74,7 +74,7 @@ public record CopiedDisks(Storages nodeStorages, TargetStorages storages, Set<St
               + there
               + "' has a replica of VM "
               + vmid
-              + ", which becomes its disks: leave --targetstorage out, or remove the replica with"
+              + ", which the migration reuses: omit --targetstorage, or remove the replica with"
               + " 'pvesr delete'");
     }
   }
@@ -91,11 +91,14 @@ public record CopiedDisks(Storages nodeStorages, TargetStorages storages, Set<St
       return refusal;
     }
     if (definition.get().offersLuns()) {
-      return Optional.of("new disks on storage '" + storage + "' are made by its iSCSI server");
+      return Optional.of(
+          "cannot allocate disks on storage '"
+              + storage
+              + "': its LUNs are created on the iSCSI server");
     }
     return definition.get().content().contains("images")
         ? Optional.empty()
-        : Optional.of("storage '" + storage + "' does not hold disks: its content lacks 'images'");
+        : Optional.of("storage '" + storage + "' does not have content type 'images'");
   }
 
   /** The current sizes of the disks, with their target storages. */

@@ -138,10 +138,10 @@ public final class IncomingDisks {
         throw new Refused(
             "'"
                 + end
-                + "' is on node '"
+                + "' already exists on node '"
                 + settings.node()
-                + "' too: mark the storage shared if both see the same, or remove it there with"
-                + " 'pvesm free --force 1'");
+                + "': mark the storage as shared if both nodes access the same data, or remove the"
+                + " volume there with 'pvesm free --force 1'");
       }
       taken.add(end);
       disks.add(new Disk(key, named(to, vmid, way, format), end));

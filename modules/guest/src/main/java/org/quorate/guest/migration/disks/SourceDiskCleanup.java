@@ -64,7 +64,7 @@ public final class SourceDiskCleanup {
         progress.line("freed '" + disk.volume() + "' on this node");
       } catch (IOException | InvalidInput later) {
         resisting.add(disk);
-        progress.warn("'" + disk.volume() + "' is freed later: " + later.getMessage());
+        progress.warn("cannot free '" + disk.volume() + "', will retry: " + later.getMessage());
       }
     }
     if (resisting.isEmpty()) {

@@ -72,7 +72,7 @@ public final class VolumeLookup {
           .flatMap(move -> move.disks().stream())
           .flatMap(disk -> Stream.of(disk.volume(), disk.end()))
           .anyMatch(left -> left.own().equals(volume.own()))) {
-        return Optional.of("a leftover of a migration");
+        return Optional.of("an orphaned volume from a migration");
       }
     }
     return Optional.empty();

@@ -99,7 +99,7 @@ public final class IncomingQemu {
   void endFormer(VmId vmid) throws IOException, InterruptedException {
     if (processes.find(vmid).isPresent()) {
       if (migrationRecords.incoming(vmid).isEmpty()) {
-        throw new Refused("VM " + vmid + " has a QEMU on this node already: stop it first");
+        throw new Refused("VM " + vmid + " already has a QEMU process on this node: stop it first");
       }
       end(vmid);
     }
@@ -180,7 +180,7 @@ public final class IncomingQemu {
     QemuProcess process =
         processes
             .find(vmid)
-            .orElseThrow(() -> new IOException("the QEMU of VM " + vmid + " ended"));
+            .orElseThrow(() -> new IOException("the QEMU process of VM " + vmid + " exited"));
     ReceivingQemu qemu = new ReceivingQemu(qmp);
     replicas.takeOver(vmid); // its writes are tracked from the first one
     migrationRecords.writeIncoming(vmid, mark.in(Phase.TRIED));
@@ -188,7 +188,7 @@ public final class IncomingQemu {
     try {
       qemu.run();
     } catch (QmpException surelyNot) {
-      log.warn("VM {} cannot run here: {}", vmid, surelyNot.getMessage());
+      log.warn("cannot resume VM {} on this node: {}", vmid, surelyNot.getMessage());
       if (mark.phase() != Phase.WAITING) {
         drop(vmid);
         return Resumption.NOTHING;
@@ -207,12 +207,13 @@ public final class IncomingQemu {
   private void runs(VmId vmid, QemuProcess process, ReceivingQemu qemu)
       throws IOException, InterruptedException {
     migrationRecords.removeIncoming(vmid);
-    log.info("VM {} runs here as pid {}", vmid, process.pid());
+    log.info("VM {} is running on this node with PID {}", vmid, process.pid());
     arrived.accept(vmid, process);
     try {
       qemu.announce();
     } catch (IOException quiet) { // refused or timed out: the guest runs regardless
-      log.info("VM {} is not announced: {}", vmid, quiet.getMessage());
+      log.info(
+          "VM {}: cannot announce its MAC addresses on the network: {}", vmid, quiet.getMessage());
     }
     Thread.ofVirtual()
         .name("unlock-" + vmid)
@@ -241,7 +242,7 @@ public final class IncomingQemu {
     try (GuestLocks.Held held = locker.lock(vmid)) {
       unlockNow(vmid);
     } catch (IOException | Refused again) {
-      log.warn("VM {} stays locked: {}", vmid, again.getMessage());
+      log.warn("cannot unlock VM {}: {}", vmid, again.getMessage());
       journal.detected(UNLOCK.of(vmid.toString()));
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
@@ -254,7 +255,7 @@ public final class IncomingQemu {
     // The record stays until the source acknowledges this or times out.
     migrationRecords.writeIncoming(vmid, mark.in(Phase.RETURNED));
     store.handOver(vmid, mark.other());
-    log.warn("VM {} is given back to {}", vmid, mark.other());
+    log.warn("VM {} was returned to source node {}", vmid, mark.other());
     return Resumption.RETURNED;
   }
 
@@ -286,7 +287,7 @@ public final class IncomingQemu {
     Optional<QemuProcess> left = processes.kill(vmid);
     if (left.isPresent()) {
       throw new IOException(
-          "the QEMU of VM " + vmid + " (pid " + left.get().pid() + ") does not end");
+          "the QEMU process of VM " + vmid + " (PID " + left.get().pid() + ") does not exit");
     }
   }
 }

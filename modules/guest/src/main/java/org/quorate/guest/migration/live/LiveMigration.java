@@ -116,7 +116,7 @@ public final class LiveMigration {
               : wanted.withLocalDisks(wanted.storages());
       RunningHardware hardware = running(vmid, target, progress);
       if (replicated) {
-        progress.line("bringing the VM's replica on node '" + target + "' up to date");
+        progress.line("syncing the VM's replica on node '" + target + "'");
         replicaHandOverFactory
             .create(vmid, target, () -> cluster.replicas(target), terms, progress)
             .catchUp(() -> cluster.online().contains(target));
@@ -149,7 +149,12 @@ public final class LiveMigration {
     try (QmpClient qmp = processes.qmp(vmid)) {
       String state = new SendingQemu(qmp).state();
       if (!state.equals("running")) {
-        throw new Refused("VM " + vmid + " is '" + state + "': it can be moved when it runs");
+        throw new Refused(
+            "VM "
+                + vmid
+                + " is in state '"
+                + state
+                + "': it can be live-migrated only while it is running");
       }
       hardware = DeviceTopologyReader.of(process.argv(), qmp);
     }
@@ -172,7 +177,12 @@ public final class LiveMigration {
       }
       case LEFT ->
           throw new IOException(
-              "VM " + vmid + " was given to node '" + target + "', see there: " + end.reason());
+              "VM "
+                  + vmid
+                  + " was handed over to node '"
+                  + target
+                  + "', check its state there: "
+                  + end.reason());
       case ASK,
           SEND,
           WATCH,

@@ -84,11 +84,12 @@ public record MigrationRecovery(
     MigrationOptions options =
         transfer.filter(TransferStats::isPostCopy).isPresent() ? usual.withPostCopy() : usual;
     StreamState sending = transfer.map(TransferStats::sending).orElse(StreamState.ENDED);
-    progress.line("a migration to " + mark.other() + " was left: QEMU says " + sending);
+    progress.line(
+        "found an interrupted migration to " + mark.other() + ": QEMU reports " + sending);
     MigrationSource source =
         sources.create(migration, Optional.empty(), mark.other(), options, progress);
     OutgoingState end = source.run(OutgoingState.takenOver(sending, System.nanoTime() / 1_000_000));
-    progress.line("it ended: " + end.stage());
+    progress.line("migration result: " + end.stage());
     processes.find(vmid).ifPresent(process -> running.accept(vmid, process));
   }
 

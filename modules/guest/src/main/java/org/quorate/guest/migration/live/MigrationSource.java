@@ -156,7 +156,8 @@ public final class MigrationSource {
     }
     return switch (stage) {
       case ASK -> ask();
-      case SEND -> memory.send(Objects.requireNonNull(streamAddress, "nobody listens"));
+      case SEND ->
+          memory.send(Objects.requireNonNull(streamAddress, "the target has no migration address"));
       case WATCH -> memory.watch();
       case CANCEL -> memory.cancel();
       case CHECK -> memory.check();
@@ -168,7 +169,8 @@ public final class MigrationSource {
       case QUIT -> quit(true);
       case ABANDON -> quit(false);
       case RELEASE -> release();
-      case MOVED, STAYED, LEFT -> throw new IllegalStateException("it is over");
+      case MOVED, STAYED, LEFT ->
+          throw new IllegalStateException("the migration has already finished");
     };
   }
 
@@ -188,11 +190,12 @@ public final class MigrationSource {
         return here;
       }
     } catch (ExecutionException defect) {
-      return new StageResult(StageOutcome.NOT_DONE, "QEMU cannot send: " + defect.getMessage());
+      return new StageResult(
+          StageOutcome.NOT_DONE, "QEMU cannot start the migration: " + defect.getMessage());
     } catch (Refused no) {
       return new StageResult(StageOutcome.NOT_DONE, String.valueOf(no.getMessage()));
     } catch (TargetNode.Unreachable notYet) {
-      progress.line(notYet.getMessage() + ": asked again");
+      progress.line(notYet.getMessage() + ": retrying");
       Thread.sleep(RETRY);
       return new StageResult(StageOutcome.GOING_ON, String.valueOf(notYet.getMessage()));
     } catch (IOException unknown) {
@@ -218,25 +221,24 @@ public final class MigrationSource {
     if (!cluster.quorate()) {
       return new StageResult(
           StageOutcome.NOT_DONE,
-          "the cluster has no quorum (see 'pvecm status'): the VM stays here");
+          "the cluster has no quorum (see 'pvecm status'): the VM stays on this node");
     }
     try {
       contact.requireFresh();
     } catch (Refused | IOException silent) {
       return new StageResult(
           StageOutcome.NOT_DONE,
-          "node '" + there + "' does not answer, the VM stays here: " + silent.getMessage());
+          "node '" + there + "' is unreachable, the VM stays on this node: " + silent.getMessage());
     }
     try {
       askToRun();
       disks.note(migration);
       store.handOver(vmid, there);
-      progress.line("its configuration is on node '" + there + "' now");
+      progress.line("moved the VM configuration to node '" + there + "'");
       return StageResult.of(StageOutcome.DONE);
     } catch (IOException unknown) {
       return new StageResult(
-          StageOutcome.UNKNOWN,
-          "the configuration could not be handed over: " + unknown.getMessage());
+          StageOutcome.UNKNOWN, "cannot move the VM configuration: " + unknown.getMessage());
     }
   }
 
@@ -255,17 +257,18 @@ public final class MigrationSource {
         SortedMap<VmId, NodeName> all = store.everywhere();
         NodeName owner = all.get(vmid);
         if (owner == null || owner.equals(settings.node())) {
-          progress.line("its configuration is on no node: is /etc/pve there?");
+          progress.line(
+              "the VM configuration was not found on any node: check that /etc/pve is mounted");
           Thread.sleep(RETRY);
           return all.isEmpty()
               ? StageResult.of(StageOutcome.UNKNOWN)
-              : memory.silent(new IOException("the VM is on no node"));
+              : memory.silent(new IOException("the VM was not found on any node"));
         }
         StageOutcome whose = owner.equals(there) ? StageOutcome.THERE : StageOutcome.ELSEWHERE;
-        return new StageResult(whose, "the VM is node '" + owner + "'s now");
+        return new StageResult(whose, "the VM now belongs to node '" + owner + "'");
       }
     } catch (IOException again) {
-      progress.line("it is not known whose the VM is: " + again.getMessage());
+      progress.line("cannot determine which node owns the VM: " + again.getMessage());
       Thread.sleep(RETRY);
       return StageResult.of(StageOutcome.UNKNOWN);
     }
@@ -275,11 +278,11 @@ public final class MigrationSource {
 
   private StageResult reclaim() throws InterruptedException {
     contact.end();
-    progress.line("ending the VM's QEMU on node '" + there + "'");
+    progress.line("stopping the VM's QEMU process on node '" + there + "'");
     try {
       return StageResult.of(target.drop(migration) ? StageOutcome.DONE : StageOutcome.ELSEWHERE);
     } catch (Refused | IOException unknown) {
-      progress.line("node '" + there + "' does not answer: " + unknown.getMessage());
+      progress.line("node '" + there + "' is unreachable: " + unknown.getMessage());
       Thread.sleep(RETRY);
       return memory.silent(new IOException(unknown));
     }
@@ -290,14 +293,16 @@ public final class MigrationSource {
       return switch (resumption()) {
         case RUNNING -> StageResult.of(StageOutcome.DONE);
         case RETURNED ->
-            new StageResult(StageOutcome.RETURNED, "node '" + there + "' could not let the VM run");
+            new StageResult(StageOutcome.RETURNED, "node '" + there + "' could not resume the VM");
         case NOTHING ->
-            new StageResult(StageOutcome.ELSEWHERE, "node '" + there + "' has lost the VM");
+            new StageResult(
+                StageOutcome.ELSEWHERE,
+                "the VM's QEMU process on node '" + there + "' no longer exists");
       };
     } catch (Refused | IOException unknown) {
-      progress.line("node '" + there + "' has not let the VM run yet: " + unknown.getMessage());
+      progress.line("node '" + there + "' has not resumed the VM yet: " + unknown.getMessage());
       Thread.sleep(RETRY);
-      return memory.silent(new IOException("node '" + there + "' did not answer", unknown));
+      return memory.silent(new IOException("node '" + there + "' did not respond", unknown));
     }
   }
 
@@ -354,7 +359,11 @@ public final class MigrationSource {
     try {
       var unused = target.drop(migration);
     } catch (Refused | IOException byItself) {
-      progress.line("node '" + there + "' ends its QEMU by itself: " + byItself.getMessage());
+      progress.line(
+          "node '"
+              + there
+              + "' will stop its QEMU process automatically: "
+              + byItself.getMessage());
     }
     disks.release();
     try {
@@ -368,7 +377,7 @@ public final class MigrationSource {
       migrationRecords.removeOutgoing(vmid);
       return StageResult.of(StageOutcome.DONE);
     } catch (IOException later) {
-      progress.warn("the configuration is unlocked later: " + later.getMessage());
+      progress.warn("cannot unlock the configuration, will retry: " + later.getMessage());
       return new StageResult(StageOutcome.NOT_DONE, String.valueOf(later.getMessage()));
     }
   }

@@ -82,7 +82,7 @@ public final class MigrationTarget {
   void tell(VmId vmid, MigrationId id) throws IOException {
     Entry mark = mine(vmid, id).orElseThrow(() -> new Refused("no such migration"));
     if (!contact(mark).hears(now())) {
-      throw new Refused("its source was silent for too long: the migration is over");
+      throw new Refused("the source node timed out: the migration was aborted");
     }
   }
 
@@ -160,7 +160,7 @@ public final class MigrationTarget {
       }
       case LATER ->
           throw new IOException(
-              "VM " + vmid + " is not this node's yet, or this node has no quorum");
+              "VM " + vmid + " does not belong to this node yet, or this node has no quorum");
     };
   }
 
@@ -199,7 +199,7 @@ public final class MigrationTarget {
         requireLeftOver(vmid, mark);
       }
       if (mark.isPresent() || processes.find(vmid).isPresent()) {
-        log.info("VM {} does not come: its source goes on with it", vmid);
+        log.info("incoming migration of VM {} aborted: it continues on the source node", vmid);
         awaited.end(vmid);
       }
       if (disks.has(vmid, id)) {
@@ -218,7 +218,7 @@ public final class MigrationTarget {
   private void requireLeftOver(VmId vmid, Optional<Entry> mine) throws IOException {
     boolean another = mine.isEmpty() && migrationRecords.incoming(vmid).isPresent();
     if (another || migrationRecords.outgoing(vmid).isPresent() || !cluster.quorate()) {
-      throw new IOException("VM " + vmid + " has a QEMU here: ask again");
+      throw new IOException("VM " + vmid + " still has a QEMU process on this node: try again");
     }
   }
 

@@ -122,7 +122,7 @@ public final class OutgoingDisks {
       progress.line(key + ": copying to node '" + there + "' (NBD, TLS)");
       new Mirrors(blocks).start(key, peer, bytesPerSecond, alive, DiskCopy.percent(key, progress));
     }
-    progress.line("all disks are equal on both nodes");
+    progress.line("all disk mirrors are in sync");
   }
 
   /**
@@ -155,7 +155,7 @@ public final class OutgoingDisks {
   /** The guest runs on the target: its replicated disks here become its replica. */
   void keepReplica() throws IOException {
     if (replica.keepAsReplica()) {
-      progress.line("the VM's replicated disks on this node are its replica now");
+      progress.line("the VM's replicated disks on this node are now its replica");
     }
   }
 
@@ -173,7 +173,7 @@ public final class OutgoingDisks {
       }
       replica.release();
     } catch (IOException left) {
-      progress.warn("a disk is still being copied: " + left.getMessage());
+      progress.warn("a disk mirror job is still running: " + left.getMessage());
     }
   }
 

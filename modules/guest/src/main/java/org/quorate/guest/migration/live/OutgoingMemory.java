@@ -115,7 +115,8 @@ final class OutgoingMemory {
       }
       return StageResult.of(StageOutcome.DONE);
     } catch (IOException no) {
-      return new StageResult(StageOutcome.NOT_DONE, "QEMU cannot send: " + no.getMessage());
+      return new StageResult(
+          StageOutcome.NOT_DONE, "QEMU cannot start the migration: " + no.getMessage());
     }
   }
 
@@ -124,7 +125,7 @@ final class OutgoingMemory {
     String how = to.encrypted() ? " (TLS)" : " (not encrypted)";
     progress.line("starting online/live migration on " + to.uri() + how);
     if (to.multifd()) {
-      progress.line("the memory is sent on several connections (multifd)");
+      progress.line("using several connections for the memory transfer (multifd)");
     }
     if (to.encrypted() && !options.encrypted()) { // a node of an earlier release always encrypts
       StageResult again = prepare(true);
@@ -146,7 +147,8 @@ final class OutgoingMemory {
       new SendingQemu(qmp).send(to);
       return StageResult.of(StageOutcome.DONE);
     } catch (QmpException no) {
-      return new StageResult(StageOutcome.NOT_DONE, "QEMU refused: " + no.getMessage());
+      return new StageResult(
+          StageOutcome.NOT_DONE, "QEMU refused the migration: " + no.getMessage());
     } catch (IOException unknown) {
       return silent(unknown);
     }
@@ -168,7 +170,7 @@ final class OutgoingMemory {
       disks.prepareSync(() -> !contact.isSilent(false));
       return StageResult.of(StageOutcome.DONE);
     } catch (IOException | Refused | InvalidInput failed) {
-      return failed("the disks could not be copied: ", failed, StageOutcome.NOT_DONE);
+      return failed("cannot mirror the disks: ", failed, StageOutcome.NOT_DONE);
     }
   }
 
@@ -177,9 +179,9 @@ final class OutgoingMemory {
     try {
       return disks.finish(() -> !contact.isSilent(true))
           ? StageResult.of(StageOutcome.GOING_ON)
-          : new StageResult(StageOutcome.SILENT, "node '" + there + "' does not answer any more");
+          : new StageResult(StageOutcome.SILENT, "node '" + there + "' became unreachable");
     } catch (IOException failed) {
-      return failed("the disks could not be finished: ", failed, StageOutcome.SILENT);
+      return failed("cannot complete the disk mirrors: ", failed, StageOutcome.SILENT);
     }
   }
 
@@ -207,13 +209,14 @@ final class OutgoingMemory {
           case ACTIVE -> {
             show(transfer, qemu);
             if (options.postCopy() && transfer.rounds() > 1 && !goesOver) {
-              progress.line("post-copy: the VM goes over, and the rest of its memory follows");
+              progress.line(
+                  "switching to post-copy: the VM runs on the target while its remaining memory is transferred");
               goesOver = true;
               qemu.startPostCopy();
             }
             if (silent(qemu)) {
               return new StageResult(
-                  StageOutcome.SILENT, "node '" + there + "' does not answer any more");
+                  StageOutcome.SILENT, "node '" + there + "' became unreachable");
             }
           }
           case COMPLETED -> {
@@ -223,7 +226,7 @@ final class OutgoingMemory {
           }
           case NONE, FAILED, ENDED -> {
             String why = transfer.error().isEmpty() ? transfer.status() : transfer.error();
-            return new StageResult(StageOutcome.NOT_DONE, "the stream ended: " + why);
+            return new StageResult(StageOutcome.NOT_DONE, "the migration stream ended: " + why);
           }
         }
         // With disks to finish, the guest is paused for longer than the target would wait.
@@ -260,7 +263,7 @@ final class OutgoingMemory {
       downtimeMs = allowed;
       if (allowed > options.downtimeMs()) {
         progress.line(
-            "the VM changes its memory fast: migration downtime limit: " + allowed + " ms");
+            "high dirty page rate, raising the migration downtime limit: " + allowed + " ms");
       }
       qemu.downtime(allowed);
     }
@@ -316,7 +319,7 @@ final class OutgoingMemory {
 
   /** Resumes the guest on this node. */
   StageResult goOn() throws InterruptedException {
-    progress.line("VM " + vmid + " goes on on this node");
+    progress.line("resuming VM " + vmid + " on this node");
     try (QmpClient qmp = processes.qmp(vmid)) {
       SendingQemu qemu = new SendingQemu(qmp);
       if (!qemu.state().equals("running")) {
@@ -324,7 +327,7 @@ final class OutgoingMemory {
       }
       return StageResult.of(StageOutcome.DONE);
     } catch (QmpException no) {
-      progress.line("it cannot yet: " + no.getMessage());
+      progress.line("cannot resume the VM yet: " + no.getMessage());
       Thread.sleep(RETRY);
       return new StageResult(StageOutcome.NOT_DONE, String.valueOf(no.getMessage()));
     } catch (IOException unknown) {
@@ -337,7 +340,7 @@ final class OutgoingMemory {
   StageResult silent(IOException why) {
     try {
       if (processes.find(vmid).isEmpty()) {
-        return new StageResult(StageOutcome.ENDED, "the VM ended during the migration");
+        return new StageResult(StageOutcome.ENDED, "the VM stopped during the migration");
       }
     } catch (IOException unreadable) {
       why.addSuppressed(unreadable);

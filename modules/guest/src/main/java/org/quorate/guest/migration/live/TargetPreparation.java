@@ -160,7 +160,7 @@ public final class TargetPreparation {
         processes.blocks(vmid).answerAtOnce(streamAddress.port());
         listens = true;
         log.info(
-            "VM {} is awaited from {} on {} by pid {}",
+            "VM {}: waiting for the incoming migration from {} on {} (PID {})",
             vmid,
             migration.source(),
             streamAddress.uri(),

@@ -35,7 +35,8 @@ public record Cidr(InetAddress base, int bits) {
   }
 
   private static InvalidInput refused(String text) {
-    return new InvalidInput("'" + Quoted.of(text) + "' is not a network: write it as 10.0.0.0/24");
+    return new InvalidInput(
+        "'" + Quoted.of(text) + "' is not a valid network: use CIDR notation, such as 10.0.0.0/24");
   }
 
   /** Whether the address belongs to it. */
@@ -65,7 +66,7 @@ public record Cidr(InetAddress base, int bits) {
     if (network.isEmpty()) {
       return cluster
           .address(node)
-          .orElseThrow(() -> new Refused("this node's address in the cluster is not known"));
+          .orElseThrow(() -> new Refused("cannot determine this node's cluster address"));
     }
     Cidr wanted = parse(network.get());
     return NetworkInterface.networkInterfaces()

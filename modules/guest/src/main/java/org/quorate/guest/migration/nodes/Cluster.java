@@ -28,7 +28,7 @@ public interface Cluster {
 
         @Override
         public TargetNode target(NodeName node) {
-          throw new IllegalStateException("there is no node '" + node + "'");
+          throw new IllegalStateException("node '" + node + "' does not exist");
         }
       };
 
@@ -46,6 +46,6 @@ public interface Cluster {
 
   /** The client for a node that stores replicas. */
   default ReplicaHost replicas(NodeName node) {
-    throw new InvalidInput("node '" + node + "' keeps no replicas");
+    throw new InvalidInput("node '" + node + "' does not support replication");
   }
 }

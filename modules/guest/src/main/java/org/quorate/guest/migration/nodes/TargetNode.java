@@ -53,7 +53,7 @@ public interface TargetNode {
    */
   default void allocateDisks(Migration migration, SortedMap<String, DiskRequest> rooms)
       throws IOException {
-    throw new IOException("that node takes no disks of others");
+    throw new IOException("the target node does not support local disk migration");
   }
 
   /**
@@ -62,7 +62,7 @@ public interface TargetNode {
    * @return the port, at the stream's address or the node's
    */
   default int openDisks(Migration migration) throws IOException {
-    throw new IOException("that node takes no disks of others");
+    throw new IOException("the target node does not support local disk migration");
   }
 
   /**
@@ -85,12 +85,12 @@ public interface TargetNode {
 
   /** What keeps a guest of the cluster from starting there now. */
   default List<StartObstacle> startObstacles(VmId vmid) throws IOException {
-    throw new IOException("that node does not tell which disks it has");
+    throw new IOException("the target node does not report its volumes");
   }
 
   /** What the node has under the name of one of the guest's volumes; empty if nothing. */
   default Optional<FoundVolume> findVolume(VmId vmid, VolumeId volume) throws IOException {
-    throw new IOException("that node does not tell which disks it has");
+    throw new IOException("the target node does not report its volumes");
   }
 
   /**

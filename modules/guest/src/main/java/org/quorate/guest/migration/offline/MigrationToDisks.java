@@ -104,10 +104,9 @@ public final class MigrationToDisks {
     }
     if (forHa) {
       throw new Refused(
-          ("cannot migrate VM %s: disk %s ('%s') is not on node '%s', and HA does not take a volume"
-                  + " of that name on another node for it. Mount its storage here, or run"
-                  + " 'ha-manager set vm:%s --state ignored' and migrate the VM to the node that"
-                  + " has the disk")
+          ("cannot migrate VM %s: disk %s ('%s') is not on node '%s', and HA does not"
+                  + " substitute a volume of the same name on another node. Mount its storage here, or"
+                  + " run 'ha-manager set vm:%s --state ignored' and migrate the VM to the node that has the disk")
               .formatted(
                   vmid,
                   disks.getFirst().key(),

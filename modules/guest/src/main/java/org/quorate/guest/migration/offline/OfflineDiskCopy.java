@@ -75,7 +75,8 @@ public final class OfflineDiskCopy {
           new Mirrors.Peer(
               cluster
                   .address(there)
-                  .orElseThrow(() -> new Refused("the address of '" + there + "' is not known")),
+                  .orElseThrow(
+                      () -> new Refused("cannot determine the address of node '" + there + "'")),
               target.openDisks(migration),
               there.value(),
               target.zeroedDisks(migration));
@@ -93,7 +94,8 @@ public final class OfflineDiskCopy {
     try {
       var settled = target.resume(migration);
     } catch (Refused | IOException later) {
-      progress.line("node '" + there + "' names the disks a little later: " + later.getMessage());
+      progress.line(
+          "node '" + there + "' will finalize the volume names later: " + later.getMessage());
     }
     left.free(vmid, progress);
   }
@@ -120,7 +122,7 @@ public final class OfflineDiskCopy {
     try {
       var dropped = target.drop(migration);
     } catch (Refused | IOException byItself) {
-      progress.line("the other node frees its copies by itself: " + byItself.getMessage());
+      progress.line("the target node will free its copies automatically: " + byItself.getMessage());
     }
   }
 

@@ -105,7 +105,7 @@ public final class OfflineMigration {
       VmConfig config = store.require(vmid);
       ConfigLock.requireUnlocked(vmid, config, ignoreLock);
       if (processes.find(vmid).isPresent()) {
-        throw new Refused("VM " + vmid + " is running: shut it down before moving it");
+        throw new Refused("VM " + vmid + " is running: shut it down for an offline migration");
       }
       if (replicas.has(vmid)) { // taking the lock could not promote the replica
         incompleteFailover.handOver(vmid, target, progress);
@@ -115,7 +115,7 @@ public final class OfflineMigration {
         withDisks(vmid, config, target, terms, progress);
       }
       bootQueue.settle(vmid);
-      progress.line("VM " + vmid + " is on node '" + target + "' now");
+      progress.line("migrated VM " + vmid + " to node '" + target + "'");
     }
   }
 
@@ -148,7 +148,7 @@ public final class OfflineMigration {
       MigrationOptions terms,
       Progress progress)
       throws IOException, InterruptedException {
-    progress.line("bringing the VM's replica on node '" + target + "' up to date");
+    progress.line("syncing the VM's replica on node '" + target + "'");
     ReplicaHandOver replica =
         replicaHandOverFactory.create(
             vmid, target, () -> cluster.replicas(target), terms, progress);

@@ -162,7 +162,7 @@ public final class ReceivingQemu {
   static int port(JsonNode answer) throws IOException {
     String port = answer.path("socket-address").path(0).path("port").asString("");
     if (!port.matches("[0-9]{1,5}")) {
-      throw new IOException("QEMU does not say on which port it waits for the migration");
+      throw new IOException("QEMU did not report its incoming migration port");
     }
     return Integer.parseInt(port);
   }

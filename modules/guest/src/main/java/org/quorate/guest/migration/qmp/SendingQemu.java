@@ -146,7 +146,7 @@ public final class SendingQemu {
         return Math.max(0, answer.path("dirty-rate").asLong(0)) << 20;
       }
     }
-    throw new IOException("QEMU does not say how much of its memory the VM changes");
+    throw new IOException("QEMU did not report the VM's dirty page rate");
   }
 
   /** Stops the guest permanently and sends its device state; the remaining memory follows. */

@@ -87,7 +87,7 @@ public final class TlsDirectory implements AutoCloseable {
       content = ReadLimit.DEFAULT.readBytes(from);
     } catch (NoSuchFileException missing) {
       throw new IOException(
-          "'" + from + "' is missing: quorate-api makes it when /etc/pve can be written", missing);
+          "'" + from + "' is missing: quorate-api creates it when /etc/pve is writable", missing);
     }
     write(content, name);
   }

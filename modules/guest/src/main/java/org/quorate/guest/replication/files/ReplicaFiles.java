@@ -86,7 +86,8 @@ final class ReplicaFiles implements ReplicaStore {
       Files.deleteIfExists(changes);
       create(disk, disk.basis() == SyncBase.REPLICA ? changes : whole);
     } else if (!Files.exists(whole) && !Files.exists(changes)) {
-      throw new InvalidInput("'" + disk.volume() + "' does not arrive any more: begin again");
+      throw new InvalidInput(
+          "the transfer of '" + disk.volume() + "' is no longer in progress: restart the sync");
     }
     boolean onTop = Files.exists(changes);
     Image image = onTop ? overlay(disk.volume()) : new Image(whole.toString(), disk.format());
@@ -207,7 +208,7 @@ final class ReplicaFiles implements ReplicaStore {
               + disk.volume().storage()
               + "' on node '"
               + node
-              + "' has no room for what changed: "
+              + "' does not have enough free space for the changed data: "
               + (free >> 20)
               + " MiB are free");
     }

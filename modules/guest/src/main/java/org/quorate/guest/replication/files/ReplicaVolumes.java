@@ -40,7 +40,10 @@ final class ReplicaVolumes implements ReplicaStore {
   private VolumeSnapshots snapshots(VolumeId volume) throws IOException {
     return storages
         .snapshots(volume)
-        .orElseThrow(() -> new IOException("'" + volume + "' cannot keep a whole moment"));
+        .orElseThrow(
+            () ->
+                new IOException(
+                    "'" + volume + "' does not support the snapshots that replication needs"));
   }
 
   private boolean isOnTop(VolumeId volume) throws IOException, InterruptedException {
@@ -62,14 +65,15 @@ final class ReplicaVolumes implements ReplicaStore {
       var made =
           storages.create(
               volume.storage(),
-              volume.owner().orElseThrow(() -> new InvalidInput("'" + volume + "' is no disk")),
+              volume.owner().orElseThrow(() -> new InvalidInput("'" + volume + "' is not a disk")),
               arriving.name(),
               DiskFormat.RAW,
               size);
     }
     VolumeId open = isOnTop(volume) ? volume : arriving;
     if (storages.find(open).isEmpty()) {
-      throw new InvalidInput("'" + volume + "' does not arrive any more: begin again");
+      throw new InvalidInput(
+          "the transfer of '" + volume + "' is no longer in progress: restart the sync");
     }
     storages.activate(open);
     // A device can be larger than the disk, which the source's QEMU would reject.

@@ -46,7 +46,11 @@ public final class Replicas {
     StorageDefinition storage = storages.definition(disk.volume().storage());
     if (!supports(storage)) {
       throw new InvalidInput(
-          "storage '" + storage.id() + "' on node '" + node + "' takes no replicas: see its type");
+          "the type of storage '"
+              + storage.id()
+              + "' on node '"
+              + node
+              + "' does not support replication");
     }
     storages.requireImages(storage.id());
     return of(disk).make(disk);
@@ -61,7 +65,7 @@ public final class Replicas {
       throws IOException, InterruptedException {
     for (ReplicaDisk disk : sent(arrived)) {
       if (of(disk).replaces(disk) && !contains(known, disk.volume())) {
-        keepAsConflict(disk.volume(), "it is in the way of a replica of VM " + guest);
+        keepAsConflict(disk.volume(), "its name conflicts with a replica of VM " + guest);
       }
       of(disk).apply(guest, disk);
     }
@@ -77,7 +81,7 @@ public final class Replicas {
     try {
       storages.freeReplaced(volume, guest);
     } catch (InvalidInput needed) {
-      log.warn("VM {}: a former replica is kept: {}", guest, needed.getMessage());
+      log.warn("VM {}: cannot remove an obsolete replica: {}", guest, needed.getMessage());
     }
   }
 

@@ -34,7 +34,7 @@ final class JobStates {
     } catch (NoSuchFileException none) {
       // No job has run on this node yet.
     } catch (IOException | JacksonException unreadable) {
-      LOG.warn("{}: {}; the jobs' states begin anew", file, unreadable.getMessage());
+      LOG.warn("{}: {}; resetting the job states", file, unreadable.getMessage());
     }
   }
 

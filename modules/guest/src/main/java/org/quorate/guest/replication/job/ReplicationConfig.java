@@ -58,13 +58,14 @@ public final class ReplicationConfig {
     NodeName node =
         locations.of(guest).orElseThrow(() -> new Refused("VM " + guest + " does not exist"));
     if (!locations.isNode(target)) {
-      throw Refused.parameter("target", "There is no node '" + target + "': see pvecm nodes.");
+      throw Refused.parameter("target", "Node '" + target + "' does not exist: see 'pvecm nodes'.");
     }
     if (target.equals(node)) {
-      throw Refused.parameter("target", "VM " + guest + " is on '" + node + "' itself.");
+      throw Refused.parameter(
+          "target", "VM " + guest + " is on node '" + node + "': choose another target.");
     }
     if (!options.getOrDefault(SOURCE, node.value()).equals(node.value())) {
-      throw Refused.parameter(SOURCE, "VM " + guest + " is on '" + node + "'.");
+      throw Refused.parameter(SOURCE, "VM " + guest + " is on node '" + node + "'.");
     }
     Section job =
         changed(Section.of(ReplicationJob.TYPE, id), options, List.of())
@@ -149,7 +150,13 @@ public final class ReplicationConfig {
       if (other.id().startsWith(guest + "-")
           && other.get("target").filter(target.value()::equals).isPresent()) {
         throw new Refused(
-            "replication job '" + other.id() + "' copies VM " + guest + " to '" + target + "'");
+            "replication job '"
+                + other.id()
+                + "' already replicates VM "
+                + guest
+                + " to '"
+                + target
+                + "'");
       }
     }
   }
@@ -165,7 +172,7 @@ public final class ReplicationConfig {
     }
     for (String key : removed) {
       if (key.equals("target") || key.equals("type")) {
-        throw new InvalidInput("'" + key + "' cannot be taken away: delete the job");
+        throw new InvalidInput("'" + key + "' cannot be deleted: delete the job instead");
       }
       job = job.without(key);
     }

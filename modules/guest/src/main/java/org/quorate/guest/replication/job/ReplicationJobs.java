@@ -271,7 +271,7 @@ public final class ReplicationJobs {
         Progress progress = new Lines(log, clock);
         progress.line(id + ": start replication job");
         if (setBack) {
-          progress.warn("the last run lies in the future: the clock went back");
+          progress.warn("the last run is dated in the future: the system clock was set back");
         }
         try {
           run(job, subject, progress, began);

@@ -18,7 +18,7 @@ public record ReplicaDisk(VolumeId volume, DiskFormat format, long bytes, SyncBa
   public static ReplicaDisk parse(String text) {
     String[] parts = text.split(" ", -1);
     if (parts.length != PARTS || !parts[2].matches("[0-9]{1,18}")) {
-      throw new InvalidInput("a replica's disk is written 'VOLUME FORMAT BYTES BASIS'");
+      throw new InvalidInput("a replica disk must have the form 'VOLUME FORMAT BYTES BASIS'");
     }
     try {
       return new ReplicaDisk(

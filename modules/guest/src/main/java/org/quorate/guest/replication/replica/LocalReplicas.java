@@ -173,7 +173,7 @@ public final class LocalReplicas {
       if (inUse || integrity.isIntact(guest, whole.get(), disk)) {
         intact.add(disk);
       } else {
-        log.warn("VM {}: its replica '{}' is gone or was modified", guest, disk.volume());
+        log.warn("VM {}: its replica '{}' is missing or was modified", guest, disk.volume());
       }
     }
     return intact;
@@ -233,7 +233,8 @@ public final class LocalReplicas {
       followNotes(guest);
       ReplicaInventory before = replicaRecords.read(guest);
       if (before.replica().phase() == Phase.COMPLETE) {
-        throw new Refused("the last copy of VM " + guest + " is still being written: ask again");
+        throw new Refused(
+            "the previous sync of VM " + guest + " is still being written: try again");
       }
       files.requireReplaceable(guest, arrival.disks());
       endWriting(guest);
@@ -358,7 +359,7 @@ public final class LocalReplicas {
       apply(guest, Optional.of(point));
     } else if (!kept.replica().has(point)) {
       throw new Refused(
-          Objects.requireNonNullElse(losses.remove(guest), "what had arrived is lost"));
+          Objects.requireNonNullElse(losses.remove(guest), "the data received so far was lost"));
     }
     return kept;
   }
@@ -375,7 +376,7 @@ public final class LocalReplicas {
                   applyNow(guest, sent);
                 } catch (IOException | RuntimeException resists) {
                   losses.put(guest, String.valueOf(resists.getMessage()));
-                  log.warn("the replica of VM {}: {}", guest, resists.getMessage());
+                  log.warn("replica of VM {}: {}", guest, resists.getMessage());
                 } catch (InterruptedException stopped) {
                   Thread.currentThread().interrupt();
                 } finally {

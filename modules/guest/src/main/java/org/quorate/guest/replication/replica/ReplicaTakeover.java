@@ -98,7 +98,7 @@ record ReplicaTakeover(
         continued.add(disk);
       }
     }
-    log.info("VM {} continues here from its recovery point {}", guest, whole.seconds());
+    log.info("VM {} fails over to this node from recovery point {}", guest, whole.seconds());
     if (!migrated) {
       noteAbandoned(guest, config, catalog, disks);
       if (failedNode(catalog).isPresent()) {
@@ -148,9 +148,9 @@ record ReplicaTakeover(
       if (Drive.isSeedVolume(volume)) {
         return; // earlier releases replicated it, and the guest still names it
       }
-      files.keepAsConflict(volume, "it left VM " + guest + " after the last sync");
+      files.keepAsConflict(volume, "it was removed from VM " + guest + " after the last sync");
     } catch (InvalidInput stays) {
-      log.warn("VM {}: '{}' keeps its name: {}", guest, volume, stays.getMessage());
+      log.warn("VM {}: cannot rename '{}': {}", guest, volume, stays.getMessage());
     }
   }
 
@@ -205,7 +205,7 @@ record ReplicaTakeover(
     Optional<VolumeId> memory = Hibernation.of(config).filter(saved -> failover);
     if (memory.isPresent()) { // it would corrupt the file systems on these older disks
       log.warn(
-          "VM {} boots from its disks: its saved memory '{}' is discarded", guest, memory.get());
+          "VM {} boots from its disks: its saved state '{}' is discarded", guest, memory.get());
       changed = changed.without("lock"); // the next start frees it
     }
     for (LocalDisks.Disk disk : disks.disks()) {
@@ -257,7 +257,7 @@ record ReplicaTakeover(
       try {
         names.addAll(unnamed(guest));
       } catch (IOException unlisted) { // a broken storage must not keep the guest from this node
-        log.warn("VM {}: cannot look for more of its disks: {}", guest, unlisted.getMessage());
+        log.warn("VM {}: cannot scan for its other disks: {}", guest, unlisted.getMessage());
       }
     }
     for (String name : names) {
@@ -275,7 +275,7 @@ record ReplicaTakeover(
           files.keepAsConflict(volume, "VM " + guest + " failed over to another node");
         }
       } catch (InvalidInput stays) {
-        log.warn("VM {}: '{}' keeps its name: {}", guest, name, stays.getMessage());
+        log.warn("VM {}: cannot rename '{}': {}", guest, name, stays.getMessage());
       }
     }
   }

@@ -86,7 +86,7 @@ public final class ReplicaCleanup {
         notes.clearObsolete(node, vmid);
       } catch (IOException | Refused | InvalidInput later) {
         progress.warn(
-            "the replica on node '%s' could not be removed: %s. That node removes it when it can"
+            "cannot remove the replica on node '%s': %s. That node will remove it later"
                 .formatted(node, later.getMessage()));
       }
     }

@@ -101,7 +101,8 @@ public final class ReplicaHandOver {
       try {
         way.get().keep(vmid, last.point());
       } catch (IOException | Refused | InvalidInput silent) {
-        progress.line("the other node forgets what was to come with the next round");
+        progress.line(
+            "cannot notify the target node, which discards the data prepared for the next sync");
       }
     }
   }

@@ -185,7 +185,7 @@ public final class ReplicaSource {
       case SEND -> send();
       case COMMIT -> commit();
       case KEEP -> keep();
-      case WHOLE, FAILED -> throw new IllegalStateException("it is over");
+      case WHOLE, FAILED -> throw new IllegalStateException("the sync has already finished");
     };
   }
 
@@ -261,7 +261,7 @@ public final class ReplicaSource {
     for (DiskSync disk : disks) {
       disk.plan(there, catalog, request.target(), request.inPlace());
       if (request.inPlace() && disk.copy().basis() == SyncBase.NOTHING) {
-        throw new Refused(disk.key() + " is not on the other node yet");
+        throw new Refused(disk.key() + " has not been replicated to the target node yet");
       }
       disk.markOnStorage(point);
       bytes.put(disk.copy().volume().toString(), disk.copy().bytes());
@@ -296,7 +296,7 @@ public final class ReplicaSource {
                   .add(new Disk(key, found, seen)));
     }
     if (drives.isEmpty() && detached.isEmpty()) {
-      throw new Refused("VM " + vmid + " has no disks that only this node has");
+      throw new Refused("VM " + vmid + " has no local disks to replicate");
     }
     boolean stopped = processes.find(vmid).isEmpty();
     List<DiskSync> all = new ArrayList<>();
@@ -374,7 +374,7 @@ public final class ReplicaSource {
   }
 
   private Answer send() throws IOException, InterruptedException {
-    Mirrors.Peer to = Objects.requireNonNull(peer, "nobody listens");
+    Mirrors.Peer to = Objects.requireNonNull(peer, "the target has no NBD address");
     for (int i = 0; i < disks.size(); i++) {
       DiskSync disk = disks.get(i);
       try {
@@ -389,7 +389,7 @@ public final class ReplicaSource {
           throw new Refused(Replication.PASSED);
         }
         throw new IOException(
-            "%s could not be copied to node '%s': %s"
+            "cannot copy %s to node '%s': %s"
                 .formatted(disk.key(), request.target(), failed.getMessage()),
             failed);
       }

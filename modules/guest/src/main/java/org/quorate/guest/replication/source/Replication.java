@@ -34,7 +34,8 @@ import org.quorate.storage.node.Storages;
 
 /** Replicates guests' disks to other nodes periodically, and receives replicas from them. */
 public final class Replication {
-  static final String PASSED = "another operation on the VM goes first: the copy goes on later";
+  static final String PASSED =
+      "preempted by another operation on the VM: replication resumes later";
 
   /** An operation that holds the lock longer than this is likely to run much longer. */
   private static final Duration LOCK_WAIT = Duration.ofMillis(100);
@@ -128,7 +129,7 @@ public final class Replication {
       }
     }
     if (!begun) {
-      progress.line("VM " + vmid + " is locked: the copy waits for that operation");
+      progress.line("VM " + vmid + " is locked: replication waits for that operation to finish");
       return Optional.empty();
     }
     Request request =

@@ -37,7 +37,8 @@ record StoredChanges(
       try {
         changes.get().mark(SyncBase.since(job, point));
       } catch (IOException no) {
-        progress.line("'" + volume.id() + "' is copied whole after a restart: " + no.getMessage());
+        progress.line(
+            "'" + volume.id() + "' will need a full sync after a restart: " + no.getMessage());
       }
     }
   }
@@ -71,7 +72,10 @@ record StoredChanges(
       }
     } catch (IOException no) {
       progress.line(
-          "the storage does not tell what changed in '" + volume.id() + "': " + no.getMessage());
+          "the storage cannot report the changed blocks of '"
+              + volume.id()
+              + "': "
+              + no.getMessage());
     }
   }
 }

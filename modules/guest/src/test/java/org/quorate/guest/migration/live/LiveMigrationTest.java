@@ -108,8 +108,7 @@ class LiveMigrationTest extends TwoNodes {
     source.driver().stop(VM, false, Progress.SILENT);
     source.changes().set(VM, ConfigChange.set(Map.of("virtiofs0", "data")), Progress.SILENT);
     assertThat(source.migrationConditions().reasons(VM, source.config(VM), NODE2, false))
-        .containsExactly(
-            "virtiofs0: mapping 'data' has nothing for node 'node2': add a map for it");
+        .containsExactly("virtiofs0: mapping 'data' has no entry for node 'node2': add one");
   }
 
   private static int version(Path qemu) throws Exception {
@@ -188,7 +187,7 @@ class LiveMigrationTest extends TwoNodes {
           dir.resolve("pve/nodes/node2").resolve(file),
           StandardCopyOption.REPLACE_EXISTING);
     }
-    stays("the stream ended");
+    stays("the migration stream ended");
   }
 
   @Test
@@ -205,7 +204,7 @@ class LiveMigrationTest extends TwoNodes {
               there.destroyForcibly();
               await().atMost(LIMIT).until(() -> !there.isAlive());
             }));
-    stays("could not let the VM run");
+    stays("could not resume the VM");
     assertThat(source.configs().everywhere().get(VM)).isEqualTo(NODE1);
   }
 
@@ -289,7 +288,7 @@ class LiveMigrationTest extends TwoNodes {
                     throw new IllegalStateException(closed);
                   }
                 });
-    stays("the stream ended");
+    stays("the migration stream ended");
     cut.join();
     writes("run1");
   }
@@ -298,7 +297,7 @@ class LiveMigrationTest extends TwoNodes {
   void aTargetThatFallsSilentAtTheLastMomentDoesNotKeepTheGuestStandingStill() throws Exception {
     Muffled muffled = new Muffled(new Direct(destination), false);
     way.set(muffled);
-    stays("node 'node2' does not answer any more");
+    stays("node 'node2' became unreachable");
     writes("run1");
     muffled.proxy.get().close();
   }
@@ -420,7 +419,7 @@ class LiveMigrationTest extends TwoNodes {
   @Test
   void conditionsAreSaidBeforeAnythingIsDone() {
     assertThatThrownBy(() -> source.migrationConditions().check(VM, NODE1, false))
-        .hasMessage("VM 100 is on node 'node1' already");
+        .hasMessage("VM 100 is already on node 'node1'");
     assertThatThrownBy(() -> source.migrationConditions().check(VM, new NodeName("node9"), false))
         .isInstanceOf(Refused.class)
         .hasMessageContaining("node9");

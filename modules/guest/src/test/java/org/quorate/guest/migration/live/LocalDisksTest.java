@@ -82,7 +82,7 @@ class LocalDisksTest extends TwoNodes {
     withOwnDisks();
     write(source, "-P 5 1M 1M");
     assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress))
-        .hasMessageContaining("on a local storage");
+        .hasMessageContaining("on local storage");
     source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
     assertThat(state(destination)).isEqualTo("running");
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
@@ -239,7 +239,7 @@ class LocalDisksTest extends TwoNodes {
                   source
                       .liveMigration()
                       .migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress))
-          .hasMessageContaining("the disks could not be copied");
+          .hasMessageContaining("cannot mirror the disks");
 
       assertThat(state(source)).isEqualTo("running");
       assertThat(dir.resolve("own-node2/images")).isEmptyDirectory();

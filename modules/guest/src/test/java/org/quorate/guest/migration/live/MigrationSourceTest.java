@@ -132,7 +132,9 @@ class MigrationSourceTest {
           }
         };
     assertThat(settled(remount).stage()).isEqualTo(Stage.LEFT);
-    assertThat(lines).containsExactly("its configuration is on no node: is /etc/pve there?");
+    assertThat(lines)
+        .containsExactly(
+            "the VM configuration was not found on any node: check that /etc/pve is mounted");
   }
 
   @Test

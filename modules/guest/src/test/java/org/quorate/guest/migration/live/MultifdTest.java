@@ -32,7 +32,8 @@ import tools.jackson.databind.JsonNode;
 /** Memory that is sent on several connections. */
 @Tag(Suite.GUESTS)
 class MultifdTest extends TwoNodes {
-  private static final String SEVERAL = "the memory is sent on several connections (multifd)";
+  private static final String SEVERAL =
+      "using several connections for the memory transfer (multifd)";
 
   private static boolean isReliable() throws Exception {
     return HostProbe.of(TestedQemu.BINARY).host().version().major() >= 10;

@@ -117,7 +117,8 @@ class PostCopyTest extends TwoNodes {
     assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, SLOW, false, creeping))
         .isInstanceOf(IOException.class);
 
-    assertThat(log).anyMatch(line -> line.contains("the VM's memory is lost: start it again"));
+    assertThat(log)
+        .anyMatch(line -> line.contains("the VM's memory state is lost: start the VM again"));
     await()
         .atMost(LIMIT)
         .until(() -> !source.driver().running(VM) && !destination.driver().running(VM));

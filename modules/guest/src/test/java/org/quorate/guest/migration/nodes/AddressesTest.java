@@ -36,7 +36,7 @@ class AddressesTest {
       try {
         assertThat(Cidr.parse(candidate).bits()).isNotNegative();
       } catch (InvalidInput refused) {
-        assertThat(refused).hasMessageContaining("write it as");
+        assertThat(refused).hasMessageContaining("use CIDR notation");
       }
     }
   }

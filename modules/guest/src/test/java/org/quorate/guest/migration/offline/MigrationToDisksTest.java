@@ -170,7 +170,7 @@ class MigrationToDisksTest extends TwoNodes {
     Disk left = Disk.parse("virtio0 " + disk() + " " + disk());
     new MigrationDiskRecords(node1().openJournal())
         .write(Side.LEAVING, LOST, new Move(NODE2, MigrationId.of(1), List.of(left)));
-    assertRefused("is a leftover of a migration");
+    assertRefused("is an orphaned volume from a migration");
   }
 
   @Test

@@ -186,7 +186,7 @@ class JobStatusTest {
 
     assertThat(tick()).isOne();
 
-    assertThat(jobs.log("100-0")).anyMatch(line -> line.contains("the clock went back"));
+    assertThat(jobs.log("100-0")).anyMatch(line -> line.contains("the system clock was set back"));
     assertThat(status()).containsEntry("last_sync", now.getEpochSecond());
     assertThat(tick()).isZero();
   }

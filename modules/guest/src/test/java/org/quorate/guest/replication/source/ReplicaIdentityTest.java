@@ -548,7 +548,7 @@ class ReplicaIdentityTest extends ReplicaScenario {
         .hasMessageContaining("pvesm set own --shared 1");
     Files.delete(dir.resolve("pve/replication.cfg"));
     assertThatThrownBy(() -> source.driver().migrateOffline(VM, NODE2, TERMS, false, progress))
-        .hasMessageContaining("mark the storage shared");
+        .hasMessageContaining("mark the storage as shared");
 
     assertThat(files(NODE1)).containsExactly(DISK);
     holds(file(NODE1, DISK), "-P 1 0 1M");

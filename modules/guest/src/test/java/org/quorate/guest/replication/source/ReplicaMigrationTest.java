@@ -87,7 +87,7 @@ class ReplicaMigrationTest extends ReplicaScenario {
     startIf(running);
 
     assertThatThrownBy(() -> migrate(source, NODE2, TERMS.withLocalDisks()))
-        .hasMessageContaining("is on node 'node2' too");
+        .hasMessageContaining("already exists on node 'node2'");
 
     assertThat(source.config(VM).get("lock")).isEmpty();
     copy(source, NODE2);
