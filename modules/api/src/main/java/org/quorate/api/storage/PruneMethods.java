@@ -45,7 +45,7 @@ final class PruneMethods implements MethodSet {
                 "type",
                 Type.oneOf(GuestType.VM.apiName(), GuestType.CONTAINER.apiName()),
                 "Only consider backups of this guest type")
-            .optional("vmid", Type.VMID, "Only list the jobs of this guest")
+            .optional("vmid", Type.VMID, "Only consider backups of this guest")
             .build();
     return List.of(
         new Method(
