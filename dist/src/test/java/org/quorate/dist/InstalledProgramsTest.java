@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.quorate.cli.Programs;
+import org.quorate.model.training.ClassPreloader;
 
 /** Every program is installed, with a manual page and completion. */
 class InstalledProgramsTest {
@@ -24,6 +26,16 @@ class InstalledProgramsTest {
   void everyProgramIsCompleted() throws IOException {
     assertThat(words("dist/src/main/completion.bash", "complete -o default -F "))
         .containsAll(Programs.names());
+  }
+
+  /** The daemons do not load the commands at a failover, and the console has no classes. */
+  @Test
+  void theClassArchiveCoversEveryModuleOfTheDaemons() throws IOException {
+    try (Stream<Path> modules = Files.list(Documents.ROOT.resolve("modules"))) {
+      assertThat(modules.map(module -> module.getFileName() + ".jar"))
+          .filteredOn(jar -> !jar.equals("cli.jar") && !jar.equals("web.jar"))
+          .containsExactlyInAnyOrderElementsOf(ClassPreloader.OURS);
+    }
   }
 
   private static List<String> words(String file, String start) throws IOException {

@@ -16,14 +16,19 @@ public final class ClassPreloader {
   /** Our own; all that the daemons share. */
   public static final Set<String> OURS =
       Set.of(
+          "access.jar",
           "api.jar",
           "ceph.jar",
+          "cluster.jar",
           "clusterfs.jar",
           "corosync.jar",
           "fencing.jar",
           "guest.jar",
           "ha.jar",
+          "host.jar",
+          "metrics.jar",
           "model.jar",
+          "operations.jar",
           "storage.jar");
 
   private static final String SUFFIX = ".class";
