@@ -12,6 +12,10 @@
   <artifactId>access</artifactId>
   <name>Quorate access</name>
   <description>Users, realms, API tokens, two-factor authentication and privileges</description>
+  <properties>
+    <!-- Key generation is too slow without the optimizing compiler. -->
+    <test.jvm.speed>${test.jvm.hot}</test.jvm.speed>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.quorate</groupId>

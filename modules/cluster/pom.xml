@@ -12,6 +12,10 @@
   <artifactId>cluster</artifactId>
   <name>Quorate cluster</name>
   <description>Creating and joining a cluster, Corosync links, the QDevice and certificates</description>
+  <properties>
+    <!-- Key generation is too slow without the optimizing compiler. -->
+    <test.jvm.speed>${test.jvm.hot}</test.jvm.speed>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.quorate</groupId>
