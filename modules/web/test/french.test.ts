@@ -41,7 +41,7 @@ test('figures and numbers as French people write them', () => {
   speak('fr-FR', french);
   try {
     assert.deepEqual([percent(0.18), duration(90000), sizeOf(2 ** 30, 2 ** 32)], ['18\u00a0%', '1\u00a0jour', '1 sur 4\u00a0GiB']);
-    assert.equal(n(2, '{n} node chosen.', '{n} nodes chosen.'), '2 nœuds choisis.');
+    assert.equal(n(2, '{n} node selected.', '{n} nodes selected.'), '2 nœuds choisis.');
     assert.equal(t('Could not start {guest}', { guest: '{x} (100)' }), 'Impossible de démarrer {x} (100)');
   } finally {
     speak('en-GB', {});

@@ -16,7 +16,7 @@ const guests = [100, 101, 103].map(vmid => ({ vmid, name: `vm${vmid}` }) as Gues
 
 test('a configuration in words, what people look for first', () => {
   const parts = partsIn({ digest: 'x', name: 'a', memory: '8192', cores: 4, sockets: 2, scsi10: 'b:1,size=1T', scsi2: 'store:100/disk.qcow2,size=32G', ide2: 'none,media=cdrom', net0: 'virtio=BC:24:11:2E:C5:01,bridge=vmbr0,tag=20', onboot: 1 });
-  assert.deepEqual(parts.map(part => `${part.label}: ${plain(part.text)}`), ['Processors: 8 cores, in 2 sockets', 'Memory: 8 GiB', 'CD drive ide2: empty', 'Disk scsi2: 32 GiB on store', 'Disk scsi10: 1 TiB on b', 'Network net0: vmbr0, VLAN 20', 'Starts with its node: yes']);
+  assert.deepEqual(parts.map(part => `${part.label}: ${plain(part.text)}`), ['Processors: 8 cores, in 2 sockets', 'Memory: 8 GiB', 'CD drive ide2: empty', 'Disk scsi2: 32 GiB on store', 'Disk scsi10: 1 TiB on b', 'Network device net0: vmbr0, VLAN 20', 'Start at boot: yes']);
   assert.equal(partsIn({})[1].text, '512\u00a0MiB');
   assert.equal(free({ net0: 'x', net1: 'x' }, 'net'), 'net2');
   assert.equal(bytesOf('512M'), 512 * 1024 ** 2);

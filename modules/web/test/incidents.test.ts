@@ -52,16 +52,16 @@ test('the starts that belong to it are those of HA on other nodes, after the pro
     start('106', 3000, 1),
   ]);
   assert.deepEqual(told.map(({ vmid, node, ms }) => [vmid, node, ms]), [['100', 'node2', 4100], ['101', 'node3', 6100], ['102', 'node2', undefined]]);
-  assert.equal(plain(summary(loss, told, 2200)), 'node1 fell silent. Its 2 guests ran again after about 8 s.');
-  assert.deepEqual(phases(loss, told, 2200, AT / 1000 + 2).map(part => [part.what, Math.round(part.ms)]), [['to notice', 2200], ['to prove it off', 1500], ['to decide', 1000], ['to start', 3600]]);
-  assert.deepEqual(timeline(loss, told).map(one => [one.ms, one.what]).slice(-2), [[1500, 'Proven off: its guests may run elsewhere'], [6100, 'Its 2 guests run again']]);
+  assert.equal(plain(summary(loss, told, 2200)), 'node1 stopped responding. Its 2 guests failed over in about 8 s.');
+  assert.deepEqual(phases(loss, told, 2200, AT / 1000 + 2).map(part => [part.what, Math.round(part.ms)]), [['to detect', 2200], ['to fence', 1500], ['to schedule', 1000], ['to start', 3600]]);
+  assert.deepEqual(timeline(loss, told).map(one => [one.ms, one.what]).slice(-2), [[1500, 'Fenced: its guests can fail over'], [6100, 'Its 2 guests are running again']]);
 });
 
 test('without proof nothing is started, and the page says so', () => {
   const [loss] = losses([ledger([entry('membership-lost', 0)])]);
   assert.equal(span(loss), undefined);
   assert.deepEqual(restarts(loss, [start('100', 2, 2)]), []);
-  assert.equal(summary(loss, [], 0), 'node1 is lost, and nothing proves yet that it is off.');
+  assert.equal(summary(loss, [], 0), 'node1 has failed and is not fenced yet.');
   assert.equal(phases(loss, [], 1).length, 1);
 });
 

@@ -20,7 +20,7 @@ test('all is well in a few words', () => {
   assert.deepEqual(notices, []);
   assert.deepEqual(
     facts.map(fact => fact.how.replaceAll('\u00a0', ' ')),
-    ['2 links, all nodes connected', '10.0.1.9, connected', 'agree', 'good for 400 days', 'all answer; the fullest is local with 60%'],
+    ['2 links, all nodes connected', '10.0.1.9, connected', 'synchronized', 'valid for 400 days', 'all available; highest usage: local, 60%'],
   );
 });
 
@@ -35,14 +35,14 @@ test('what is wrong is named, with its place', () => {
   });
   assert.ok(facts.every(fact => fact.wrong));
   assert.deepEqual(notices.map(notice => notice.title), [
-    'b does not reach all nodes on link 0',
-    'The witness does not answer',
-    'The clock of b is wrong',
-    'A certificate of b ends soon',
-    'The storage nfs does not answer',
-    'The storage local is nearly full',
+    'b cannot reach all nodes on link 0',
+    'The QDevice is not responding',
+    'The clock of b is out of sync',
+    'A certificate of b expires soon',
+    'Storage nfs is unreachable',
+    'Storage local is nearly full',
   ]);
-  assert.equal(notices[4].text, 'It is asked in vain on a and b.');
+  assert.equal(notices[4].text, 'Affected nodes: a and b.');
 });
 
 test('a node on its own has storages and a certificate only', () => {

@@ -27,8 +27,8 @@ test('a storage of each node is as full as the fullest', () => {
 
 test('rules as sentences', () => {
   const names = new Map([['vm:100', 'db'], ['vm:101', 'web']]);
-  assert.equal(sentence({ rule: 'r', type: 'resource-affinity', affinity: 'negative', resources: 'vm:100,vm:101' }, names), 'keeps apart: db and web');
-  assert.equal(sentence({ rule: 'r', type: 'node-affinity', strict: 1, nodes: 'a:2,b', resources: 'vm:7' }, names), 'only on a and b: vm:7');
+  assert.equal(sentence({ rule: 'r', type: 'resource-affinity', affinity: 'negative', resources: 'vm:100,vm:101' }, names), 'anti-affinity: db and web');
+  assert.equal(sentence({ rule: 'r', type: 'node-affinity', strict: 1, nodes: 'a:2,b', resources: 'vm:7' }, names), 'restricted to a and b: vm:7');
 });
 
 test('join information of this cluster, of Proxmox VE, and damaged', () => {

@@ -24,22 +24,22 @@ const cluster = (quorate: number, ...online: number[]): StatusRow[] => [
 
 test('the verdict says how many nodes may fail', () => {
   const status = cluster(1, 1, 1, 1);
-  assert.equal(verdict({ status, capacity: { absorbs: 1, text: 'the cluster tolerates 1 node failure' } }).sentence, 'All is well; any one node may fail.');
-  assert.equal(verdict({ status, capacity: { absorbs: 0, text: 'the cluster cannot tolerate a node failure' } }).sentence, 'All runs, and no node may fail.');
-  assert.equal(plain(verdict({ status, capacity: { absorbs: 1, text: '' } }, 2).sentence), '2 things need attention; any one node may fail.');
-  assert.equal(verdict({ status }).sentence, 'All is well.', 'while the capacity is being found out');
-  assert.match(plain(verdict({ status, unprotected: 1 }).detail), /1 guest runs without HA and would stay off with its node\.$/);
+  assert.equal(verdict({ status, capacity: { absorbs: 1, text: 'the cluster tolerates 1 node failure' } }).sentence, 'Healthy; the cluster tolerates 1 node failure.');
+  assert.equal(verdict({ status, capacity: { absorbs: 0, text: 'the cluster cannot tolerate a node failure' } }).sentence, 'The cluster is running, but cannot tolerate a node failure.');
+  assert.equal(plain(verdict({ status, capacity: { absorbs: 1, text: '' } }, 2).sentence), '2 issues need attention; the cluster tolerates 1 node failure.');
+  assert.equal(verdict({ status }).sentence, 'The cluster is healthy.', 'while the capacity is being found out');
+  assert.match(plain(verdict({ status, unprotected: 1 }).detail), /1 running guest is not managed by HA and would not fail over\.$/);
 });
 
 test('without quorum the verdict names who is missing', () => {
   const { sentence, detail, online } = verdict({ status: cluster(0, 1, 0, 0) });
   assert.equal(sentence, 'No quorum: nothing can be started or changed.');
-  assert.match(plain(detail), /1 of 3 nodes .* Bring node2 and node3 back\./);
+  assert.match(plain(detail), /1 of 3 nodes .* Bring node2 and node3 back online\./);
   assert.deepEqual(online, [true, false, false]);
 });
 
 test('a single node is not called highly available', () => {
-  assert.equal(verdict({ status: [{ type: 'node', name: 'node1', online: 1 }] }).sentence, 'This node is on its own.');
+  assert.equal(verdict({ status: [{ type: 'node', name: 'node1', online: 1 }] }).sentence, 'This is a standalone node.');
 });
 
 test('attention: errors first, a lost node once', () => {
@@ -54,9 +54,9 @@ test('attention: errors first, a lost node once', () => {
     names: new Map([['107', 'dns-1']]),
     notices: [{ file: 'ha/rules.cfg', line: 12, reason: 'no such guest' }],
   });
-  assert.deepEqual(found.map(notice => notice.title), ['HA cannot run dns-1 (107) now', 'node2 is lost', 'A part of ha/rules.cfg has no effect']);
+  assert.deepEqual(found.map(notice => notice.title), ['HA cannot currently run dns-1 (107)', 'node2 has failed', 'Part of ha/rules.cfg is ignored']);
   assert.equal(found[0].href, '#/guest/107');
-  assert.match(found[1].text, /^It is proven off by fence-agent, so/);
+  assert.match(found[1].text, /^The node is proven off by fence-agent, so/);
 });
 
 test('attention: a full disk is an error, low space is not', () => {
@@ -79,9 +79,9 @@ test('nodes that say the same share a line', () => {
 
 test('what a loss would mean', () => {
   const forecast = { quorate: 1, votes: 2, quorum: 2, settled: 1, seconds: 8.2, restarts: [{}, {}], stranded: [{}] };
-  assert.deepEqual({ ...consequence(forecast), text: plain(consequence(forecast).text) }, { text: '2 run again within 8 s, 1 stays off', wrong: true });
+  assert.deepEqual({ ...consequence(forecast), text: plain(consequence(forecast).text) }, { text: '2 fail over within 8 s, 1 stays down', wrong: true });
   assert.equal(consequence({ ...forecast, restarts: [], stranded: [] }).text, 'no guest is affected');
-  assert.match(consequence({ ...forecast, quorate: 0, votes: 1, quorum: 2 }).text, /^no quorum: 1 of 2 votes/);
+  assert.match(consequence({ ...forecast, quorate: 0, votes: 1, quorum: 2 }).text, /^no quorum: 1 of 2 required votes/);
 });
 
 test('guests are found by all words, wherever they stand', () => {
@@ -94,8 +94,8 @@ test('guests are found by all words, wherever they stand', () => {
   assert.deepEqual(find(guests, 'web prod').map(guest => guest.vmid), [101]);
   assert.deepEqual(find(guests, 'stopped').map(guest => guest.vmid), [100]);
   assert.deepEqual(find(guests, ' ').length, 2);
-  assert.equal(sign(guests[1]).word, 'runs');
-  assert.deepEqual(haWord(guests[0]), { text: 'HA: needs a person', tone: 'is-bad' });
+  assert.equal(sign(guests[1]).word, 'running');
+  assert.deepEqual(haWord(guests[0]), { text: 'HA: needs intervention', tone: 'is-bad' });
   assert.equal(haWord(guests[1]), null);
 });
 
@@ -113,19 +113,19 @@ test('tasks in words', () => {
   const upid = 'UPID:node1:000004D2:00000001:6560A1B2:qmstart:100:root@pam:';
   const task = parse(upid);
   assert.deepEqual({ node: task.node, type: task.type, id: task.id, user: task.user, starttime: task.starttime }, { node: 'node1', type: 'qmstart', id: '100', user: 'root@pam', starttime: 0x6560A1B2 });
-  assert.equal(title(task, 'web-01'), 'Start of web-01 (100)');
-  assert.equal(title({ type: 'hamigrate', id: '100' }), 'Order to HA to move 100');
+  assert.equal(title(task, 'web-01'), 'Start web-01 (100)');
+  assert.equal(title({ type: 'hamigrate', id: '100' }), 'HA request: migrate 100');
   assert.equal(title({ type: 'somethingnew', id: '' }), 'somethingnew');
   assert.ok(!pathOf(upid).slice(1).includes(':'));
   const before = { ...task, upid: 'UPID:node2', starttime: 5 };
   assert.deepEqual(merged([task], [task, before, { ...before, id: '7' }], '100'), [task, before]);
-  assert.deepEqual([{}, { endtime: 1, status: 'OK' }, { endtime: 1, status: 'WARNINGS: 2' }, { endtime: 1, status: 'no disk' }].map(each => outcome(each).word), ['runs', 'done', 'done, with warnings', 'failed']);
+  assert.deepEqual([{}, { endtime: 1, status: 'OK' }, { endtime: 1, status: 'WARNINGS: 2' }, { endtime: 1, status: 'no disk' }].map(each => outcome(each).word), ['running', 'done', 'done, with warnings', 'failed']);
 });
 
 test('a refusal is told in the words of the API', () => {
   assert.equal(refusal(500, { message: 'VM 100 already running\n' }), 'VM 100 already running');
   assert.equal(refusal(400, { message: 'Parameter verification failed.\n', errors: { target: 'no such node' } }), 'target: no such node');
-  assert.equal(refusal(403, { message: 'Permission check failed (/vms/100, VM.PowerMgmt)\n' }), 'For this you need the privilege VM.PowerMgmt on /vms/100.');
+  assert.equal(refusal(403, { message: 'Permission check failed (/vms/100, VM.PowerMgmt)\n' }), 'Permission denied: you need the privilege VM.PowerMgmt on /vms/100.');
   assert.match(refusal(502, null), /status 502/);
 });
 
@@ -193,7 +193,7 @@ test('how far a task is, from its log', () => {
 test('a guest that HA cannot start needs attention, with the reason', () => {
   const down = { type: 'down', node: 'node2', sid: 'vm:370', state: 'waiting', status: "vm:370 (node2, cannot start yet: storage 'nas' is offline)" };
   const [notice] = attention({ status: cluster(1, 1, 1, 1), ha: [down] });
-  assert.equal(notice.title, 'HA cannot run vm:370 now');
+  assert.equal(notice.title, 'HA cannot currently run vm:370');
   assert.match(notice.text, /storage 'nas' is offline/);
 });
 

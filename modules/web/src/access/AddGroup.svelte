@@ -17,7 +17,7 @@
 </script>
 
 <Dialog title={t('Add a group')} action={t('Add')} run={add} {close}>
-  <p>{t('Roles that a group is given are its members’.')}</p>
+  <p>{t('Members inherit the roles granted to the group.')}</p>
   <Field name="groupid" label={t('Name')} bind:value={groupid} placeholder="admins" />
   <Field name="comment" label={t('Comment')} bind:value={comment} />
 </Dialog>

@@ -23,10 +23,10 @@
   }
 </script>
 
-<Dialog title={t('Give a role')} action={t('Give')} run={add} {close}>
-  <Field name="users" also={['groups', 'tokens']} label={t('To')} bind:value={who} known={users} placeholder="ops@pve" hint={t('A user, an API token or a group.')} />
+<Dialog title={t('Add a permission')} action={t('Add')} run={add} {close}>
+  <Field name="users" also={['groups', 'tokens']} label={t('Grant to')} bind:value={who} known={users} placeholder="ops@pve" hint={t('A user, an API token or a group.')} />
   <Field name="roles" label={t('Role')} bind:value={role} options={roles.map(each => ({ value: each.roleid, label: each.roleid }))} />
   {#if privileges}<p class="dim written">{privileges.replaceAll(',', ', ')}</p>{/if}
-  <Field name="path" label={t('Where')} bind:value={path} known={['/', '/vms', '/storage', '/nodes', '/access']} hint={t('/ is everywhere; /vms/100 one guest, /storage/NAME one storage.')} />
-  <label class="check"><input type="checkbox" bind:checked={propagate} /> {t('Also on all that is below')}</label>
+  <Field name="path" label={t('Path')} bind:value={path} known={['/', '/vms', '/storage', '/nodes', '/access']} hint={t('/ covers everything, /vms/100 one guest, /storage/NAME one storage.')} />
+  <label class="check"><input type="checkbox" bind:checked={propagate} /> {t('Propagate')}</label>
 </Dialog>

@@ -20,12 +20,12 @@
   }
 </script>
 
-<Dialog title={t('API token for {user}', { user: userid })} action={secret ? undefined : t('Make it')} run={make} {close}>
+<Dialog title={t('API token for {user}', { user: userid })} action={secret ? undefined : t('Create')} run={make} {close}>
   {#if secret}
-    <p><b>{t('Copy it now: it is not shown again.')}</b></p>
+    <p><b>{t('Copy the token now: it is shown only once.')}</b></p>
     <input class="input is-mono" readonly aria-label={t('Token')} value={secret} onfocus={event => event.currentTarget.select()} />
   {:else}
     <Field name="tokenid" label={t('Name')} bind:value={tokenid} placeholder="monitoring" />
-    <label class="check"><input type="checkbox" bind:checked={separate} /> <span>{t('It has permissions of its own')}<br /><span class="dim">{t('Without them it may do nothing yet. Otherwise it may do all that the user may.')}</span></span></label>
+    <label class="check"><input type="checkbox" bind:checked={separate} /> <span>{t('Privilege separation')}<br /><span class="dim">{t('If enabled, the token has no privileges until you grant them. Otherwise it has all of the user’s privileges.')}</span></span></label>
   {/if}
 </Dialog>

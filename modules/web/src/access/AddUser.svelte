@@ -27,9 +27,9 @@
 <Dialog title={t('Add a user')} action={t('Add')} run={add} {close}>
   <div class="pair even">
     <Field name="userid" label={t('Name')} bind:value={name} />
-    <Field name="realm" label={t('Realm')} bind:value={realm} options={[{ value: 'pve', label: t('this cluster (pve)') }, { value: 'pam', label: t('users of the hosts (pam)') }]} />
+    <Field name="realm" label={t('Realm')} bind:value={realm} options={[{ value: 'pve', label: t('built-in authentication (pve)') }, { value: 'pam', label: t('Linux PAM (pam)') }]} />
   </div>
   {#if realm === 'pve'}<Field name="password" label={t('Password')} type="password" bind:value={password} hint={t('At least 8 characters.')} />{/if}
-  {#if may('Permissions.Modify')}<Field name="roles" label={t('May do everywhere')} bind:value={role} options={[{ value: '', label: t('nothing yet') }, ...roles.map(each => ({ value: each.roleid, label: each.roleid }))]} />{/if}
+  {#if may('Permissions.Modify')}<Field name="roles" label={t('Role on / (all paths)')} bind:value={role} options={[{ value: '', label: t('none') }, ...roles.map(each => ({ value: each.roleid, label: each.roleid }))]} />{/if}
   <Field name="comment" label={t('Comment')} bind:value={comment} />
 </Dialog>

@@ -16,8 +16,8 @@
   }
 </script>
 
-<Dialog title={t('Groups of {user}', { user: user.userid })} action={t('Change')} run={change} {close}>
+<Dialog title={t('Groups of {user}', { user: user.userid })} action={t('Save')} run={change} {close}>
   <div class="field">
-    {#each groups as group (group.groupid)}<label class="check"><input type="checkbox" bind:group={chosen} value={group.groupid} /> <span>{group.groupid} <span class="dim">{group.comment ?? ''}</span></span></label>{:else}<p class="dim">{t('There is no group yet.')}</p>{/each}
+    {#each groups as group (group.groupid)}<label class="check"><input type="checkbox" bind:group={chosen} value={group.groupid} /> <span>{group.groupid} <span class="dim">{group.comment ?? ''}</span></span></label>{:else}<p class="dim">{t('No groups yet.')}</p>{/each}
   </div>
 </Dialog>

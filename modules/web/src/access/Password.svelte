@@ -12,7 +12,7 @@
   const confirms = current()?.user !== ROOT;
 </script>
 
-<Dialog title={t('Password of {user}', { user: userid })} action={t('Set it')} run={() => call('PUT', '/access/password', { userid, password, ...(confirms ? { 'confirmation-password': own } : {}) })} {close}>
+<Dialog title={t('Password of {user}', { user: userid })} action={t('Save')} run={() => call('PUT', '/access/password', { userid, password, ...(confirms ? { 'confirmation-password': own } : {}) })} {close}>
   <Field name="password" label={t('New password')} type="password" bind:value={password} hint={t('At least 8 characters.')} />
-  {#if confirms}<Field name="confirmation-password" label={t('Your own password')} type="password" bind:value={own} />{/if}
+  {#if confirms}<Field name="confirmation-password" label={t('Your current password')} type="password" bind:value={own} />{/if}
 </Dialog>

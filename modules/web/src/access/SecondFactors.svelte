@@ -36,8 +36,8 @@
 
   const kinds = [
     { value: 'webauthn', label: t('Security key') },
-    { value: 'totp', label: t('Authenticator app') },
-    { value: 'recovery', label: t('Codes on paper') },
+    { value: 'totp', label: t('Authenticator app (TOTP)') },
+    { value: 'recovery', label: t('Recovery keys') },
   ];
   const word = (type: string) => kinds.find(each => each.value === type)?.label ?? type;
   const password = (): Record<string, string> => (confirms ? { password: own } : {});
@@ -65,13 +65,13 @@
     });
 </script>
 
-<Dialog title={t('Second factors of {user}', { user: userid })} action={codes.length ? undefined : t('Add it')} run={add} {close}>
+<Dialog title={t('Two-factor authentication for {user}', { user: userid })} action={codes.length ? undefined : t('Add')} run={add} {close}>
   {#if codes.length}
-    <p><b>{t('Print or copy them now: they are not shown again.')}</b> {t('Each is good for one login.')}</p>
+    <p><b>{t('Print or copy the recovery keys now: they are shown only once.')}</b> {t('Each key is valid for one login.')}</p>
     <pre class="log">{codes.join('\n')}</pre>
   {:else}
     <Awaited of={factors} rows={1} />
-    {#if factors.data?.length === 0}<p class="dim">{t('None yet: the password alone is enough.')}</p>{/if}
+    {#if factors.data?.length === 0}<p class="dim">{t('Two-factor authentication is not set up: only the password is required.')}</p>{/if}
     <ul class="lines">
       {#each factors.data ?? [] as factor (factor.id)}
         <li class="rule">
@@ -82,15 +82,15 @@
     </ul>
     <Field name="type" label={t('Add')} options={kinds} bind:value={kind} />
     {#if kind === 'webauthn'}
-      <Field name="description" label={t('Which one it is')} bind:value={description} placeholder={t('on the key ring')} hint={t('A key for USB or NFC, or this computer’s or telephone’s own. The browser asks for it next.')} also={['value', 'challenge']} />
+      <Field name="description" label={t('Description')} bind:value={description} placeholder={t('USB key')} hint={t('A USB or NFC key, or the authenticator built into this computer or phone. The browser prompts for it next.')} also={['value', 'challenge']} />
     {:else if kind === 'totp'}
-      <Field name="description" label={t('Which one it is')} bind:value={description} placeholder={t('telephone')} />
+      <Field name="description" label={t('Description')} bind:value={description} placeholder={t('phone')} />
       <QrCode text={address} />
-      <p class="dim">{t('Scan this with the app, or type {secret}.', { secret })}</p>
-      <Field name="value" label={t('The code that it shows')} bind:value={code} also={['totp']} />
+      <p class="dim">{t('Scan this code with the app, or enter the secret {secret}.', { secret })}</p>
+      <Field name="value" label={t('Verification code')} bind:value={code} also={['totp']} />
     {:else}
-      <p class="dim">{t('Ten codes for the day when nothing else is at hand. They replace those made before.')}</p>
+      <p class="dim">{t('Ten single-use keys for when no other factor is available. They replace any previous recovery keys.')}</p>
     {/if}
-    {#if confirms}<Field name="password" label={t('Your own password')} type="password" bind:value={own} />{/if}
+    {#if confirms}<Field name="password" label={t('Your current password')} type="password" bind:value={own} />{/if}
   {/if}
 </Dialog>

@@ -39,9 +39,9 @@ export function refusal(status: number, body: Refusal | null): string {
   const message = (body?.message ?? '').trim();
   const missing = /^Permission check failed \((\S+), (.+)\)$/.exec(message);
   if (missing) {
-    return t('For this you need the privilege {names} on {path}.', { names: missing[2].replaceAll('|', ` ${t('or')} `), path: missing[1] });
+    return t('Permission denied: you need the privilege {names} on {path}.', { names: missing[2].replaceAll('|', ` ${t('or')} `), path: missing[1] });
   }
-  return (fields.length ? fields.join('; ') : message) || t('This node answered with status {status} and no reason: see the log of quorate-api.', { status });
+  return (fields.length ? fields.join('; ') : message) || t('This node returned status {status} without a message: see the quorate-api log.', { status });
 }
 
 /** @param path below /api2/json */
@@ -67,7 +67,7 @@ export async function requestWhole<T>(verb: Verb, path: string, parameters: Reco
     }
     body = await response.json().catch(() => null);
   } catch {
-    throw new ApiError(0, t('This node does not answer. It may be restarting: the console keeps trying.'));
+    throw new ApiError(0, t('This node is not responding and may be restarting. The console keeps retrying.'));
   }
   if (!response.ok) {
     throw new ApiError(response.status, refusal(response.status, body), body?.errors);

@@ -5,11 +5,11 @@ import { t } from '../ui/words';
 function trouble(error: unknown): Error {
   switch ((error as Error).name) {
     case 'SecurityError':
-      return new Error(t('Keys belong to a name: open this page by its node’s name instead of its address.'));
+      return new Error(t('Security keys are bound to a host name: open this page by the node’s name instead of its IP address.'));
     case 'InvalidStateError':
-      return new Error(t('This key is one of them already.'));
+      return new Error(t('This security key is already registered.'));
     case 'NotAllowedError':
-      return new Error(t('No key answered. Plug it in or hold it to the reader and try again; the browser has to trust this node’s certificate, too.'));
+      return new Error(t('No security key responded. Insert it or hold it to the reader and try again. The browser must also trust this node’s certificate.'));
     default:
       return error as Error;
   }
@@ -17,7 +17,7 @@ function trouble(error: unknown): Error {
 
 function requireSupport() {
   if (!('PublicKeyCredential' in window) || !PublicKeyCredential.parseCreationOptionsFromJSON) {
-    throw new Error(t('This browser knows no security keys: use a newer one, or codes.'));
+    throw new Error(t('This browser does not support security keys: use a newer browser, an authenticator app or a recovery key.'));
   }
 }
 

@@ -36,11 +36,11 @@
 
 <Dialog title={t('Add a backup job')} action={t('Add')} run={add} {close}>
   <div class="pair even">
-    <Field name="schedule" label={t('When')} bind:value={schedule} known={SCHEDULES} hint={next && t('next: {time}', { time: next })} />
-    <Field name="storage" label={t('To')} bind:value={storage} options={storages.map(place => ({ value: place.name, label: place.name }))} />
+    <Field name="schedule" label={t('Schedule')} bind:value={schedule} known={SCHEDULES} hint={next && t('next: {time}', { time: next })} />
+    <Field name="storage" label={t('Storage')} bind:value={storage} options={storages.map(place => ({ value: place.name, label: place.name }))} />
   </div>
-  <Field name="prune-backups" label={t('Keeps so many days')} type="number" bind:value={daily} placeholder={t('as the storage says')} />
-  <label class="check"><input type="checkbox" bind:checked={all} /> {t('All guests, also later ones')}</label>
+  <Field name="prune-backups" label={t('Daily backups to keep')} type="number" bind:value={daily} placeholder={t('storage default')} />
+  <label class="check"><input type="checkbox" bind:checked={all} /> {t('All guests, including future ones')}</label>
   {#if !all}
     <div class="field">{#each guests as guest (guest.id)}<label class="check"><input type="checkbox" bind:group={chosen} value={String(guest.vmid)} /> <span>{guest.name} <span class="dim num">{guest.vmid}</span></span></label>{/each}</div>
   {/if}

@@ -31,7 +31,7 @@
   async function save() {
     await looked;
     if (!storage) {
-      throw new Error(t('No storage takes backups: add "backup" to what one is for.'));
+      throw new Error(t('No storage accepts backups: add "backup" to the content types of a storage.'));
     }
     const begun = [...places].map(([node, own]) => call<string>('POST', `/nodes/${node}/vzdump`, { vmid: own.map(guest => guest.vmid).join(','), storage, compress: 'zstd', 'notes-template': notes || '{{guestname}}', ...(kept ? { protected: '1' } : {}) }));
     const tasks = await Promise.all(begun);
@@ -41,8 +41,8 @@
 </script>
 
 <Dialog title={saved.length === 1 ? t('Back up {guest}', { guest: label(saved[0]) }) : n(saved.length, 'Back up {n} guest', 'Back up {n} guests')} action={t('Back up')} run={save} {close}>
-  <p>{n(saved.length, 'It runs on meanwhile.', 'They run on meanwhile; each node saves its guests one after the other.')}</p>
-  <Field name="storage" label={t('To')} bind:value={storage} options={withRoom(storages)} />
+  <p>{n(saved.length, 'The guest keeps running during the backup.', 'The guests keep running; each node backs up its guests one at a time.')}</p>
+  <Field name="storage" label={t('Storage')} bind:value={storage} options={withRoom(storages)} />
   <Field name="notes-template" label={t('Notes')} bind:value={notes} placeholder={t('before the update')} />
-  <label class="check"><input type="checkbox" bind:checked={kept} /> {t('Never remove it by itself')}</label>
+  <label class="check"><input type="checkbox" bind:checked={kept} /> {t('Protected (never pruned)')}</label>
 </Dialog>

@@ -21,7 +21,7 @@
   const missing = $derived(jobs.data && resources.data ? unsaved(guests, jobs.data) : []);
 
   const whom = (job: Job) =>
-    job.pool ? t('pool {name}', { name: job.pool }) : job.all ? (job.exclude ? t('all but {guests}', { guests: job.exclude }) : t('all guests')) : list(String(job.vmid ?? '').split(',').map(id => nameOf(guests, id) ?? id));
+    job.pool ? t('pool {name}', { name: job.pool }) : job.all ? (job.exclude ? t('all except {guests}', { guests: job.exclude }) : t('all guests')) : list(String(job.vmid ?? '').split(',').map(id => nameOf(guests, id) ?? id));
 
   const change = (job: Job, verb: 'PUT' | 'DELETE', parameters: Record<string, string> = {}) =>
     attempt(t('Could not change the job {job}', { job: job.id }), async () => {
@@ -30,29 +30,29 @@
     });
 
   const choices = (job: Job) => [
-    job.enabled ? { label: t('Switch off'), hint: t('it stays, without effect'), run: () => change(job, 'PUT', { enabled: '0' }) } : { label: t('Switch on'), run: () => change(job, 'PUT', { enabled: '1' }) },
-    { label: t('Remove'), hint: t('backups stay'), danger: true, run: () => change(job, 'DELETE') },
+    job.enabled ? { label: t('Disable'), hint: t('keeps the configuration'), run: () => change(job, 'PUT', { enabled: '0' }) } : { label: t('Enable'), run: () => change(job, 'PUT', { enabled: '1' }) },
+    { label: t('Remove'), hint: t('existing backups are kept'), danger: true, run: () => change(job, 'DELETE') },
   ];
 </script>
 
 <div class="head">
-  <h1>{jobs.data && guests.length ? (missing.length ? n(missing.length, '{n} guest is saved by no job', '{n} guests are saved by no job') : t('Every guest is saved')) : t('Backup')}</h1>
+  <h1>{jobs.data && guests.length ? (missing.length ? n(missing.length, '{n} guest is not covered by a backup job', '{n} guests are not covered by a backup job') : t('All guests are covered by a backup job')) : t('Backup')}</h1>
   <div class="actions">{#if may('Sys.Modify')}<button class="button" onclick={() => open(AddJob, { guests: guests.filter(guest => !guest.template), resources })}><Icon shape="add" />{t('Add a job')}</button>{/if}</div>
 </div>
 {#if missing.length}<p>{#each missing.slice(0, 20) as guest, index (guest.id)}{#if index},&ensp;{/if}<a href="#/guest/{guest.vmid}">{guest.name}</a>{/each}</p>{/if}
 <Awaited of={jobs} rows={4} />
-{#if jobs.data?.length === 0}<p class="empty">{t('There is no job yet. One saves guests by itself, every night for example.')}</p>{/if}
+{#if jobs.data?.length === 0}<p class="empty">{t('No backup jobs yet. A job backs up guests on a schedule, for example every night.')}</p>{/if}
 {#if jobs.data?.length}
   <table class="table">
-    <thead><tr><th>{t('When')}</th><th>{t('Guests')}</th><th>{t('To')}</th><th>{t('Keeps')}</th><th>{t('Next')}</th><th><span class="unseen">{t('Actions')}</span></th></tr></thead>
+    <thead><tr><th>{t('Schedule')}</th><th>{t('Guests')}</th><th>{t('Storage')}</th><th>{t('Retention')}</th><th>{t('Next run')}</th><th><span class="unseen">{t('Actions')}</span></th></tr></thead>
     <tbody>
       {#each jobs.data as job (job.id)}
         <tr class:dim={!job.enabled}>
           <td class="name">{job.schedule ?? ''}{#if job.comment}<br /><span class="dim">{job.comment}</span>{/if}</td>
           <td>{whom(job)}</td>
           <td data-label={t('to')}>{job.storage ?? 'local'}</td>
-          <td class="dim" data-label={t('keeps')}>{job['prune-backups'] ? kept(job['prune-backups']) : t('as the storage says')}</td>
-          <td class="num" data-label={t('next:')}>{job.enabled && job['next-run'] ? moment(job['next-run']) : t('switched off')}</td>
+          <td class="dim" data-label={t('retention:')}>{job['prune-backups'] ? kept(job['prune-backups']) : t('storage default')}</td>
+          <td class="num" data-label={t('next:')}>{job.enabled && job['next-run'] ? moment(job['next-run']) : t('disabled')}</td>
           <td class="right act">{#if may('Sys.Modify')}<Menu label={t('Actions')} about={job.id} quiet choices={choices(job)} />{/if}</td>
         </tr>
       {/each}

@@ -41,8 +41,8 @@
 
 <Dialog title={t('Restore the backup of {time}', { time: moment(volume.ctime ?? 0) })} action={t('Restore')} danger={over} run={restore} {close}>
   <div class="cards">
-    <label class="card"><span class="check"><input type="radio" bind:group={over} value={false} disabled={!may('VM.Allocate')} /><b>{t('As a new guest')}</b></span><span class="dim">{t('with an identity of its own')}</span></label>
-    <label class="card"><span class="check"><input type="radio" bind:group={over} value={true} disabled={!original} /><b>{original ? t('Over {name}', { name: original.name }) : t('Over the old one')}</b></span><span class="dim">{original ? t('what came since is lost; it must be off') : t('it is gone')}</span></label>
+    <label class="card"><span class="check"><input type="radio" bind:group={over} value={false} disabled={!may('VM.Allocate')} /><b>{t('As a new guest')}</b></span><span class="dim">{t('with a new UUID and MAC addresses')}</span></label>
+    <label class="card"><span class="check"><input type="radio" bind:group={over} value={true} disabled={!original} /><b>{original ? t('Overwrite {name}', { name: original.name }) : t('Overwrite the original')}</b></span><span class="dim">{original ? t('later changes are lost; the guest must be stopped') : t('the guest no longer exists')}</span></label>
   </div>
   {#if !over}
     <Field name="vmid" label={t('ID')} type="number" bind:value={vmid} />

@@ -29,12 +29,12 @@ export function unsaved(guests: Guest[], jobs: Job[]): Guest[] {
 
 const KEPT: Record<string, (count: number) => string> = {
   'keep-all': () => t('all'),
-  'keep-last': count => n(count, 'the last one', 'the last {n}'),
-  'keep-hourly': count => n(count, '1 hourly one', '{n} hourly ones'),
-  'keep-daily': count => n(count, '1 daily one', '{n} daily ones'),
-  'keep-weekly': count => n(count, '1 weekly one', '{n} weekly ones'),
-  'keep-monthly': count => n(count, '1 monthly one', '{n} monthly ones'),
-  'keep-yearly': count => n(count, '1 yearly one', '{n} yearly ones'),
+  'keep-last': count => n(count, 'last 1', 'last {n}'),
+  'keep-hourly': count => n(count, '1 hourly', '{n} hourly'),
+  'keep-daily': count => n(count, '1 daily', '{n} daily'),
+  'keep-weekly': count => n(count, '1 weekly', '{n} weekly'),
+  'keep-monthly': count => n(count, '1 monthly', '{n} monthly'),
+  'keep-yearly': count => n(count, '1 yearly', '{n} yearly'),
 };
 
 /** "keep-daily=7,keep-weekly=4" in words. */

@@ -28,18 +28,18 @@
 
   async function add() {
     if (!dev) {
-      throw new Error(t('{node} has no empty disk.', { node }));
+      throw new Error(t('{node} has no unused disk.', { node }));
     }
     await ended(await call<string>('POST', `/nodes/${node}/ceph/osd`, { dev }));
     lookAgain(/ceph/);
   }
 </script>
 
-<Dialog title={t('Give Ceph a disk')} action={t('Add')} run={add} {close}>
-  <p>{t('The whole disk becomes Ceph’s. Only empty ones are offered.')}</p>
+<Dialog title={t('Create an OSD')} action={t('Add')} run={add} {close}>
+  <p>{t('The OSD uses the entire disk. Only unused disks are listed.')}</p>
   <Field name="node" label={t('Node')} bind:value={node} options={nodes.map(value => ({ value, label: value }))} />
   <Awaited of={disks} rows={1} />
   {#if disks.data}
-    <Field name="dev" label={t('Disk')} bind:value={() => dev, value => (wished = value)} options={free.length ? free.map(disk => ({ value: disk.devpath, label: [disk.devpath, size(disk.size), disk.type, disk.model].filter(Boolean).join(', ') })) : [{ value: '', label: t('none is empty') }]} />
+    <Field name="dev" label={t('Disk')} bind:value={() => dev, value => (wished = value)} options={free.length ? free.map(disk => ({ value: disk.devpath, label: [disk.devpath, size(disk.size), disk.type, disk.model].filter(Boolean).join(', ') })) : [{ value: '', label: t('no unused disks') }]} />
   {/if}
 </Dialog>

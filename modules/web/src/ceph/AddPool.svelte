@@ -23,7 +23,7 @@
 <Dialog title={t('Add a pool')} action={t('Add')} run={add} {close}>
   <div class="pair even">
     <Field name="name" label={t('Name')} bind:value={name} placeholder="vm-pool" />
-    <Field name="size" also={['min_size']} label={t('Copies')} bind:value={size} type="number" hint={t('On different nodes. With three, one node may fail.')} />
+    <Field name="size" also={['min_size']} label={t('Size (replicas)')} bind:value={size} type="number" hint={t('Each replica is on a different node. With three, the pool tolerates 1 node failure.')} />
   </div>
-  <label class="check"><input type="checkbox" bind:checked={storage} /> {t('Make it a storage for guests’ disks')}</label>
+  <label class="check"><input type="checkbox" bind:checked={storage} /> {t('Use as storage for guest disks')}</label>
 </Dialog>

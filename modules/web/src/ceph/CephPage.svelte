@@ -42,23 +42,23 @@
     const refused = t('Could not change {osd}', { osd: osd.name });
     return [
       osd.in
-        ? { label: t('Take it out'), hint: t('its data is copied to others; then its disk may go'), run: () => act(refused, () => call('POST', `/nodes/${osd.host}/ceph/osd/${osd.id}/out`)) }
-        : { label: t('Take it in'), hint: t('data is placed on it again'), run: () => act(refused, () => call('POST', `/nodes/${osd.host}/ceph/osd/${osd.id}/in`)) },
-      ...(isRoot && !osd.in ? [{ label: t('Remove'), hint: t('and empty its disk; refused while data needs it'), danger: true, run: () => act(refused, () => call('DELETE', `/nodes/${osd.host}/ceph/osd/${osd.id}`, { cleanup: '1' })) }] : []),
+        ? { label: t('Mark out'), hint: t('moves its data to other OSDs, so that the disk can be removed'), run: () => act(refused, () => call('POST', `/nodes/${osd.host}/ceph/osd/${osd.id}/out`)) }
+        : { label: t('Mark in'), hint: t('Ceph places data on it again'), run: () => act(refused, () => call('POST', `/nodes/${osd.host}/ceph/osd/${osd.id}/in`)) },
+      ...(isRoot && !osd.in ? [{ label: t('Remove'), hint: t('also wipes the disk; refused while its data is still needed'), danger: true, run: () => act(refused, () => call('DELETE', `/nodes/${osd.host}/ceph/osd/${osd.id}`, { cleanup: '1' })) }] : []),
     ];
   };
 </script>
 
-{#snippet addOsd()}{#if isRoot}<button class="link" onclick={() => open(AddOsd, { nodes })}>{t('Give it a disk')}</button>{/if}{/snippet}
+{#snippet addOsd()}{#if isRoot}<button class="link" onclick={() => open(AddOsd, { nodes })}>{t('Create an OSD')}</button>{/if}{/snippet}
 {#snippet addPool()}{#if may('Sys.Modify') && node}<button class="link" onclick={() => open(AddPool, { node })}>{t('Add a pool')}</button>{/if}{/snippet}
 
 <div class="head">
   <h1>{health.data && tree.data ? verdict(health.data, osds) : 'Ceph'}</h1>
 </div>
 {#if health.error && !health.data}
-  <p>{t('Ceph keeps copies of all disks on several nodes, so that guests run on any of them. It needs three nodes and an empty disk in each.')}</p>
+  <p>{t('Ceph replicates guest disks across nodes, so that guests can run on any node. It requires three nodes, each with an unused disk.')}</p>
   <p class="failure" role="status"><Icon shape="warn" tone="warn" /> {health.error.message}</p>
-  {#if isRoot && nodes.length}<p><button class="button is-main" onclick={() => open(SetUpCeph, { nodes })}>{t('Set Ceph up…')}</button></p>{/if}
+  {#if isRoot && nodes.length}<p><button class="button is-main" onclick={() => open(SetUpCeph, { nodes })}>{t('Set up Ceph…')}</button></p>{/if}
 {:else}
   <Awaited of={health} />
   {#if health.data?.length}
@@ -72,17 +72,17 @@
       {/each}
     </div>
   {/if}
-  <Section title={t('Disks')} end={addOsd}>
+  <Section title={t('OSDs')} end={addOsd}>
     <Awaited of={tree} rows={3} />
-    {#if tree.data && osds.length === 0}<p class="empty">{t('None yet. One in each of three nodes is a beginning.')}</p>{/if}
+    {#if tree.data && osds.length === 0}<p class="empty">{t('No OSDs yet. Start with one on each of three nodes.')}</p>{/if}
     {#if osds.length}
       <table class="table">
-        <thead><tr><th>OSD</th><th>{t('Node')}</th><th>{t('Kind')}</th><th>{t('In use')}</th><th><span class="unseen">{t('Actions')}</span></th></tr></thead>
+        <thead><tr><th>OSD</th><th>{t('Node')}</th><th>{t('Type')}</th><th>{t('Usage')}</th><th><span class="unseen">{t('Actions')}</span></th></tr></thead>
         <tbody>
           {#each osds as osd (osd.id)}
             {@const up = osd.status === 'up'}
             <tr class:dim={!osd.in}>
-              <td><Icon shape={up ? 'ok' : 'warn'} tone={up ? 'ok' : 'bad'} word={up ? t('works') : t('is down')} /> <span class="name">{osd.name}</span>{#if !osd.in} <span class="badge">{t('taken out')}</span>{/if}</td>
+              <td><Icon shape={up ? 'ok' : 'warn'} tone={up ? 'ok' : 'bad'} word={up ? t('up') : t('down')} /> <span class="name">{osd.name}</span>{#if !osd.in} <span class="badge">{t('marked out')}</span>{/if}</td>
               <td data-label={t('on')}>{osd.host}</td>
               <td class="dim">{osd.device_class ?? ''}</td>
               <td class="num wide">{#if osd.total_space}<Meter share={osd.bytes_used / osd.total_space} text={sizeOf(osd.bytes_used, osd.total_space)} />{/if}</td>
@@ -96,12 +96,12 @@
   <div class="columns c-2">
     <Section title={t('Pools')} end={addPool}>
       <Awaited of={pools} rows={2} />
-      {#if pools.data?.length === 0}<p class="empty">{t('None yet. Guests’ disks lie in one.')}</p>{/if}
-      {#if pools.data?.length}<dl class="props">{#each pools.data as pool (pool.pool_name)}<div><dt>{pool.pool_name}</dt><dd>{n(pool.size, '{n} copy', '{n} copies')}, {t('{size}, {share} of the room', { size: size(pool.bytes_used), share: percent(pool.percent_used) })}</dd></div>{/each}</dl>{/if}
+      {#if pools.data?.length === 0}<p class="empty">{t('No pools yet. Guest disks are stored in a pool.')}</p>{/if}
+      {#if pools.data?.length}<dl class="props">{#each pools.data as pool (pool.pool_name)}<div><dt>{pool.pool_name}</dt><dd>{n(pool.size, '{n} replica', '{n} replicas')}, {t('{size}, {share} used', { size: size(pool.bytes_used), share: percent(pool.percent_used) })}</dd></div>{/each}</dl>{/if}
     </Section>
     <Section title={t('Monitors')}>
       <Awaited of={monitors} rows={2} />
-      {#if monitors.data}<dl class="props">{#each monitors.data as monitor (monitor.name)}<div><dt><Icon shape={monitor.quorum ? 'ok' : 'warn'} tone={monitor.quorum ? 'ok' : 'bad'} word={monitor.quorum ? t('works') : t('is down')} /> {monitor.name}</dt><dd>{[monitor.host && t('on {storage}', { storage: monitor.host }), monitor.ceph_version_short].filter(Boolean).join(', ')}</dd></div>{/each}</dl>{/if}
+      {#if monitors.data}<dl class="props">{#each monitors.data as monitor (monitor.name)}<div><dt><Icon shape={monitor.quorum ? 'ok' : 'warn'} tone={monitor.quorum ? 'ok' : 'bad'} word={monitor.quorum ? t('up') : t('down')} /> {monitor.name}</dt><dd>{[monitor.host && t('on {storage}', { storage: monitor.host }), monitor.ceph_version_short].filter(Boolean).join(', ')}</dd></div>{/each}</dl>{/if}
     </Section>
   </div>
 {/if}

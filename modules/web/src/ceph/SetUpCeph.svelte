@@ -30,31 +30,31 @@
     steps = [];
     const [first, second] = nodes;
     for (const node of nodes) {
-      await step(t('Ceph’s programs on {node}', { node }), () => task(`/nodes/${node}/ceph/install`));
+      await step(t('Ceph packages on {node}', { node }), () => task(`/nodes/${node}/ceph/install`));
     }
     const begun = await call<string>('GET', `/nodes/${first}/ceph/cfg/raw`);
     if (!begun) {
-      await step(t('its configuration'), () => task(`/nodes/${first}/ceph/init`, { ...(network ? { network } : {}), ...(copies ? { 'cluster-network': copies } : {}) }));
+      await step(t('Ceph configuration'), () => task(`/nodes/${first}/ceph/init`, { ...(network ? { network } : {}), ...(copies ? { 'cluster-network': copies } : {}) }));
     }
     const there = await call<Daemon[]>('GET', `/nodes/${first}/ceph/mon`).catch(() => []);
     for (const node of nodes.slice(0, MONITORS).filter(each => !there.some(monitor => monitor.host === each))) {
-      await step(t('a monitor on {node}', { node }), () => task(`/nodes/${node}/ceph/mon/${node}`));
+      await step(t('Monitor on {node}', { node }), () => task(`/nodes/${node}/ceph/mon/${node}`));
     }
     const managers = await call<Daemon[]>('GET', `/nodes/${first}/ceph/mgr`);
     if (second && managers.length < 2) {
-      await step(t('a second manager on {node}', { node: second }), () => task(`/nodes/${second}/ceph/mgr/${second}`));
+      await step(t('Standby manager on {node}', { node: second }), () => task(`/nodes/${second}/ceph/mgr/${second}`));
     }
     lookAgain(/ceph/);
   }
 </script>
 
-<Dialog title={t('Set Ceph up')} action={t('Set it up')} {run} {close}>
-  <p>{t('Ceph keeps copies of all disks on several nodes, so that guests run on any of them. It needs three nodes and an empty disk in each.')}</p>
+<Dialog title={t('Set up Ceph')} action={t('Set up')} {run} {close}>
+  <p>{t('Ceph replicates guest disks across nodes, so that guests can run on any node. It requires three nodes, each with an unused disk.')}</p>
   <div class="pair even">
-    <Field name="network" label={t('Its network')} bind:value={network} placeholder="10.0.3.0/24" hint={t('10 Gbit/s or more, for monitors and guests.')} />
-    <Field name="cluster-network" label={t('One for the copies')} bind:value={copies} placeholder={t('the same')} />
+    <Field name="network" label={t('Public network')} bind:value={network} placeholder="10.0.3.0/24" hint={t('10 Gbit/s or faster, for monitor and guest traffic.')} />
+    <Field name="cluster-network" label={t('Cluster network (replication)')} bind:value={copies} placeholder={t('same as public network')} />
   </div>
   {#if steps.length}
-    <ul class="lines" role="status">{#each steps as each (each.what)}<li><Icon shape={each.done ? 'ok' : 'busy'} tone={each.done ? 'ok' : 'busy'} word={each.done ? t('done') : t('runs')} /> {each.what}</li>{/each}</ul>
+    <ul class="lines" role="status">{#each steps as each (each.what)}<li><Icon shape={each.done ? 'ok' : 'busy'} tone={each.done ? 'ok' : 'busy'} word={each.done ? t('done') : t('running')} /> {each.what}</li>{/each}</ul>
   {/if}
 </Dialog>

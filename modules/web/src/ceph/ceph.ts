@@ -57,10 +57,10 @@ export function osdsIn(branch: Branch | Osd | undefined): Osd[] {
 export function verdict(troubles: Trouble[], osds: Osd[]): string {
   const down = osds.filter(osd => osd.status !== 'up').length;
   if (troubles.some(trouble => trouble.severity === 'error')) {
-    return t('Ceph cannot serve all of its data.');
+    return t('Some Ceph data is unavailable.');
   }
   if (down) {
     return n(down, '{n} of {all} OSDs is down.', '{n} of {all} OSDs are down.', { all: osds.length });
   }
-  return troubles.length ? n(troubles.length, 'Ceph works; {n}\u00a0thing needs attention.', 'Ceph works; {n}\u00a0things need attention.') : t('Ceph is well: all data has all its copies.');
+  return troubles.length ? n(troubles.length, 'Ceph is available; {n}\u00a0issue needs attention.', 'Ceph is available; {n}\u00a0issues need attention.') : t('Ceph is healthy: all data is fully replicated.');
 }

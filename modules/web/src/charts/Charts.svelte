@@ -70,21 +70,21 @@
 </script>
 
 {#if busy || !keepsNone}
-  <div class="spans" role="group" aria-label={t('Time that is shown')}>
+  <div class="spans" role="group" aria-label={t('Time range')}>
     {#if !keepsNone}{#each spans as [value, name] (value)}<button class="link" aria-pressed={span === value} onclick={() => vary({ time: value === first ? '' : value })}>{name}</button>{/each}{/if}
-    {#if history.error && !keepsNone}<span class="dim">{history.error.message}</span>{:else if (history.data || keepsNone) && rows.length < 2}<span class="dim">{t('The lines begin now.')}</span>{/if}
+    {#if history.error && !keepsNone}<span class="dim">{history.error.message}</span>{:else if (history.data || keepsNone) && rows.length < 2}<span class="dim">{t('No earlier metrics are available.')}</span>{/if}
   </div>
   {#key dark.current}
     <div class="charts">
       {#if kind === 'storage'}
-        <Chart title={t('In use')} lines={lines('used')} text={size} max={total || 1} />
+        <Chart title={t('Usage')} lines={lines('used')} text={size} max={total || 1} />
       {:else}
-        {#key waits}<Chart title={t('CPU')} lines={lines('cpu', ...(waits ? ['iowait' as const] : []))} names={waits ? [t('busy'), t('I/O delay')] : []} text={percent} max={1} />{/key}
+        {#key waits}<Chart title={t('CPU')} lines={lines('cpu', ...(waits ? ['iowait' as const] : []))} names={waits ? [t('CPU usage'), t('I/O delay')] : []} text={percent} max={1} />{/key}
         <Chart title={t('Memory')} lines={lines('mem')} text={size} max={total || 1} />
         {#if kind === 'node'}
           {#if !keepsNone}<Chart title={t('Load')} lines={lines('loadavg')} text={load => load.toFixed(1)} />{/if}
         {:else}
-          <Chart title={t('Disk')} lines={lines('diskread', 'diskwrite')} names={[t('read'), t('written')]} text={rate} />
+          <Chart title={t('Disk')} lines={lines('diskread', 'diskwrite')} names={[t('read'), t('write')]} text={rate} />
         {/if}
         {#if kind !== 'node' || !keepsNone || has('netin')}<Chart title={t('Network')} lines={lines('netin', 'netout')} names={[t('in'), t('out')]} text={rate} />{/if}
       {/if}

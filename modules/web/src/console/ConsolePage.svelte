@@ -18,7 +18,7 @@
 {#snippet off()}
   {#if guest}
     {@const start = power(guest)[0]}
-    <p class="empty">{t('{name} is off.', { name: guest.name })} {#if start}<button class="button is-main" onclick={start.run}>{start.label}</button>{/if}</p>
+    <p class="empty">{t('{name} is not running.', { name: guest.name })} {#if start}<button class="button is-main" onclick={start.run}>{start.label}</button>{/if}</p>
   {/if}
 {/snippet}
 

@@ -76,7 +76,7 @@
   function ended(clean: boolean) {
     const was = how;
     how = 'ended';
-    trouble = clean ? '' : t('The connection broke off.');
+    trouble = clean ? '' : t('The connection was lost.');
     if (was === 'connected' && path && runs) {
       const where = path;
       again = window.setTimeout(() => connect(where, serial), AGAIN_MS);
@@ -95,7 +95,7 @@
   <div class="actions">
     {@render choices?.()}
     {#if !serial}<button class="button" disabled={how !== 'connected'} onclick={() => shown?.keys?.()}>Ctrl+Alt+Del</button>{/if}
-    <button class="button" disabled={how !== 'connected'} onclick={paste}>{t('Type the clipboard')}</button>
+    <button class="button" disabled={how !== 'connected'} onclick={paste}>{t('Paste as keystrokes')}</button>
     <button class="button" onclick={() => frame.requestFullscreen()}>{t('Full screen')}</button>
   </div>
 </div>
@@ -103,7 +103,7 @@
   {#if !runs}
     {@render off()}
   {:else if how === 'ended'}
-    <p class="empty"><span><Icon shape="warn" tone="warn" /> {trouble || t('The console was closed.')}</span><button class="button" onclick={() => path && connect(path, serial)}>{t('Connect again')}</button></p>
+    <p class="empty"><span><Icon shape="warn" tone="warn" /> {trouble || t('The console was closed.')}</span><button class="button" onclick={() => path && connect(path, serial)}>{t('Reconnect')}</button></p>
   {/if}
   {#if opened && runs && how !== 'ended'}
     {@const { component: Shown } = opened}

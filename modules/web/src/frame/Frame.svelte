@@ -79,7 +79,7 @@
     <a class="brand" href="#/"><img src="/console/mark.svg" width="24" height="24" alt="" /> Quorate</a>
     <span class="state cut">{session.cluster}</span>
     <span class="room"></span>
-    {#if resources.error}<span class="warn cut" role="status" title={resources.error.message}><Icon shape="warn" /> {t('no answer')}</span>{/if}
+    {#if resources.error}<span class="warn cut" role="status" title={resources.error.message}><Icon shape="warn" /> {t('no connection')}</span>{/if}
     {#if may('VM.Allocate')}<button class="button" disabled={!resources.data} onclick={() => open(CreateGuest, { resources })}><Icon shape="add" /><span class="wordy">{t('Create VM')}</span></button>{/if}
     <span class="dim cut not-phone">{session.user}</span>
     <button class="button is-quiet" onclick={signOut}>{t('Sign out')}</button>
@@ -129,7 +129,7 @@
       {:else if route.page === 'task'}
         <TaskPage {resources} upid={route.id} />
       {:else}
-        <p class="empty">{t('There is no such page.')} <a href="#/">{t('Overview')}</a></p>
+        <p class="empty">{t('Page not found.')} <a href="#/">{t('Overview')}</a></p>
       {/if}
     </main>
   {/key}

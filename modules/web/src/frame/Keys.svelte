@@ -6,19 +6,19 @@
   const { close }: { close: () => void } = $props();
 
   const KEYS = [
-    ['/', t('find a guest')],
-    ['↑ ↓', t('walk through the tree and menus')],
+    ['/', t('search for a guest')],
+    ['↑ ↓', t('navigate the tree and menus')],
     ['Esc', t('close')],
     ['t', t('tasks')],
-    ['c', t('console of the guest')],
+    ['c', t('open the guest’s console')],
     ['m', t('migrate the guest')],
-    ['s', t('start or shut down the guest, with Enter')],
+    ['s', t('start or shut down the guest (confirm with Enter)')],
   ];
 
   let letters = $state(lettersOn());
 </script>
 
-<Dialog title={t('Keys')} {close}>
+<Dialog title={t('Keyboard shortcuts')} {close}>
   <dl class="props">{#each KEYS as [key, what] (key)}<div><dt><kbd>{key}</kbd></dt><dd>{what}</dd></div>{/each}</dl>
-  <label class="check"><input type="checkbox" bind:checked={() => letters, on => setLetters((letters = on))} /> {t('Letters are keys')}</label>
+  <label class="check"><input type="checkbox" bind:checked={() => letters, on => setLetters((letters = on))} /> {t('Enable single-letter shortcuts')}</label>
 </Dialog>

@@ -12,7 +12,7 @@
       <div>
         <b>{message.title}</b>
         <p>{message.text}</p>
-        {#if message.href}<a href={message.href} onclick={() => close(message.id)}>{t('See its log')}</a>{/if}
+        {#if message.href}<a href={message.href} onclick={() => close(message.id)}>{t('View task log')}</a>{/if}
         {#if remedy}<button class="button" onclick={() => (close(message.id), remedy.run?.())}>{remedy.label}</button>{/if}
       </div>
       <button class="button is-bare" aria-label={t('Close')} onclick={() => close(message.id)}><Icon shape="close" /></button>

@@ -20,7 +20,7 @@
   let code = $state('');
   /** The challenge after a correct password, if a second factor is required. */
   let challenge = $state('');
-  let trouble = $state(refused() ? t('The user whom the provider names may not sign in here.') : '');
+  let trouble = $state(refused() ? t('The user authenticated by the identity provider is not allowed to sign in.') : '');
   let busy = $state(false);
   const factors = $derived(asked(challenge));
   /** The provider asks for the credentials; this page must not. */
@@ -44,7 +44,7 @@
       const answer = await askKey(factors.webauthn!);
       challenge = await signIn(user(), `webauthn:${answer}`, challenge);
     } catch (error) {
-      trouble = error instanceof ApiError && error.status === 401 ? t('This key was not accepted. Sign in again.') : (error as Error).message;
+      trouble = error instanceof ApiError && error.status === 401 ? t('The security key was not accepted. Sign in again.') : (error as Error).message;
     }
     busy = false;
   }
@@ -68,7 +68,7 @@
       }
     } catch (error) {
       const unknown = error instanceof ApiError && error.status === 401;
-      const wrong = challenge ? t('This code is wrong, or was used already.') : t('User, password or realm is wrong.');
+      const wrong = challenge ? t('This code is incorrect or has already been used.') : t('Incorrect user name, password or realm.');
       trouble = unknown ? wrong : (error as Error).message;
     }
     busy = false;
@@ -85,10 +85,10 @@
     {/if}
     {#if challenge && factors.codes}
       <div class="field">
-        <label for="code">{t('Second factor')}</label>
+        <label for="code">{t('Authentication code')}</label>
         <!-- svelte-ignore a11y_autofocus -->
         <input class="input" id="code" bind:value={code} autocomplete="one-time-code" spellcheck="false" required autofocus />
-        <p class="hint">{t('The code that your app shows now, or one of those on paper.')}</p>
+        <p class="hint">{t('Enter the code from your authenticator app, or a recovery key.')}</p>
       </div>
     {:else if !challenge}
       {#if !elsewhere}

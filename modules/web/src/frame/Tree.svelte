@@ -49,13 +49,13 @@
 
   const views = $derived([
     { label: t('By node'), run: () => arrange('node') },
-    { label: t('By kind'), run: () => arrange('kind') },
+    { label: t('By type'), run: () => arrange('kind') },
     { label: t('By pool'), run: () => arrange('pool') },
     { label: t('By tag'), run: () => arrange('tag') },
     { label: t('Guests only'), run: () => arrange('none') },
-    folded.size ? { label: t('Unfold all'), run: () => fold([]) } : { label: t('Fold all'), run: () => fold(rows.filter(row => 'node' in row || 'group' in row).map(row => row.key)) },
+    folded.size ? { label: t('Expand all'), run: () => fold([]) } : { label: t('Collapse all'), run: () => fold(rows.filter(row => 'node' in row || 'group' in row).map(row => row.key)) },
     {
-      label: t('Rows closer or wider'),
+      label: t('Toggle row density'),
       run: () => {
         setRoomy(!isRoomy());
         rowHeight = measured();
@@ -116,7 +116,7 @@
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
 <nav class="tree" aria-label={t('Nodes and guests')} onkeydown={walk}>
-  <div class="find"><input class="input" id="find" type="search" placeholder={t('Find (press /)')} aria-label={t('Find in the tree')} bind:value={wanted} /><Menu label={t('View')} quiet choices={views} /></div>
+  <div class="find"><input class="input" id="find" type="search" placeholder={t('Search (press /)')} aria-label={t('Search the tree')} bind:value={wanted} /><Menu label={t('View')} quiet choices={views} /></div>
   <div class="rows" bind:this={box} bind:clientHeight={height} onscroll={() => (top = box?.scrollTop ?? 0)}>
     <div class="all" style:--rows={rows.length} style:--first={first}>
       {#each drawn as row, offset (row.key)}
@@ -126,18 +126,18 @@
             {#if !row.alone}{@render twist(row.key, row.node.node)}{/if}
             <a class="row {row.alone ? 'guest' : 'node'}" class:is-off={!online} href="#/node/{row.node.node}" data-index={first + offset} aria-current={row.node.node === shown ? 'page' : undefined}>
               <Icon shape="node" word={online ? t('online') : t('offline')} /><span class="cut">{row.node.node}</span>
-              <span class="end">{online ? n(row.running, '{n} runs', '{n} run') : t('offline')}</span>
+              <span class="end">{online ? n(row.running, '{n} running', '{n} running') : t('offline')}</span>
             </a>
           </div>
         {:else if 'group' in row}
           <div class="group">
             {@render twist(row.key, row.group)}
-            <div class="row node" data-index={first + offset} tabindex="-1"><span class="cut" title={row.group}>{row.group}</span>{#if row.running >= 0}<span class="end">{n(row.running, '{n} runs', '{n} run')}</span>{/if}</div>
+            <div class="row node" data-index={first + offset} tabindex="-1"><span class="cut" title={row.group}>{row.group}</span>{#if row.running >= 0}<span class="end">{n(row.running, '{n} running', '{n} running')}</span>{/if}</div>
           </div>
         {:else if 'place' in row}
           {@const silent = row.place.rows.some(each => each.status !== 'available')}
           <a class="row guest" class:is-off={silent} href="#/storage/{row.place.name}" title={row.place.name} data-index={first + offset} aria-current={row.place.name === shown ? 'page' : undefined}>
-            <Icon shape={silent ? 'warn' : 'ok'} tone={silent ? 'warn' : 'ok'} word={silent ? t('does not answer') : t('answers')} /><span class="cut">{row.place.name}</span>
+            <Icon shape={silent ? 'warn' : 'ok'} tone={silent ? 'warn' : 'ok'} word={silent ? t('unreachable') : t('available')} /><span class="cut">{row.place.name}</span>
           </a>
         {:else}
           {@const { guest } = row}

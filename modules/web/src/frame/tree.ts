@@ -40,7 +40,7 @@ export function rowsOf(view: View, nodes: NodeRow[], guests: Guest[], folded: Re
       return [{ key: node.id, node, running: runs(own) }, ...below(node.id, own)];
     });
   }
-  const rest = view === 'pool' ? t('in no pool') : t('without a tag');
+  const rest = view === 'pool' ? t('no pool') : t('untagged');
   // A guest appears under each of its tags.
   const spots = guests.flatMap(guest => (view === 'pool' ? [guest.pool ?? ''] : tagsOf(guest).length ? tagsOf(guest) : ['']).map(place => ({ place, guest })));
   return [...grouped(spots, each => each.place)]

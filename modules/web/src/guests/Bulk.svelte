@@ -35,7 +35,7 @@
     );
     const failed = able.filter(guest => results.get(guest.id) instanceof Error).length;
     if (failed) {
-      throw new Error(n(failed, '{n} guest could not: its reason is beside it.', '{n} guests could not: their reasons are beside them.'));
+      throw new Error(n(failed, 'The action failed for {n} guest: see the reason next to it.', 'The action failed for {n} guests: see the reason next to each.'));
     }
   }
 </script>
@@ -47,9 +47,9 @@
       {@const why = kind.obstacle(guest)}
       {@const result = results.get(guest.id)}
       <li class:dim={why && !result}>
-        {#if result === 'runs'}<Icon shape="busy" tone="busy" word={t('runs')} />{:else if result === 'done'}<Icon shape="ok" tone="ok" word={t('done')} />{:else if result}<Icon shape="warn" tone="bad" word={t('failed')} />{/if}
+        {#if result === 'runs'}<Icon shape="busy" tone="busy" word={t('running')} />{:else if result === 'done'}<Icon shape="ok" tone="ok" word={t('done')} />{:else if result}<Icon shape="warn" tone="bad" word={t('failed')} />{/if}
         {guest.name} <span class="dim num">{guest.vmid}</span>
-        {#if result instanceof Error}<br /><span class="bad">{result.message}</span>{:else if why && !result}({t('left out: {why}', { why })}){/if}
+        {#if result instanceof Error}<br /><span class="bad">{result.message}</span>{:else if why && !result}({t('skipped: {why}', { why })}){/if}
       </li>
     {/each}
   </ul>

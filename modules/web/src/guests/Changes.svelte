@@ -22,14 +22,14 @@
   const history = live<HistoryRow[]>(() => (may('Sys.Audit') ? `/nodes/${guest.node}/quorate/history?path=nodes/${guest.node}/qemu-server/${guest.vmid}.conf&limit=${limit}&diff=1` : ''), 15);
   const rows = $derived((history.data ?? []).map(row => ({ ...row, changes: changed(row.diff ?? '') })).filter(row => row.change === 'changed' && row.changes.length > 0));
 
-  const undo = (wanted: Record<string, string>) => attempt(t('Could not take the change of {guest} back', { guest: label(guest) }), () => change(guest, config, wanted));
+  const undo = (wanted: Record<string, string>) => attempt(t('Could not undo the change to {guest}', { guest: label(guest) }), () => change(guest, config, wanted));
 </script>
 
-{#snippet older()}{#if limit === SHOWN && history.data?.length === SHOWN}<button class="link" onclick={() => (limit = ALL)}>{t('Show older ones')}</button>{/if}{/snippet}
+{#snippet older()}{#if limit === SHOWN && history.data?.length === SHOWN}<button class="link" onclick={() => (limit = ALL)}>{t('Show older changes')}</button>{/if}{/snippet}
 
 {#if rows.length > 0 || history.data?.length === SHOWN}
-  <Section title={t('Last changes')} end={older}>
-    {#if rows.length === 0}<p class="empty">{t('The last ones changed no option.')}</p>{/if}
+  <Section title={t('Recent changes')} end={older}>
+    {#if rows.length === 0}<p class="empty">{t('The recent changes did not affect any option.')}</p>{/if}
     <ul class="lines">
       {#each rows as row (row.number)}
         {@const back = inverse(row.changes, config)}

@@ -38,12 +38,12 @@
 </script>
 
 <Dialog title={t('Clone {guest}', { guest: label(guest) })} action={t('Clone')} run={copy} {close}>
-  <p>{t('The copy gets disks, card addresses and an identity of its own. It is not started.')}</p>
-  {#if guest.status === 'running'}<p><b>{t('{name} runs: it can be copied when it is shut down.', { name: guest.name })}</b></p>{/if}
+  <p>{t('The clone gets its own disks, MAC addresses and UUID. It is not started.')}</p>
+  {#if guest.status === 'running'}<p><b>{t('{name} is running: shut it down before cloning it.', { name: guest.name })}</b></p>{/if}
   <div class="pair">
     <Field name="name" label={t('Name')} bind:value={name} check={nameFlaw} />
     <Field name="newid" label={t('ID')} bind:value={newid} type="number" />
   </div>
   <PoolField bind:this={poolField} vmid={newid} preferred={guest.pool} />
-  <Field name="storage" label={t('Storage')} bind:value={storage} options={[{ value: '', label: t('where its disks are') }, ...storages.map(each => ({ value: each.storage, label: each.storage }))]} />
+  <Field name="storage" label={t('Storage')} bind:value={storage} options={[{ value: '', label: t('same as source') }, ...storages.map(each => ({ value: each.storage, label: each.storage }))]} />
 </Dialog>

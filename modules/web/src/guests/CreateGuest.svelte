@@ -85,7 +85,7 @@
   async function make() {
     const [pool] = await Promise.all([poolField.parameter(), looked]);
     if (!storage) {
-      throw new Error(t('This node has no storage for disks that answers: add one, or choose another node.'));
+      throw new Error(t('This node has no active storage for disk images: add one, or select another node.'));
     }
     const copy = original as Guest | undefined;
     const where = copy?.node ?? node;
@@ -108,22 +108,22 @@
   }
 </script>
 
-{#snippet starts()}<label class="check"><input type="checkbox" bind:checked={start} /> {t('Start it when it is made')}</label>{/snippet}
+{#snippet starts()}<label class="check"><input type="checkbox" bind:checked={start} /> {t('Start after creation')}</label>{/snippet}
 
 <Dialog title={t('Create VM')} action={start ? t('Create and start') : t('Create')} wide run={make} {close} aside={starts}>
   <div class="columns c-form">
     <div class="stack">
       <div class="pair">
         <Field name="name" label={t('Name')} bind:value={name} check={nameFlaw} />
-        <Field name="vmid" also={['newid']} label={t('ID')} bind:value={vmid} hint={t('next free')} type="number" check={value => idFlaw(value, guests)} />
+        <Field name="vmid" also={['newid']} label={t('ID')} bind:value={vmid} hint={t('next free ID')} type="number" check={value => idFlaw(value, guests)} />
       </div>
       <PoolField bind:this={poolField} {vmid} preferred={original?.pool} />
       <fieldset class="field">
-        <legend>{t('System')}</legend>
+        <legend>{t('Operating system')}</legend>
         <div class="cards">
-          <label class="card"><span class="check"><input type="radio" bind:group={source} value="iso" /><b>{t('From an ISO image')}</b></span><span class="dim">{t('you install it in its console')}</span></label>
-          <label class="card"><span class="check"><input type="radio" bind:group={source} value="template" disabled={templates.length === 0} /><b>{t('From a template')}</b></span><span class="dim">{templates.length ? t('a copy, ready at once') : t('there is none yet')}</span></label>
-          <label class="card"><span class="check"><input type="radio" bind:group={source} value="net" /><b>{t('From the network')}</b></span><span class="dim">{t('with an empty disk')}</span></label>
+          <label class="card"><span class="check"><input type="radio" bind:group={source} value="iso" /><b>{t('From an ISO image')}</b></span><span class="dim">{t('install it through the console')}</span></label>
+          <label class="card"><span class="check"><input type="radio" bind:group={source} value="template" disabled={templates.length === 0} /><b>{t('From a template')}</b></span><span class="dim">{templates.length ? t('a clone, ready to use') : t('no templates yet')}</span></label>
+          <label class="card"><span class="check"><input type="radio" bind:group={source} value="net" /><b>{t('Network boot')}</b></span><span class="dim">{t('with an empty disk')}</span></label>
         </div>
       </fieldset>
       {#if source === 'template'}
@@ -133,7 +133,7 @@
           {#if source === 'iso'}
             <Field name="ide2" label={t('ISO image')} bind:value={image} options={images.length ? images.map(each => ({ value: each, label: each })) : undefined} placeholder="local:iso/debian-13.iso" />
           {/if}
-          <Field name="ostype" label={t('Kind')} bind:value={system} options={[{ value: 'l26', label: 'Linux' }, { value: 'win11', label: 'Windows' }]} />
+          <Field name="ostype" label={t('OS type')} bind:value={system} options={[{ value: 'l26', label: 'Linux' }, { value: 'win11', label: 'Windows' }]} />
         </div>
       {/if}
     </div>
@@ -151,11 +151,11 @@
       </div>
       {#if !original}
         <div class="pair even">
-          <Field name="net0" label={t('Bridge')} bind:value={bridge} known={bridges} placeholder={t('no network card')} hint={bridges.length ? undefined : t('You have the privilege SDN.Use on no bridge of this node.')} />
+          <Field name="net0" label={t('Bridge')} bind:value={bridge} known={bridges} placeholder={t('no network device')} hint={bridges.length ? undefined : t('You do not have the SDN.Use privilege on any bridge of this node.')} />
           <Field name="tag" label="VLAN" bind:value={vlan} type="number" placeholder={t('none')} />
         </div>
       {/if}
-      <label class="check"><input type="checkbox" bind:checked={ha} disabled={!mayUseHa} /> <span>{t('If its node fails, it runs again elsewhere')}{#if !mayUseHa}<br /><span class="dim">{t('This needs a second node and a storage that all nodes share.')}</span>{/if}</span></label>
+      <label class="check"><input type="checkbox" bind:checked={ha} disabled={!mayUseHa} /> <span>{t('High availability: fail over if the node fails')}{#if !mayUseHa}<br /><span class="dim">{t('Requires a second node and shared storage.')}</span>{/if}</span></label>
     </div>
   </div>
 </Dialog>

@@ -35,7 +35,7 @@
 
 {#if !guest}
   <Awaited of={resources} rows={8} />
-  {#if resources.data}<p class="empty">{t('There is no guest {id} that you may see.', { id })} <a href="#/guests">{t('All guests')}</a></p>{/if}
+  {#if resources.data}<p class="empty">{t('Guest {id} does not exist, or you do not have permission to view it.', { id })} <a href="#/guests">{t('All guests')}</a></p>{/if}
 {:else}
   <Head {guest} />
   {#each now as task (task.upid)}<Running {task} name={guest.name} />{/each}
@@ -48,11 +48,11 @@
           <Hardware {guest} config={config.data} />
         {:else}<Section title={t('Hardware')}><Awaited of={config} rows={8} /></Section>{/if}
       {:else}
-        <p class="empty">{t('Containers are not run by Quorate.')}</p>
+        <p class="empty">{t('Quorate does not run containers.')}</p>
       {/if}
     </div>
     <div class="stack">
-      <Section title={t('Why it is on {node}', { node: guest.node })}>
+      <Section title={t('Placement on {node}', { node: guest.node })}>
         <Awaited of={why} rows={5} />
         {#if why.data}<Why why={why.data} />{/if}
       </Section>

@@ -41,14 +41,14 @@
 
   const additions = $derived([
     { label: t('Disk…'), run: () => open(AddDisk, { guest, config }) },
-    { label: t('Network card…'), run: () => edit(added('card', free(config, 'net'))) },
+    { label: t('Network device…'), run: () => edit(added('card', free(config, 'net'))) },
     { label: t('CD drive…'), run: () => edit({ ...added('cd', free(config, 'ide')), label: t('CD drive {key}', { key: free(config, 'ide') }) }) },
-    { label: t('Cloud-init…'), hint: t('user, keys and network of a cloud’s image'), run: () => open(ChangeCloudInit, { guest, config }) },
-    { label: t('Another option…'), hint: t('start order, display, serial port, …'), run: () => edit(added('value', '')) },
+    { label: t('Cloud-init…'), hint: t('user, SSH keys and network for a cloud image'), run: () => open(ChangeCloudInit, { guest, config }) },
+    { label: t('Other option…'), hint: t('start order, display, serial port, …'), run: () => edit(added('value', '')) },
   ]);
 
   const revert = (key: string) =>
-    attempt(t('Could not forget the change of {guest}', { guest: label(guest) }), async () => {
+    attempt(t('Could not revert the pending change of {guest}', { guest: label(guest) }), async () => {
       await call('PUT', `${path}/config`, { revert: key });
       lookAgain(/config|pending/);
     });
@@ -61,13 +61,13 @@
     {#each partsIn(config) as part (part.key)}
       <div>
         <dt>{part.label}</dt>
-        <dd>{#if may(PRIVILEGES[part.kind])}<button class="link" title={t('Change')} onclick={() => edit(part)}>{part.text || t('default')}</button>{:else}{part.text}{/if}</dd>
+        <dd>{#if may(PRIVILEGES[part.kind])}<button class="link" title={t('Edit')} onclick={() => edit(part)}>{part.text || t('default')}</button>{:else}{part.text}{/if}</dd>
       </div>
     {/each}
   </dl>
   {#if waiting.length > 0}
     <div class="later">
-      <h3>{t('From its next start on')}</h3>
+      <h3>{t('Pending changes (applied at the next start)')}</h3>
       <dl class="props">
         {#each waiting as row (row.key)}
           {@const part = row.pending === undefined ? undefined : partsIn({ [row.key]: row.pending }).find(each => each.key === row.key)}

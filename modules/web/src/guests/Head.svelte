@@ -22,9 +22,9 @@
   <h1>{guest.name} <span class="dim">{guest.vmid}</span></h1>
   <span class="dim">
     {#if guest.status === 'unknown'}
-      {t('was on {node}, which does not tell how it is', { node: guest.node })}
+      {t('status unknown: {node} is not reporting', { node: guest.node })}
     {:else if guest.status === 'running' && guest.uptime}
-      {t('{state} on {node}, for {time}', { state: how.word, node: guest.node, time: duration(guest.uptime) })}
+      {t('{state} on {node}, uptime {time}', { state: how.word, node: guest.node, time: duration(guest.uptime) })}
     {:else}
       {t('{state} on {node}', { state: how.word, node: guest.node })}
     {/if}

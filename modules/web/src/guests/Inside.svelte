@@ -25,13 +25,13 @@
 </script>
 
 {#if cards.data || cards.error}
-  <Section title={t('Inside')}>
+  <Section title={t('Guest information')}>
     <dl class="props">
       {#if cards.error}
-        <div><dt>{t('Guest agent')}</dt><dd><Icon shape="warn" tone="warn" /> {t('does not answer. Is qemu-guest-agent installed and running in the guest?')}</dd></div>
+        <div><dt>{t('Guest agent')}</dt><dd><Icon shape="warn" tone="warn" /> {t('not responding. Check that qemu-guest-agent is installed and running in the guest.')}</dd></div>
       {:else}
-        {#each placed as card (card.name)}<div><dt>{card.name}</dt><dd class="num">{#each card.addresses as address, index (address)}{#if index}<br />{/if}{address}{/each}</dd></div>{:else}<div><dt>{t('Addresses')}</dt><dd>{t('none yet')}</dd></div>{/each}
-        {#if os?.['pretty-name']}<div><dt>{t('System')}</dt><dd>{[os['pretty-name'], os['kernel-release']].filter(Boolean).join(', ')}</dd></div>{/if}
+        {#each placed as card (card.name)}<div><dt>{card.name}</dt><dd class="num">{#each card.addresses as address, index (address)}{#if index}<br />{/if}{address}{/each}</dd></div>{:else}<div><dt>{t('IP addresses')}</dt><dd>{t('none yet')}</dd></div>{/each}
+        {#if os?.['pretty-name']}<div><dt>{t('Operating system')}</dt><dd>{[os['pretty-name'], os['kernel-release']].filter(Boolean).join(', ')}</dd></div>{/if}
       {/if}
     </dl>
   </Section>

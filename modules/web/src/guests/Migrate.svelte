@@ -73,18 +73,18 @@
     } catch (error) {
       note(guest, error as Error);
       if (left) {
-        tell({ title: t('Could not move {guest}', { guest: label(guest) }), text: (error as Error).message });
+        tell({ title: t('Could not migrate {guest}', { guest: label(guest) }), text: (error as Error).message });
       }
     }
   }
 
   async function run() {
     if (!place) {
-      throw new Error(nodes.length > 1 ? t('Choose a node.') : t('There is no other node to migrate to'));
+      throw new Error(nodes.length > 1 ? t('Select a node.') : t('There is no other node to migrate to'));
     }
     const { node, able } = place;
     if (!able.length) {
-      throw new Error(t('None can go to {node}: the reasons are beside them.', { node }));
+      throw new Error(t('No guest can be migrated to {node}: see the reason next to each guest.', { node }));
     }
     wish = node;
     await eachOf(
@@ -93,24 +93,24 @@
     );
     const failed = able.filter(guest => stages.get(guest.id) instanceof Error).length;
     if (failed) {
-      throw new Error(n(failed, '{n} guest could not: its reason is beside it.', '{n} guests could not: their reasons are beside them.'));
+      throw new Error(n(failed, 'The action failed for {n} guest: see the reason next to it.', 'The action failed for {n} guests: see the reason next to each.'));
     }
   }
 
   const title = $derived(moving.length === 1 ? t('Migrate {guest}', { guest: label(moving[0]) }) : n(moving.length, 'Migrate {n} guest', 'Migrate {n} guests'));
 </script>
 
-{#snippet aside()}{#if begun}<span class="dim">{t('Closing this window stops nothing.')}</span>{/if}{/snippet}
+{#snippet aside()}{#if begun}<span class="dim">{t('The migration continues if you close this window.')}</span>{/if}{/snippet}
 
 <Dialog {title} action={t('Migrate')} wide lasting {run} {close} {aside}>
   {#if !begun}
     <fieldset class="cards">
-      <legend class="unseen">{t('To')}</legend>
+      <legend class="unseen">{t('Target')}</legend>
       {#each places as { node, free, going, able } (node)}
         <label class="card" class:dim={asked && !able.length}>
           <span class="check"><input type="radio" name="target" value={node} checked={place?.node === node} onchange={() => (wish = node)} disabled={!asked || !able.length} /><b>{t('to {node}', { node })}</b></span>
           <span class="dim">
-            {Number.isNaN(free) ? t('free memory unknown') : t('{size} of memory free', { size: size(free) })}{#if asked && able.length < going.length}; {moving.length === 1 ? wayTo(node, moving[0]).obstacles.join('; ') : n(going.length - able.length, '{n} cannot go there', '{n} cannot go there')}{/if}
+            {Number.isNaN(free) ? t('free memory unknown') : t('{size} of memory free', { size: size(free) })}{#if asked && able.length < going.length}; {moving.length === 1 ? wayTo(node, moving[0]).obstacles.join('; ') : n(going.length - able.length, '{n} cannot be migrated to this node', '{n} cannot be migrated to this node')}{/if}
           </span>
         </label>
       {:else}
@@ -134,24 +134,24 @@
           {#if stage instanceof Error}
             <p class="bad">{stage.message}</p>
           {:else if stage === 'done'}
-            <p class="dim">{t('is on {node}', { node: place?.node ?? '' })}</p>
+            <p class="dim">{t('migrated to {node}', { node: place?.node ?? '' })}</p>
           {:else if place?.node === guest.node}
-            <p class="dim">{t('is there already')}</p>
+            <p class="dim">{t('already on this node')}</p>
           {:else if begun}
-            <p class="dim">{t('waits')}</p>
+            <p class="dim">{t('waiting')}</p>
           {:else}
             {#if its?.obstacles.length}<p class="warn"><Icon shape="warn" /> {its.obstacles.join('; ')}</p>{/if}
-            {#if its?.eject.length}<p><Icon shape="dot" tone="off" /> {t('The CD in {drive} is taken out first: only {node} has it.', { drive: list(its.eject), node: guest.node })}</p>{/if}
-            {#if its?.copy.length}<p><Icon shape="dot" tone="off" /> {t('{drive} is copied too: only {node} has it.', { drive: list(its.copy), node: guest.node })}</p>{/if}
+            {#if its?.eject.length}<p><Icon shape="dot" tone="off" /> {t('The CD in {drive} is ejected first: it is only available on {node}.', { drive: list(its.eject), node: guest.node })}</p>{/if}
+            {#if its?.copy.length}<p><Icon shape="dot" tone="off" /> {t('{drive} is also copied: it is on local storage of {node}.', { drive: list(its.copy), node: guest.node })}</p>{/if}
             {#if guest.status !== 'running'}
-              <p class="dim">{t('It is off: this takes a moment.')}</p>
+              <p class="dim">{t('Offline migration: this takes only a moment.')}</p>
             {:else if predicted}
               <p class="dim">
-                {t('It goes on running. {size} of memory are sent:', { size: size(predicted.memory) })}
-                {#each predicted.times as { speed, seconds }, index (speed)}{index ? ', ' : ' '}{seconds === undefined ? t('never done with {speed}', { speed }) : t('about {time} with {speed}', { time: duration(Math.max(1, seconds)), speed })}{/each}.
+                {t('Live migration transfers {size} of memory:', { size: size(predicted.memory) })}
+                {#each predicted.times as { speed, seconds }, index (speed)}{index ? ', ' : ' '}{seconds === undefined ? t('does not converge at {speed}', { speed }) : t('about {time} at {speed}', { time: duration(Math.max(1, seconds)), speed })}{/each}.
               </p>
             {:else}
-              <p class="dim">{t('It goes on running. {size} of memory are sent.', { size: size(guest.mem) })}</p>
+              <p class="dim">{t('Live migration transfers {size} of memory.', { size: size(guest.mem) })}</p>
             {/if}
           {/if}
         {/if}

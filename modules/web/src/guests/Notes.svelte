@@ -14,8 +14,8 @@
   const part: Part = { key: 'description', kind: 'value', label: t('Notes'), text: '' };
 </script>
 
-{#snippet edit()}{#if may('VM.Config.Options')}<button class="link" onclick={() => open(ChangeValue, { guest, config, part })}>{config.description ? t('Edit') : t('Write some')}</button>{/if}{/snippet}
+{#snippet edit()}{#if may('VM.Config.Options')}<button class="link" onclick={() => open(ChangeValue, { guest, config, part })}>{config.description ? t('Edit') : t('Add notes')}</button>{/if}{/snippet}
 
 <Section title={t('Notes')} end={edit}>
-  {#if config.description}<div class="notes"><Markdown text={String(config.description)} /></div>{:else}<p class="empty dim">{t('What others should know about this guest.')}</p>{/if}
+  {#if config.description}<div class="notes"><Markdown text={String(config.description)} /></div>{:else}<p class="empty dim">{t('No notes for this guest.')}</p>{/if}
 </Section>

@@ -29,5 +29,5 @@
 </script>
 
 {#if choice.pools.length > 0}
-  <Field name="pool" label={t('Pool')} bind:value={() => choice.pool, pool => (chosen = pool)} {options} hint={choice.required ? t('You may create guests only in a pool.') : undefined} />
+  <Field name="pool" label={t('Pool')} bind:value={() => choice.pool, pool => (chosen = pool)} {options} hint={choice.required ? t('You can only create guests in a pool.') : undefined} />
 {/if}

@@ -29,8 +29,8 @@
 </script>
 
 <Dialog title={t('Remove {guest}', { guest: label(guest) })} action={t('Remove')} danger run={remove} {close}>
-  {#if guest.status === 'running'}<p><b>{t('It runs: shut it down first.')}</b></p>{/if}
-  <p>{t('Its configuration, its snapshots and these disks are deleted. This cannot be undone; backups stay.')}</p>
+  {#if guest.status === 'running'}<p><b>{t('The guest is running: shut it down first.')}</b></p>{/if}
+  <p>{t('The guest’s configuration, snapshots and the following disks are deleted. This cannot be undone. Backups are kept.')}</p>
   <ul class="lines">{#each disks as disk (disk.key)}<li>{disk.label}: {disk.text}</li>{/each}</ul>
   <Field name="vmid" label={t('To confirm, type its ID: {id}', { id: guest.vmid })} bind:value={typed} type="number" />
 </Dialog>

@@ -30,21 +30,21 @@
   const choices = (name: string): Choice[] =>
     [
       may('VM.Snapshot.Rollback') && {
-        label: t('Go back to it'),
-        hint: guest.status === 'running' ? t('stops the guest and starts it as it was; what came later is lost') : t('what came later is lost'),
+        label: t('Roll back'),
+        hint: guest.status === 'running' ? t('stops the guest and restarts it from the snapshot; later changes are lost') : t('later changes are lost'),
         danger: true,
-        run: () => act(guest, `snapshot/${name}/rollback`, t('Could not return to {name}', { name }), guest.status === 'running' ? { start: '1' } : {}),
+        run: () => act(guest, `snapshot/${name}/rollback`, t('Could not roll back to {name}', { name }), guest.status === 'running' ? { start: '1' } : {}),
       },
-      may('VM.Snapshot') && { label: t('Delete'), hint: t('the guest stays as it is'), run: () => remove(name) },
+      may('VM.Snapshot') && { label: t('Delete'), hint: t('does not affect the guest’s current state'), run: () => remove(name) },
     ].filter(choice => choice !== false);
 </script>
 
-{#snippet take()}{#if may('VM.Snapshot')}<button class="link" onclick={() => open(TakeSnapshot, { guest })}>{t('Take one')}</button>{/if}{/snippet}
+{#snippet take()}{#if may('VM.Snapshot')}<button class="link" onclick={() => open(TakeSnapshot, { guest })}>{t('Take snapshot')}</button>{/if}{/snippet}
 
 <Section title={t('Snapshots')} end={take}>
   <Awaited of={snapshots} />
   {#if rows.length === 1}
-    <p class="empty">{t('None. One before an upgrade lets you go back.')}</p>
+    <p class="empty">{t('No snapshots. Take one before an upgrade so that you can roll back.')}</p>
   {:else if rows.length > 1}
     <ul class="snapshots">
       {#each rows as { snapshot, depth } (snapshot.name)}
@@ -54,7 +54,7 @@
           {:else}
             <span class="cut" title={snapshot.description}>{snapshot.name} <span class="dim">{snapshot.description}</span></span>
             <span class="dim num">{snapshot.snaptime ? moment(snapshot.snaptime) : ''}</span>
-            <Menu label={t('Use')} about={snapshot.name} quiet choices={choices(snapshot.name)} />
+            <Menu label={t('Actions')} about={snapshot.name} quiet choices={choices(snapshot.name)} />
           {/if}
         </li>
       {/each}

@@ -13,7 +13,7 @@
   let snapname = $state(`s${stamp}`);
   let description = $state('');
 
-  const check = (value: string): Flaw | undefined => (/^[A-Za-z][A-Za-z0-9_-]{1,39}$/.test(value) ? undefined : { text: t('A letter, then letters, digits, - and _.') });
+  const check = (value: string): Flaw | undefined => (/^[A-Za-z][A-Za-z0-9_-]{1,39}$/.test(value) ? undefined : { text: t('Start with a letter; use only letters, digits, - and _.') });
 
   async function take() {
     await ended(await call<string>('POST', `/nodes/${guest.node}/qemu/${guest.vmid}/snapshot`, { snapname, ...(description ? { description } : {}) }));
@@ -21,8 +21,8 @@
   }
 </script>
 
-<Dialog title={t('Take a snapshot of {guest}', { guest: label(guest) })} action={t('Take it')} run={take} {close}>
-  <p>{t('It keeps the disks and the configuration as they are now. The memory is not kept: after a return the guest starts as after a power cut.')}</p>
+<Dialog title={t('Take a snapshot of {guest}', { guest: label(guest) })} action={t('Take snapshot')} run={take} {close}>
+  <p>{t('The snapshot contains the disks and the configuration, but not the RAM: after a rollback, the guest boots as after a power failure.')}</p>
   <Field name="snapname" label={t('Name')} bind:value={snapname} {check} />
-  <Field name="description" label={t('What is special about it')} bind:value={description} />
+  <Field name="description" label={t('Description')} bind:value={description} />
 </Dialog>

@@ -28,15 +28,15 @@
 {/snippet}
 
 <dl class="props">
-  {@render part(t('Because'), why.because)}
+  {@render part(t('Reason'), why.because)}
   {@render part(t('Rules'), why.rules)}
   {#each why.nodes as line (line.node)}
-    <div><dt><Icon shape={line.current ? 'ok' : 'dot'} tone={line.current ? 'ok' : 'off'} word={line.current ? t('is here') : undefined} /> {line.node}</dt><dd>{told(line.text)}</dd></div>
+    <div><dt><Icon shape={line.current ? 'ok' : 'dot'} tone={line.current ? 'ok' : 'off'} word={line.current ? t('current node') : undefined} /> {line.node}</dt><dd>{told(line.text)}</dd></div>
   {/each}
   {@render part(t('Health'), why.probe)}
-  {@render part(t('Waits for'), why['waits-for'])}
-  {@render part(t('Next'), why.next)}
+  {@render part(t('Waiting for'), why['waits-for'])}
+  {@render part(t('Next action'), why.next)}
   {#if why.past.length > 0}
-    <div><dt>{t('Past')}</dt><dd>{#each why.past.toReversed() as past, index (index)}<p><span class="dim num">{moment(past.time)}</span> {told(past.text)}{#if lost(past.text)}&ensp;<a class="told" href={incident(lost(past.text) ?? '', past.time)}>{t('What happened')}</a>{/if}</p>{/each}</dd></div>
+    <div><dt>{t('History')}</dt><dd>{#each why.past.toReversed() as past, index (index)}<p><span class="dim num">{moment(past.time)}</span> {told(past.text)}{#if lost(past.text)}&ensp;<a class="told" href={incident(lost(past.text) ?? '', past.time)}>{t('View incident')}</a>{/if}</p>{/each}</dd></div>
   {/if}
 </dl>

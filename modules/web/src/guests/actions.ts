@@ -45,7 +45,7 @@ export const label = (guest: Guest) => `${guest.name} (${guest.vmid})`;
 /** The remedy for an error, if the console can apply it. */
 function remedy(guest: Guest, what: string, why: string): Choice | undefined {
   if (what === 'status/shutdown' && /shut ?down|timeout|within/i.test(why)) {
-    return { label: t('Stop it at once'), run: () => act(guest, 'status/stop', t('Could not stop {guest}', { guest: label(guest) })) };
+    return { label: t('Force stop'), run: () => act(guest, 'status/stop', t('Could not stop {guest}', { guest: label(guest) })) };
   }
   return undefined;
 }
@@ -73,20 +73,20 @@ export function power(guest: Guest): Choice[] {
   }
   const name = { guest: label(guest) };
   const choice = (what: string, text: string, refused: string, hint?: string, danger?: boolean): Choice => ({ label: text, hint, danger, run: () => act(guest, `status/${what}`, refused) });
-  const keptOff = guest.hastate ? t('presses its power button; HA keeps it off') : t('presses its power button');
+  const keptOff = guest.hastate ? t('sends an ACPI shutdown request; HA keeps the guest stopped') : t('sends an ACPI shutdown request');
   switch (guest.status) {
     case 'stopped':
       return [choice('start', t('Start'), t('Could not start {guest}', name))];
     case 'paused':
     case 'suspended':
-      return [choice('resume', t('Resume'), t('Could not resume {guest}', name), t('goes on where it was')), choice('stop', t('Stop'), t('Could not stop {guest}', name), t('at once; what it has not written is lost'), true)];
+      return [choice('resume', t('Resume'), t('Could not resume {guest}', name), t('continues from the paused state')), choice('stop', t('Stop'), t('Could not stop {guest}', name), t('powers off immediately; unsaved data is lost'), true)];
     default:
       return [
         choice('shutdown', t('Shut down'), t('Could not shut down {guest}', name), keptOff),
-        choice('reboot', t('Reboot'), t('Could not reboot {guest}', name), t('shuts it down and starts it; takes up waiting changes')),
-        choice('suspend', t('Pause'), t('Could not pause {guest}', name), t('its memory stays, its processors stand still')),
-        choice('reset', t('Reset'), t('Could not reset {guest}', name), t('presses its reset button; what it has not written is lost'), true),
-        choice('stop', t('Stop'), t('Could not stop {guest}', name), t('at once; what it has not written is lost'), true),
+        choice('reboot', t('Reboot'), t('Could not reboot {guest}', name), t('shuts down and starts again; applies pending changes')),
+        choice('suspend', t('Pause'), t('Could not pause {guest}', name), t('halts the CPUs and keeps the memory')),
+        choice('reset', t('Reset'), t('Could not reset {guest}', name), t('hard reset; unsaved data is lost'), true),
+        choice('stop', t('Stop'), t('Could not stop {guest}', name), t('powers off immediately; unsaved data is lost'), true),
       ];
   }
 }
@@ -113,20 +113,20 @@ export function further(guest: Guest): Choice[] {
     return [];
   }
   const choices: (Choice | false)[] = [
-    !guest.template && may('VM.Snapshot') && { label: t('Take a snapshot…'), hint: t('its disks as they are now, to go back to'), run: () => open(TakeSnapshot, { guest }) },
-    !guest.template && may('VM.Backup') && { label: t('Back up…'), hint: t('to a storage for backups, while it runs'), run: () => open(BackUp, { guests: [guest] }) },
+    !guest.template && may('VM.Snapshot') && { label: t('Take a snapshot…'), hint: t('saves the current disk state for a rollback'), run: () => open(TakeSnapshot, { guest }) },
+    !guest.template && may('VM.Backup') && { label: t('Back up…'), hint: t('to a backup storage, without downtime'), run: () => open(BackUp, { guests: [guest] }) },
     may('VM.Config.Options') && { label: t('Name, tags, pool…'), run: () => open(ChangeName, { guest }) },
-    may('VM.Clone') && { label: t('Clone…'), hint: guest.status === 'running' ? t('needs it shut down') : t('a full copy with its disks'), run: () => open(CloneGuest, { guest }) },
+    may('VM.Clone') && { label: t('Clone…'), hint: guest.status === 'running' ? t('the guest must be shut down') : t('a full clone, including disks'), run: () => open(CloneGuest, { guest }) },
     !guest.template &&
       may('Sys.Console') &&
       (guest.hastate
-        ? { label: t('Take out of HA'), hint: t('runs on; if its node fails, it stays off'), run: () => haste(guest) }
-        : { label: t('Put under HA'), hint: t('if its node fails, it runs again elsewhere'), run: () => haste(guest) }),
+        ? { label: t('Remove from HA'), hint: t('keeps running, but no longer fails over'), run: () => haste(guest) }
+        : { label: t('Add to HA'), hint: t('fails over if its node fails'), run: () => haste(guest) }),
     !guest.template &&
       guest.status === 'stopped' &&
-      may('VM.Allocate') && { label: t('Make it a template'), hint: t('to be copied; it never starts again'), run: () => act(guest, 'template', t('Could not convert {guest}', { guest: label(guest) })) },
-    guest.lock !== undefined && current()?.user === 'root@pam' && { label: t('Unlock'), hint: t('only when what locked it was broken off'), danger: true, run: () => unlock(guest) },
-    may('VM.Allocate') && { label: t('Remove…'), hint: t('with its disks'), danger: true, run: () => open(RemoveGuest, { guest }) },
+      may('VM.Allocate') && { label: t('Convert to template'), hint: t('can then be cloned, but no longer started'), run: () => act(guest, 'template', t('Could not convert {guest}', { guest: label(guest) })) },
+    guest.lock !== undefined && current()?.user === 'root@pam' && { label: t('Unlock'), hint: t('only if the operation that holds the lock was interrupted'), danger: true, run: () => unlock(guest) },
+    may('VM.Allocate') && { label: t('Remove…'), hint: t('including its disks'), danger: true, run: () => open(RemoveGuest, { guest }) },
   ];
   return choices.filter(choice => choice !== false);
 }
@@ -135,7 +135,7 @@ const mayMove = (guest: Guest) => isReachable(guest) && !guest.template && may('
 
 /** Migration, where permitted. */
 export const migration = (guest: Guest): Choice[] =>
-  mayMove(guest) ? [{ label: t('Migrate…'), hint: guest.status === 'running' ? t('to another node, while it runs') : t('to another node'), run: () => open(Migrate, { guests: [guest] }) }] : [];
+  mayMove(guest) ? [{ label: t('Migrate…'), hint: guest.status === 'running' ? t('live, to another node') : t('to another node'), run: () => open(Migrate, { guests: [guest] }) }] : [];
 
 /** All actions. */
 export const every = (guest: Guest): Choice[] => [...power(guest), ...migration(guest), ...further(guest)];

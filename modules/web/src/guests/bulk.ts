@@ -14,12 +14,12 @@ export interface Kind {
 }
 
 const isOff = (guest: Guest) => guest.status === 'stopped';
-const never = (guest: Guest) => (guest.template ? t('is a template') : guest.status === 'unknown' ? t('its node is gone') : undefined);
+const never = (guest: Guest) => (guest.template ? t('is a template') : guest.status === 'unknown' ? t('its node is offline') : undefined);
 
 export const BULK: Kind[] = [
-  { what: 'status/start', privilege: 'VM.PowerMgmt', label: () => t('Start'), tells: () => t('They are started a few at a time.'), obstacle: guest => never(guest) ?? (isOff(guest) ? undefined : t('runs already')) },
-  { what: 'status/shutdown', privilege: 'VM.PowerMgmt', label: () => t('Shut down'), tells: () => t('Their power buttons are pressed; each has a minute.'), obstacle: guest => never(guest) ?? (isOff(guest) ? t('is off already') : undefined) },
-  { what: 'status/stop', privilege: 'VM.PowerMgmt', danger: true, label: () => t('Stop'), tells: () => t('At once; what they have not written is lost.'), obstacle: guest => never(guest) ?? (isOff(guest) ? t('is off already') : undefined) },
+  { what: 'status/start', privilege: 'VM.PowerMgmt', label: () => t('Start'), tells: () => t('The guests are started a few at a time.'), obstacle: guest => never(guest) ?? (isOff(guest) ? undefined : t('already running')) },
+  { what: 'status/shutdown', privilege: 'VM.PowerMgmt', label: () => t('Shut down'), tells: () => t('Each guest receives an ACPI shutdown request, with a timeout of one minute.'), obstacle: guest => never(guest) ?? (isOff(guest) ? t('already stopped') : undefined) },
+  { what: 'status/stop', privilege: 'VM.PowerMgmt', danger: true, label: () => t('Stop'), tells: () => t('The guests are stopped immediately; unsaved data is lost.'), obstacle: guest => never(guest) ?? (isOff(guest) ? t('already stopped') : undefined) },
 ];
 
 /** More parallel actions would saturate a node's disks. */

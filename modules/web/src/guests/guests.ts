@@ -76,7 +76,7 @@ export function sign(guest: Pick<Guest, 'status' | 'template'>): Sign {
   }
   switch (guest.status) {
     case 'running':
-      return { shape: 'run', tone: 'ok', word: t('runs') };
+      return { shape: 'run', tone: 'ok', word: t('running') };
     case 'paused':
     case 'suspended':
       return { shape: 'pause', tone: 'warn', word: t('paused') };
@@ -89,16 +89,16 @@ export function sign(guest: Pick<Guest, 'status' | 'template'>): Sign {
 
 /** Labels for the HA states that add to "running" and "stopped". */
 const HA_WORDS: Record<string, () => string> = {
-  error: () => t('needs a person'),
-  fence: () => t('waits for proof that its node is off'),
-  recovery: () => t('looks for a node'),
+  error: () => t('needs intervention'),
+  fence: () => t('waiting for fencing'),
+  recovery: () => t('recovering'),
   freeze: () => t('frozen'),
   waiting: () => t('waiting'),
   paused: () => t('paused'),
-  migrate: () => t('moves'),
-  relocate: () => t('moves'),
-  request_stop: () => t('is being stopped'),
-  request_start: () => t('is being started'),
+  migrate: () => t('migrating'),
+  relocate: () => t('migrating'),
+  request_stop: () => t('stopping'),
+  request_start: () => t('starting'),
 };
 
 export function haWord(guest: Guest): { text: string; tone: string } | null {

@@ -61,8 +61,8 @@ export function cardOf(value: string) {
 function card(key: string, value: string): Part {
   const { parts, model } = cardOf(value);
   const vlan = parts.get('tag');
-  const text = [parts.get('bridge') ?? t('no bridge'), vlan && t('VLAN {n}', { n: vlan }), model !== 'virtio' && model, parts.get('link_down') === '1' && t('unplugged')].filter(Boolean).join(', ');
-  return { key, kind: 'card', label: t('Network {key}', { key }), text };
+  const text = [parts.get('bridge') ?? t('no bridge'), vlan && t('VLAN {n}', { n: vlan }), model !== 'virtio' && model, parts.get('link_down') === '1' && t('disconnected')].filter(Boolean).join(', ');
+  return { key, kind: 'card', label: t('Network device {key}', { key }), text };
 }
 
 const NAMES: Record<string, () => string> = {
@@ -70,9 +70,9 @@ const NAMES: Record<string, () => string> = {
   bios: () => t('Firmware'),
   boot: () => t('Boot order'),
   machine: () => t('Machine'),
-  onboot: () => t('Starts with its node'),
-  ostype: () => t('System'),
-  protection: () => t('Protected from removal'),
+  onboot: () => t('Start at boot'),
+  ostype: () => t('Operating system'),
+  protection: () => t('Protection'),
   scsihw: () => t('SCSI controller'),
   startup: () => t('Start order'),
   vga: () => t('Display'),

@@ -26,7 +26,7 @@ async function ofHa(order: Task, target: string): Promise<string | undefined> {
       return undefined;
     }
   }
-  throw new Error(t('HA has not moved it yet: its page says why.'));
+  throw new Error(t('HA has not migrated the guest yet: see the guest’s page for the reason.'));
 }
 
 /** Migrates the guest and waits for completion. @param follow is called with each task */

@@ -8,7 +8,7 @@ const FIRST_ID = 100;
 /** Valid names, and the closest valid name to the input. */
 export function nameFlaw(name: string): Flaw | undefined {
   if (name === '') {
-    return { text: t('A name is needed.') };
+    return { text: t('A name is required.') };
   }
   if (/^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?(\.[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?)*$/.test(name)) {
     return undefined;
@@ -33,8 +33,8 @@ export function freeId(guests: Guest[]): string {
 
 export function idFlaw(id: string, guests: Guest[]): Flaw | undefined {
   if (!/^[1-9][0-9]{2,8}$/.test(id)) {
-    return { text: t('A number from 100 on.'), instead: freeId(guests) };
+    return { text: t('The ID must be 100 or higher.'), instead: freeId(guests) };
   }
   const owner = guests.find(guest => String(guest.vmid) === id);
-  return owner && { text: t('{name} has this number.', { name: owner.name }), instead: freeId(guests) };
+  return owner && { text: t('This ID is already used by {name}.', { name: owner.name }), instead: freeId(guests) };
 }

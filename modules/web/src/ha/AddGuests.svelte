@@ -11,7 +11,7 @@
 
   async function add() {
     if (chosen.length === 0) {
-      throw new Error(t('Choose at least one guest.'));
+      throw new Error(t('Select at least one guest.'));
     }
     for (const sid of chosen) {
       const running = guests.some(guest => `vm:${guest.vmid}` === sid && guest.status === 'running');
@@ -22,7 +22,7 @@
   }
 </script>
 
-<Dialog title={t('Put guests under HA')} action={t('Add')} run={add} {close}>
-  <p>{t('They run again on another node when theirs fails. Their disks must be on storages that all nodes share.')}</p>
+<Dialog title={t('Add guests to HA')} action={t('Add')} run={add} {close}>
+  <p>{t('These guests fail over to another node if their node fails. Their disks must be on shared storage.')}</p>
   <div class="field">{#each guests as guest (guest.id)}<label class="check"><input type="checkbox" bind:group={chosen} value="vm:{guest.vmid}" /> <span>{guest.name} <span class="dim num">{guest.vmid}</span></span></label>{/each}</div>
 </Dialog>

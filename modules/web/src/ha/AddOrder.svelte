@@ -21,14 +21,14 @@
   }
 </script>
 
-<Dialog title={t('Add to the start order')} action={t('Add')} run={add} {close}>
+<Dialog title={t('Add a start order rule')} action={t('Add')} run={add} {close}>
   <Field name="rule" label={t('Name')} bind:value={rule} placeholder="app-after-db" />
   <div class="pair even">
-    <GuestPicker legend={t('These start first')} {guests} bind:chosen={first} />
-    <GuestPicker legend={t('These wait for them')} guests={guests.filter(guest => !first.includes(`vm:${guest.vmid}`))} bind:chosen={then} />
+    <GuestPicker legend={t('Guests to start first')} {guests} bind:chosen={first} />
+    <GuestPicker legend={t('Dependent guests')} guests={guests.filter(guest => !first.includes(`vm:${guest.vmid}`))} bind:chosen={then} />
   </div>
   <div class="pair even">
-    <Field name="ready" label={t('Ready when')} bind:value={ready} known={['agent', 'delay:0', 'delay:30', 'tcp:10.0.0.7:5432', 'http://10.0.0.7/health']} placeholder={t('their guest agent answers')} />
-    <Field name="timeout" label={t('Wait at most, s')} bind:value={timeout} type="number" placeholder="300" hint={t('Then they start all the same.')} />
+    <Field name="ready" label={t('Ready when')} bind:value={ready} known={['agent', 'delay:0', 'delay:30', 'tcp:10.0.0.7:5432', 'http://10.0.0.7/health']} placeholder={t('the guest agent responds')} />
+    <Field name="timeout" label={t('Timeout, s')} bind:value={timeout} type="number" placeholder="300" hint={t('After the timeout, the dependent guests start anyway.')} />
   </div>
 </Dialog>

@@ -10,9 +10,9 @@
   const { guests, close }: { guests: Guest[]; close: () => void } = $props();
 
   const KINDS = [
-    { value: 'agent', label: t('Its guest agent answers') },
-    { value: 'tcp', label: t('A connection is accepted') },
-    { value: 'http', label: t('A web page comes') },
+    { value: 'agent', label: t('Guest agent ping') },
+    { value: 'tcp', label: t('TCP connection') },
+    { value: 'http', label: t('HTTP request') },
   ];
 
   // svelte-ignore state_referenced_locally
@@ -26,9 +26,9 @@
   }
 </script>
 
-<Dialog title={t('Watch over a guest')} action={t('Add')} run={add} {close}>
-  <p>{t('A guest may run and not serve. When it does not answer three times it is restarted, and when that does not help, moved.')}</p>
+<Dialog title={t('Add a health probe')} action={t('Add')} run={add} {close}>
+  <p>{t('A probe detects a guest that is running but not responding. After three failed checks the guest is restarted; if that does not help, it is relocated.')}</p>
   <Field name="sid" label={t('Guest')} bind:value={sid} options={guests.map(guest => ({ value: `vm:${guest.vmid}`, label: label(guest) }))} />
-  <Field name="kind" label={t('It is well when')} bind:value={kind} options={KINDS} />
+  <Field name="kind" label={t('Probe type')} bind:value={kind} options={KINDS} />
   {#if kind !== 'agent'}<Field name="check" label={t('Address')} bind:value={where} placeholder={kind === 'tcp' ? '10.0.0.7:5432' : 'http://10.0.0.7:8080/health'} />{/if}
 </Dialog>

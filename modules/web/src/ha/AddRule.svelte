@@ -10,10 +10,10 @@
   const { guests, nodes, close }: { guests: Guest[]; nodes: string[]; close: () => void } = $props();
 
   const KINDS = [
-    { value: 'apart', label: t('Keep apart: each on another node') },
-    { value: 'together', label: t('Keep together on one node') },
-    { value: 'best', label: t('Run on these nodes if possible') },
-    { value: 'only', label: t('Run on these nodes only') },
+    { value: 'apart', label: t('Anti-affinity: keep on separate nodes') },
+    { value: 'together', label: t('Affinity: keep on the same node') },
+    { value: 'best', label: t('Node affinity: prefer these nodes') },
+    { value: 'only', label: t('Node affinity (strict): only these nodes') },
   ];
 
   let kind = $state('apart');
@@ -33,7 +33,7 @@
 </script>
 
 <Dialog title={t('Add a rule')} action={t('Add')} run={add} {close}>
-  <Field name="type" also={['affinity', 'strict']} label={t('What it does')} bind:value={kind} options={KINDS} />
+  <Field name="type" also={['affinity', 'strict']} label={t('Rule type')} bind:value={kind} options={KINDS} />
   <Field name="rule" label={t('Name')} bind:value={rule} placeholder="db-apart" />
   {#if onNodes}
     <fieldset class="field"><legend>{t('Nodes')}</legend>{#each nodes as node (node)}<label class="check"><input type="checkbox" bind:group={places} value={node} /> {node}</label>{/each}</fieldset>

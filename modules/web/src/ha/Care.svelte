@@ -45,12 +45,12 @@
   const named = (sids: string) => list(sids.split(',').map(sid => names.get(sid) ?? sid));
 </script>
 
-{#snippet addOrder()}{#if mayChange}<button class="link" onclick={() => open(AddOrder, { guests })}>{t('Add one')}</button>{/if}{/snippet}
-{#snippet addProbe()}{#if mayChange && guests.length}<button class="link" onclick={() => open(AddProbe, { guests: guests.filter(guest => !probes.data?.some(probe => probe.sid === `vm:${guest.vmid}`)) })}>{t('Watch over a guest')}</button>{/if}{/snippet}
+{#snippet addOrder()}{#if mayChange}<button class="link" onclick={() => open(AddOrder, { guests })}>{t('Add a start order rule')}</button>{/if}{/snippet}
+{#snippet addProbe()}{#if mayChange && guests.length}<button class="link" onclick={() => open(AddProbe, { guests: guests.filter(guest => !probes.data?.some(probe => probe.sid === `vm:${guest.vmid}`)) })}>{t('Add a health probe')}</button>{/if}{/snippet}
 
 <Section title={t('Start order')} end={addOrder}>
   <Awaited of={orders} rows={1} />
-  {#if orders.data?.length === 0}<p class="empty">{t('None: all start at once. A database can come before what needs it.')}</p>{/if}
+  {#if orders.data?.length === 0}<p class="empty">{t('No start order: all guests start at once. Add a rule to start a database before its clients, for example.')}</p>{/if}
   <ul class="lines">
     {#each orders.data ?? [] as order (order.rule)}
       <li class="rule">
@@ -60,13 +60,13 @@
     {/each}
   </ul>
 </Section>
-<Section title={t('Probes')} end={addProbe}>
+<Section title={t('Health probes')} end={addProbe}>
   <Awaited of={probes} rows={1} />
-  {#if probes.data?.length === 0}<p class="empty">{t('None: a guest that runs is taken for well.')}</p>{/if}
+  {#if probes.data?.length === 0}<p class="empty">{t('No probes: a running guest is assumed to be healthy.')}</p>{/if}
   <ul class="lines">
     {#each probes.data ?? [] as probe (probe.sid)}
       <li class="rule" class:dim={probe.disable}>
-        <span><Icon shape={silent.has(probe.sid) ? 'warn' : 'ok'} tone={silent.has(probe.sid) ? 'warn' : 'ok'} word={silent.has(probe.sid) ? t('does not answer') : t('answers')} /> <b>{named(probe.sid)}</b> {probe.check}{#if probe.disable} ({t('switched off')}){/if}{#if probe.problem}<br /><span class="warn">{probe.problem}</span>{/if}</span>
+        <span><Icon shape={silent.has(probe.sid) ? 'warn' : 'ok'} tone={silent.has(probe.sid) ? 'warn' : 'ok'} word={silent.has(probe.sid) ? t('failing') : t('passing')} /> <b>{named(probe.sid)}</b> {probe.check}{#if probe.disable} ({t('disabled')}){/if}{#if probe.problem}<br /><span class="warn">{probe.problem}</span>{/if}</span>
         {#if mayChange}<button class="link" aria-label="{t('Remove')}: {named(probe.sid)}" onclick={() => remove(t('Could not remove the probe of {guest}', { guest: named(probe.sid) }), `quorate/probes/${probe.sid}`)}>{t('Remove')}</button>{/if}
       </li>
     {/each}

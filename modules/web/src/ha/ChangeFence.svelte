@@ -32,17 +32,17 @@
   }
 </script>
 
-<Dialog title={known ? t('Fence device {name}', { name: known }) : t('Add a fence device')} action={known ? t('Change') : t('Add')} run={save} {close}>
-  <p>{t('It switches a lost node off and reads back that it is: then its guests may run elsewhere.')}</p>
+<Dialog title={known ? t('Fence device {name}', { name: known }) : t('Add a fence device')} action={known ? t('Save') : t('Add')} run={save} {close}>
+  <p>{t('A fence device powers off a failed node and verifies its power state, so that its guests can fail over.')}</p>
   <div class="pair even">
-    <Field name="agent" label={t('Fence agent')} bind:value={agent} known={AGENTS} hint={t('a program of the package fence-agents')} />
-    <Field name="nodes" label={t('Switches')} bind:value={places} known={all} hint={t('node1/3 is node1 on plug 3')} />
+    <Field name="agent" label={t('Fence agent')} bind:value={agent} known={AGENTS} hint={t('from the fence-agents package')} />
+    <Field name="nodes" label={t('Controlled nodes')} bind:value={places} known={all} hint={t('node1/3 means node1 on plug 3')} />
   </div>
-  <Field name="ip" label={t('Its address')} bind:value={ip} placeholder="10.0.0.101" />
+  <Field name="ip" label={t('Device address')} bind:value={ip} placeholder="10.0.0.101" />
   <div class="pair even">
     <Field name="username" label={t('User')} bind:value={username} />
-    <Field name="password" label={t('Password')} type="password" bind:value={password} placeholder={known ? t('stays as it is') : ''} />
+    <Field name="password" label={t('Password')} type="password" bind:value={password} placeholder={known ? t('unchanged') : ''} />
   </div>
-  <Field name="options" label={t('Its agent’s other options')} bind:value={options} hint={t('For IPMI, run Test afterwards: it names the cipher to add here.')} mono />
+  <Field name="options" label={t('Additional agent options')} bind:value={options} hint={t('For IPMI, run Test afterwards: it reports the cipher to add here.')} mono />
   {#if !known}<Field name="device" label={t('Name')} bind:value={name} placeholder="bmc-{places.split(/[,/ ]/)[0]}" />{/if}
 </Dialog>

@@ -22,11 +22,11 @@
   }
 </script>
 
-<Dialog title={t('HA of {name}', { name })} action={t('Change')} run={change} {close}>
-  <Field name="state" label={t('HA keeps it')} bind:value={wanted} options={[{ value: 'started', label: t('started') }, { value: 'stopped', label: t('stopped') }, { value: 'ignored', label: t('as it is: HA does nothing') }, { value: 'disabled', label: t('off, also after an error') }]} />
+<Dialog title={t('HA settings of {name}', { name })} action={t('Save')} run={change} {close}>
+  <Field name="state" label={t('Requested state')} bind:value={wanted} options={[{ value: 'started', label: t('started') }, { value: 'stopped', label: t('stopped') }, { value: 'ignored', label: t('ignored: not managed by HA') }, { value: 'disabled', label: t('disabled: stopped, clears the error state') }]} />
   <div class="pair even">
-    <Field name="max_restart" label={t('Further starts on its node')} type="number" bind:value={restart} />
-    <Field name="max_relocate" label={t('Other nodes to try')} type="number" bind:value={relocate} />
+    <Field name="max_restart" label={t('Max. restart')} type="number" bind:value={restart} />
+    <Field name="max_relocate" label={t('Max. relocate')} type="number" bind:value={relocate} />
   </div>
   <Field name="comment" label={t('Comment')} bind:value={comment} />
 </Dialog>

@@ -11,10 +11,10 @@
 
   const WHILES = [
     { value: '30', label: t('30 minutes') },
-    { value: '60', label: t('an hour') },
+    { value: '60', label: t('1 hour') },
     { value: '240', label: t('4 hours') },
-    { value: '1440', label: t('a day') },
-    { value: '', label: t('until somebody arms it') },
+    { value: '1440', label: t('1 day') },
+    { value: '', label: t('until armed manually') },
   ];
 
   async function disarm() {
@@ -24,10 +24,10 @@
 </script>
 
 <Dialog title={t('Disarm HA')} action={t('Disarm')} danger run={disarm} {close}>
-  <p>{t('For work on the network that looks like failures: no node is reset, and no guest is started elsewhere until HA is armed again.')}</p>
+  <p>{t('Use this for network maintenance that would look like node failures: no node is fenced and no guest fails over until HA is armed again.')}</p>
   <div class="cards">
-    <label class="card"><span class="check"><input type="radio" bind:group={mode} value="freeze" /><b>{t('Freeze')}</b></span><span class="dim">{t('guests stay as they are')}</span></label>
-    <label class="card"><span class="check"><input type="radio" bind:group={mode} value="ignore" /><b>{t('Let go')}</b></span><span class="dim">{t('guests can be started and moved by hand')}</span></label>
+    <label class="card"><span class="check"><input type="radio" bind:group={mode} value="freeze" /><b>{t('Freeze')}</b></span><span class="dim">{t('guests keep their current state')}</span></label>
+    <label class="card"><span class="check"><input type="radio" bind:group={mode} value="ignore" /><b>{t('Ignore')}</b></span><span class="dim">{t('guests can be started and migrated manually')}</span></label>
   </div>
-  <Field name="minutes" label={t('For')} bind:value={minutes} options={WHILES} hint={minutes ? t('Then it is armed again by itself.') : t('Until then no guest survives its node.')} />
+  <Field name="minutes" label={t('Duration')} bind:value={minutes} options={WHILES} hint={minutes ? t('HA is then armed again automatically.') : t('Until then, no guest fails over.')} />
 </Dialog>

@@ -43,26 +43,26 @@
     lookAgain(/ha/);
   }
 
-  const POWER = { on: t('is on'), off: t('is off'), unknown: t('does not tell') };
+  const POWER = { on: t('is powered on'), off: t('is powered off'), unknown: t('has an unknown power state') };
 </script>
 
-{#snippet add()}{#if isRoot}<button class="link" onclick={() => open(ChangeFence, { nodes: bare.length ? bare : nodes, all: nodes })}>{t('Add a device')}</button>{/if}{/snippet}
+{#snippet add()}{#if isRoot}<button class="link" onclick={() => open(ChangeFence, { nodes: bare.length ? bare : nodes, all: nodes })}>{t('Add a fence device')}</button>{/if}{/snippet}
 
 <Section title={t('Fence devices')} end={add}>
   <Awaited of={devices} rows={1} />
   {#if devices.data?.length === 0}
-    <p class="empty">{t('None. With one for each node, the guests of a lost node run again within seconds instead of minutes.')}</p>
+    <p class="empty">{t('No fence devices. With one for each node, guests fail over in seconds instead of minutes.')}</p>
   {/if}
   <ul class="lines">
     {#each devices.data ?? [] as device (device.device)}
       {@const answer = told.get(device.device)}
       <li class="rule">
         <span>
-          <b>{device.device}</b> {t('switches {nodes}', { nodes: list(device.nodes.map(place => place.replace('/', `, ${t('plug')} `))) })} <span class="dim">{device.agent}{device.ip ? `, ${device.ip}` : ''}</span>
+          <b>{device.device}</b> {t('controls {nodes}', { nodes: list(device.nodes.map(place => place.replace('/', `, ${t('plug')} `))) })} <span class="dim">{device.agent}{device.ip ? `, ${device.ip}` : ''}</span>
           {#if device.problem}<br /><span class="warn"><Icon shape="warn" /> {device.problem}</span>{/if}
           {#each device.warnings ?? [] as warning (warning)}<br /><span class="warn"><Icon shape="warn" /> {warning}</span>{/each}
           {#if answer === 'asked'}
-            <br /><span class="dim"><Icon shape="busy" tone="busy" /> {t('is asked…')}</span>
+            <br /><span class="dim"><Icon shape="busy" tone="busy" /> {t('testing…')}</span>
           {:else if answer instanceof Error}
             <br /><span class="bad"><Icon shape="warn" /> {answer.message}</span>
           {:else}
@@ -79,10 +79,10 @@
             about={device.device}
             quiet
             choices={[
-              { label: t('Test'), hint: t('asks whether its nodes are on; switches nothing'), run: () => test(device.device) },
+              { label: t('Test'), hint: t('queries the power state without changing it'), run: () => test(device.device) },
               ...(isRoot
                 ? [
-                    { label: t('Change…'), run: () => open(ChangeFence, { device, nodes, all: nodes }) },
+                    { label: t('Edit…'), run: () => open(ChangeFence, { device, nodes, all: nodes }) },
                     { label: t('Remove'), danger: true, run: () => remove(t('Could not remove {name}', { name: device.device }), `quorate/fence/${device.device}`) },
                   ]
                 : []),
@@ -93,6 +93,6 @@
     {/each}
   </ul>
   {#if devices.data?.length && bare.length > 0}
-    <p class="last"><Icon shape="warn" tone="warn" /> {n(bare.length, '{nodes} has none: when it is lost, guests whose disks are not in Ceph wait a minute or more.', '{nodes} have none: when one is lost, guests whose disks are not in Ceph wait a minute or more.', { nodes: list(bare) })}</p>
+    <p class="last"><Icon shape="warn" tone="warn" /> {n(bare.length, '{nodes} has no fence device: if it fails, guests whose disks are not on Ceph take a minute or more to fail over.', '{nodes} have no fence device: if one fails, guests whose disks are not on Ceph take a minute or more to fail over.', { nodes: list(bare) })}</p>
   {/if}
 </Section>

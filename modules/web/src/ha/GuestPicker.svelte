@@ -8,5 +8,5 @@
 
 <fieldset class="field">
   <legend>{legend}</legend>
-  {#each guests as guest (guest.id)}<label class="check"><input type="checkbox" bind:group={chosen} value="vm:{guest.vmid}" /> <span>{guest.name} <span class="dim num">{guest.vmid}</span></span></label>{:else}<p class="dim">{t('No guest is under HA yet.')}</p>{/each}
+  {#each guests as guest (guest.id)}<label class="check"><input type="checkbox" bind:group={chosen} value="vm:{guest.vmid}" /> <span>{guest.name} <span class="dim num">{guest.vmid}</span></span></label>{:else}<p class="dim">{t('No guests are managed by HA yet.')}</p>{/each}
 </fieldset>

@@ -46,13 +46,13 @@
 {#snippet addRule()}{#if mayChange}<button class="link" onclick={() => open(AddRule, { guests: guests.filter(guest => guest.hastate), nodes: nodesIn(resources.data).map(node => node.node) })}>{t('Add a rule')}</button>{/if}{/snippet}
 
 <div class="head">
-  <h1>{managed.data?.length ? n(managed.data.length, 'HA looks after {n} guest', 'HA looks after {n} guests') : t('High availability')}</h1>
+  <h1>{managed.data?.length ? n(managed.data.length, 'HA manages {n} guest', 'HA manages {n} guests') : t('High availability')}</h1>
   {#if disarmed}<span class="badge is-warn">{disarmed['armed-again'] ? t('disarmed until {time}', { time: moment(disarmed['armed-again']) }) : t('disarmed')}</span>{/if}
   <div class="actions">
     {#if mayChange && disarmed}
-      <button class="button is-main" onclick={() => change(t('Could not arm HA'), 'POST', 'status/arm-ha')}>{t('Arm it again')}</button>
+      <button class="button is-main" onclick={() => change(t('Could not arm HA'), 'POST', 'status/arm-ha')}>{t('Arm HA')}</button>
     {:else if mayChange}
-      <button class="button" onclick={() => open(Disarm, {})}>{t('Disarm it…')}</button>
+      <button class="button" onclick={() => open(Disarm, {})}>{t('Disarm HA…')}</button>
     {/if}
   </div>
 </div>
@@ -60,17 +60,17 @@
   <div class="stack">
     <Section title={t('Guests')} end={addGuests}>
       <Awaited of={managed} rows={5} />
-      {#if managed.data?.length === 0}<p class="empty">{t('None yet. A guest under HA runs again elsewhere when its node fails.')}</p>{/if}
+      {#if managed.data?.length === 0}<p class="empty">{t('No HA resources yet. A guest managed by HA fails over to another node if its node fails.')}</p>{/if}
       {#if managed.data?.length}
         <table class="table">
-          <thead><tr><th>{t('Guest')}</th><th>{t('Wanted')}</th><th>{t('State')}</th><th>{t('Node')}</th><th><span class="unseen">{t('Actions')}</span></th></tr></thead>
+          <thead><tr><th>{t('Guest')}</th><th>{t('Requested state')}</th><th>{t('State')}</th><th>{t('Node')}</th><th><span class="unseen">{t('Actions')}</span></th></tr></thead>
           <tbody>
             {#each managed.data as resource (resource.sid)}
               {@const row = states.get(resource.sid)}
               <tr>
                 <td><Service row={{ sid: resource.sid, name: names.get(resource.sid) }} /></td>
-                <td data-label={t('wanted:')}>{stateWord(resource.state)}</td>
-                <td class:bad={row?.state === 'error'} data-label={t('is:')}>{#if row?.state === 'error'}<Icon shape="warn" />{/if} {row?.state ? stateWord(row.state) : t('not yet seen')}</td>
+                <td data-label={t('requested:')}>{stateWord(resource.state)}</td>
+                <td class:bad={row?.state === 'error'} data-label={t('state:')}>{#if row?.state === 'error'}<Icon shape="warn" />{/if} {row?.state ? stateWord(row.state) : t('no status yet')}</td>
                 <td data-label={t('on')}>{row?.node ?? ''}</td>
                 <td class="right act">
                   {#if mayChange}
@@ -79,8 +79,8 @@
                       about={names.get(resource.sid) ?? resource.sid}
                       quiet
                       choices={[
-                        { label: t('Change…'), hint: t('how often it is tried again, and where'), run: () => open(ChangeResource, { resource, name: names.get(resource.sid) ?? resource.sid }) },
-                        { label: t('Take out of HA'), hint: t('runs on; if its node fails, it stays off'), run: () => change(t('Could not take {name} out of HA', { name: names.get(resource.sid) ?? resource.sid }), 'DELETE', `resources/${resource.sid}`) },
+                        { label: t('Edit…'), hint: t('requested state, restart and relocation limits'), run: () => open(ChangeResource, { resource, name: names.get(resource.sid) ?? resource.sid }) },
+                        { label: t('Remove from HA'), hint: t('keeps running, but no longer fails over'), run: () => change(t('Could not remove {name} from HA', { name: names.get(resource.sid) ?? resource.sid }), 'DELETE', `resources/${resource.sid}`) },
                       ]}
                     />
                   {/if}
@@ -93,11 +93,11 @@
     </Section>
     <Section title={t('Rules')} end={addRule}>
       <Awaited of={rules} />
-      {#if rules.data?.length === 0}<p class="empty">{t('None: every guest may run on every node.')}</p>{/if}
+      {#if rules.data?.length === 0}<p class="empty">{t('No rules: any guest can run on any node.')}</p>{/if}
       <ul class="lines">
         {#each rules.data ?? [] as rule (rule.rule)}
           <li class="rule" class:dim={rule.disable}>
-            <span><b>{rule.rule}</b> {sentence(rule, names)}{#if rule.disable} ({t('switched off')}){/if}{#if rule.problem}<br /><span class="warn"><Icon shape="warn" /> {rule.problem}</span>{/if}</span>
+            <span><b>{rule.rule}</b> {sentence(rule, names)}{#if rule.disable} ({t('disabled')}){/if}{#if rule.problem}<br /><span class="warn"><Icon shape="warn" /> {rule.problem}</span>{/if}</span>
             {#if mayChange}
               <Menu
                 label={t('Actions')}
@@ -105,8 +105,8 @@
                 quiet
                 choices={[
                   rule.disable
-                    ? { label: t('Switch on'), run: () => change(t('Could not change the rule {rule}', { rule: rule.rule }), 'PUT', `rules/${rule.rule}`, { type: rule.type, delete: 'disable' }) }
-                    : { label: t('Switch off'), hint: t('it stays, without effect'), run: () => change(t('Could not change the rule {rule}', { rule: rule.rule }), 'PUT', `rules/${rule.rule}`, { type: rule.type, disable: '1' }) },
+                    ? { label: t('Enable'), run: () => change(t('Could not change the rule {rule}', { rule: rule.rule }), 'PUT', `rules/${rule.rule}`, { type: rule.type, delete: 'disable' }) }
+                    : { label: t('Disable'), hint: t('keeps the configuration'), run: () => change(t('Could not change the rule {rule}', { rule: rule.rule }), 'PUT', `rules/${rule.rule}`, { type: rule.type, disable: '1' }) },
                   { label: t('Remove'), danger: true, run: () => change(t('Could not remove the rule {rule}', { rule: rule.rule }), 'DELETE', `rules/${rule.rule}`) },
                 ]}
               />

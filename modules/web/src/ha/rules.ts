@@ -61,9 +61,9 @@ export function stateWord(state: string): string {
 export function sentence(rule: HaRule, names: Map<string, string>): string {
   const guests = list(rule.resources.split(',').map(sid => names.get(sid) ?? sid));
   if (rule.type === 'resource-affinity') {
-    return rule.affinity === 'negative' ? t('keeps apart: {guests}', { guests }) : t('keeps together: {guests}', { guests });
+    return rule.affinity === 'negative' ? t('anti-affinity: {guests}', { guests }) : t('affinity: {guests}', { guests });
   }
   // "node1:2": a higher number is better.
   const nodes = list((rule.nodes ?? '').split(',').map(node => node.split(':')[0]));
-  return rule.strict ? t('only on {nodes}: {guests}', { nodes, guests }) : t('best on {nodes}: {guests}', { nodes, guests });
+  return rule.strict ? t('restricted to {nodes}: {guests}', { nodes, guests }) : t('prefers {nodes}: {guests}', { nodes, guests });
 }

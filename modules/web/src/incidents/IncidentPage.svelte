@@ -48,24 +48,24 @@
 
 {#if !loss}
   <Awaited of={ledgers} rows={8} />
-  {#if ledgers.data}<p class="empty">{t('{node} was not lost as far as the cluster remembers.', { node: id })} <a href="#/incidents">{t('All incidents')}</a></p>{/if}
+  {#if ledgers.data}<p class="empty">{t('No failure of {node} is recorded.', { node: id })} <a href="#/incidents">{t('All incidents')}</a></p>{/if}
 {:else}
   <div class="verdict">
     <Icon shape={loss.proof || !loss.away ? 'ok' : 'warn'} tone={loss.proof || !loss.away ? 'ok' : 'bad'} />
     <div>
       <h1>{summary(loss, started, silence)}</h1>
-      <p>{capital(moment(loss.at / 1000))}. {loss.returned ? t('{node} was back after {time}.', { node: id, time: duration((loss.returned - loss.at) / 1000) }) : loss.away ? t('{node} is still away.', { node: id }) : ''}</p>
+      <p>{capital(moment(loss.at / 1000))}. {loss.returned ? t('{node} was back online after {time}.', { node: id, time: duration((loss.returned - loss.at) / 1000) }) : loss.away ? t('{node} is still offline.', { node: id }) : ''}</p>
     </div>
     <p class="age"><a href="#/incidents">{t('All incidents')}</a></p>
   </div>
   <div class="stack">
-    <Section title={t('Where the seconds went')}>
+    <Section title={t('Failover time by phase')}>
       <ol class="phases" style:--all={parts.reduce((sum, part) => sum + part.ms, 0)}>
         {#each parts as part (part.what)}<li style:--seconds={part.ms}><div class="bar"></div><b class="num">{seconds(part.ms)}</b> {part.what}<br /><span class="dim">{part.detail}</span></li>{/each}
       </ol>
     </Section>
     <div class="columns c-2">
-      <Section title={t('Evidence')}>
+      <Section title={t('Fencing evidence')}>
         <ol class="timeline">
           {#each timeline(loss, started) as one, index (index)}
             <li>
@@ -78,15 +78,15 @@
       </Section>
       <Section title={t('Guests')}>
         {#if missing}<p class="failure"><Icon shape="warn" tone="warn" /> {missing.message}</p>{/if}
-        {#if started.length === 0}<p class="empty">{its ? t('HA started none elsewhere.') : t('Without proof that the node is off, none is started elsewhere.')}</p>{:else}
+        {#if started.length === 0}<p class="empty">{its ? t('No guests failed over.') : t('No guest fails over until the node is fenced.')}</p>{:else}
           <table class="table">
-            <thead><tr><th>{t('Guest')}</th><th>{t('Went to')}</th><th class="right">{t('Ran after')}</th></tr></thead>
+            <thead><tr><th>{t('Guest')}</th><th>{t('Target node')}</th><th class="right">{t('Running after')}</th></tr></thead>
             <tbody>
               {#each started as one (one.vmid)}
                 <tr>
                   <td><a class="name" href="#/guest/{one.vmid}">{nameOf(guests, one.vmid) ?? one.vmid}</a> <span class="dim num">{one.vmid}</span></td>
                   <td data-label={t('on')}>{one.node}</td>
-                  <td class="right"><a href="#/task/{one.task.upid}">{one.ms === undefined ? result(one.task) || t('starts') : seconds(one.ms)}</a></td>
+                  <td class="right"><a href="#/task/{one.task.upid}">{one.ms === undefined ? result(one.task) || t('starting') : seconds(one.ms)}</a></td>
                 </tr>
               {/each}
             </tbody>

@@ -76,11 +76,11 @@ export const incident = (node: string, seconds: number) => `#/incident/${node}?a
 export function proofWord(kind: string): string {
   switch (kind) {
     case 'read-back-off':
-      return t('its fence device');
+      return t('fence device');
     case 'lease-expired':
-      return t('the end of its lease');
+      return t('lease expiry');
     case 'operator-confirmed':
-      return t('the word of a person');
+      return t('manual confirmation');
     default:
       return kind;
   }

@@ -81,17 +81,17 @@ const lastMs = (started: Restart[]) => Math.max(...started.map(each => each.ms ?
  */
 export function phases(loss: Loss, started: Restart[], silence: number, decided?: number): Phase[] {
   const { proof, at } = loss;
-  const told: Phase[] = [{ ms: silence, what: t('to notice'), detail: t('about; so long Corosync waits for a silent node') }];
+  const told: Phase[] = [{ ms: silence, what: t('to detect'), detail: t('estimated from the Corosync timeouts') }];
   if (!proof) {
     return told;
   }
-  told.push({ ms: proof.ms, what: t('to prove it off'), detail: t('by {proof}', { proof: proofWord(proof.kind) }) });
+  told.push({ ms: proof.ms, what: t('to fence'), detail: t('by {proof}', { proof: proofWord(proof.kind) }) });
   const running = started.filter(each => each.ms !== undefined);
   if (running.length) {
     const end = lastMs(running);
     const chosen = decided === undefined ? undefined : Math.min(end, Math.max(proof.ms, decided * 1000 + HALF_MS - at));
     if (chosen !== undefined) {
-      told.push({ ms: chosen - proof.ms, what: t('to decide'), detail: t('where its guests go') });
+      told.push({ ms: chosen - proof.ms, what: t('to schedule'), detail: t('selection of target nodes') });
     }
     told.push({ ms: end - (chosen ?? proof.ms), what: t('to start'), detail: n(running.length, '{n} guest', '{n} guests') });
   }
@@ -103,24 +103,24 @@ function seen(loss: Loss): Happening[] {
   const told = loss.entries.filter((entry, index) => entry.kind !== 'membership-lost' || loss.entries.findIndex(each => each.kind === entry.kind) === index);
   return told.map(entry => {
     const ms = after(entry, loss.at);
-    const detail = [entry.detail, t('seen by {nodes}', { nodes: entry.by })].filter(Boolean).join('; ');
+    const detail = [entry.detail, t('reported by {nodes}', { nodes: entry.by })].filter(Boolean).join('; ');
     switch (entry.kind) {
       case 'membership-lost':
-        return { ms: 0, what: t('{node} left the membership', { node: loss.node }), detail: t('seen by {nodes}', { nodes: names(entry.kind) }), shape: 'warn', tone: 'bad' };
+        return { ms: 0, what: t('{node} left the cluster membership', { node: loss.node }), detail: t('reported by {nodes}', { nodes: names(entry.kind) }), shape: 'warn', tone: 'bad' };
       case 'fence-agent-off':
-        return { ms, what: t('Its fence device was told to switch it off'), detail, shape: 'dot', tone: 'off' };
+        return { ms, what: t('Power-off command sent to the fence device'), detail, shape: 'dot', tone: 'off' };
       case 'read-back-off':
-        return { ms, what: t('The device says that it is off'), detail, shape: 'dot', tone: 'off' };
+        return { ms, what: t('The fence device reports that the power is off'), detail, shape: 'dot', tone: 'off' };
       case 'fence-failed':
-        return { ms, what: t('Switching it off failed'), detail, shape: 'warn', tone: 'warn' };
+        return { ms, what: t('Power-off failed'), detail, shape: 'warn', tone: 'warn' };
       case 'lease-expired':
-        return { ms, what: t('Its lease ran out: it can write no more'), detail, shape: 'dot', tone: 'off' };
+        return { ms, what: t('Lease expired: the node can no longer write'), detail, shape: 'dot', tone: 'off' };
       case 'operator-confirmed':
-        return { ms, what: t('A person vouched that it is off'), detail, shape: 'dot', tone: 'off' };
+        return { ms, what: t('An administrator confirmed that the node is powered off'), detail, shape: 'dot', tone: 'off' };
       case 'power-on':
-        return { ms, what: t('It was powered on again'), detail, shape: 'dot', tone: 'off' };
+        return { ms, what: t('Node powered on again'), detail, shape: 'dot', tone: 'off' };
       case 'returned':
-        return { ms, what: t('{node} is a member again', { node: loss.node }), shape: 'ok', tone: 'ok' };
+        return { ms, what: t('{node} rejoined the cluster', { node: loss.node }), shape: 'ok', tone: 'ok' };
       default:
         return { ms, what: entry.kind, detail, shape: 'dot', tone: 'off' };
     }
@@ -131,12 +131,12 @@ function seen(loss: Loss): Happening[] {
 export function timeline(loss: Loss, started: Restart[]): Happening[] {
   const told = seen(loss);
   if (loss.proof) {
-    told.push({ ms: loss.proof.ms, what: t('Proven off: its guests may run elsewhere'), detail: t('by {proof}', { proof: proofWord(loss.proof.kind) }), shape: 'ok', tone: 'ok' });
+    told.push({ ms: loss.proof.ms, what: t('Fenced: its guests can fail over'), detail: t('by {proof}', { proof: proofWord(loss.proof.kind) }), shape: 'ok', tone: 'ok' });
   }
   const running = started.filter(each => each.ms !== undefined);
   if (running.length) {
     const places = [...grouped(running, each => each.node)].map(([node, own]) => t('{n} on {node}', { n: own.length, node }));
-    told.push({ ms: lastMs(running), what: n(running.length, 'Its guest runs again', 'Its {n} guests run again'), detail: list(places), shape: 'run', tone: 'ok' });
+    told.push({ ms: lastMs(running), what: n(running.length, 'Its guest is running again', 'Its {n} guests are running again'), detail: list(places), shape: 'run', tone: 'ok' });
   }
   return told.sort((a, b) => a.ms - b.ms);
 }
@@ -146,10 +146,10 @@ export function summary(loss: Loss, started: Restart[], silence: number): string
   const { node } = loss;
   const running = started.filter(each => each.ms !== undefined);
   if (running.length) {
-    return n(running.length, '{node} fell silent. Its guest ran again after about {seconds}\u00a0s.', '{node} fell silent. Its {n} guests ran again after about {seconds}\u00a0s.', { node, seconds: Math.round((silence + lastMs(running)) / 1000) });
+    return n(running.length, '{node} stopped responding. Its guest failed over in about {seconds}\u00a0s.', '{node} stopped responding. Its {n} guests failed over in about {seconds}\u00a0s.', { node, seconds: Math.round((silence + lastMs(running)) / 1000) });
   }
   if (!loss.proof && loss.away) {
-    return t('{node} is lost, and nothing proves yet that it is off.', { node });
+    return t('{node} has failed and is not fenced yet.', { node });
   }
-  return t('{node} was lost. Nothing had to be started elsewhere.', { node });
+  return t('{node} failed. No guests had to fail over.', { node });
 }

@@ -25,13 +25,13 @@
 
 <Dialog title={t('Add a node to the cluster')} {close}>
   <ol class="steps">
-    <li>{t('Install Quorate on the new host. It may have no guests yet.')}</li>
-    <li>{t('Copy this join information. It lets one node in, without a password.')}
+    <li>{t('Install Quorate on the new host. The host must not have any guests.')}</li>
+    <li>{t('Copy this join information. It allows one node to join without a password.')}
       {#if trouble}<p class="bad" role="alert">{trouble}</p>{/if}
       <textarea class="input is-mono" rows="4" readonly aria-label={t('Join information')} value={information}></textarea>
       <button class="button" type="button" disabled={!information} onclick={copy}>{copied ? t('Copied') : t('Copy')}</button>
-      {#if seconds}<span class="dim">{t('good for {time}', { time: duration(seconds) })}</span>{/if}
+      {#if seconds}<span class="dim">{t('valid for {time}', { time: duration(seconds) })}</span>{/if}
     </li>
-    <li>{t('Open the new host’s console on port 8006, choose "Join a cluster" and paste it there; or type "pvecm add" with it.')}</li>
+    <li>{t('Open the new host’s console on port 8006, select "Join a cluster" and paste the information, or pass it to "pvecm add".')}</li>
   </ol>
 </Dialog>

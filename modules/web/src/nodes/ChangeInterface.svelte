@@ -19,9 +19,9 @@
   const wish = $state<Wish>({ cidr: text('cidr'), gateway: text('gateway'), cidr6: text('cidr6'), gateway6: text('gateway6'), mtu: text('mtu'), bridge_ports: text('bridge_ports'), slaves: text('slaves'), bond_mode: text('bond_mode') || 'active-backup', 'vlan-raw-device': text('vlan-raw-device'), 'vlan-id': text('vlan-id'), comments: text('comments') });
 
   const types = [
-    { value: 'bridge', label: t('Bridge: guests plug into it') },
-    { value: 'bond', label: t('Bond: several cards as one') },
-    { value: 'vlan', label: t('VLAN of a card or bond') },
+    { value: 'bridge', label: t('Linux bridge') },
+    { value: 'bond', label: t('Linux bond') },
+    { value: 'vlan', label: t('Linux VLAN') },
   ];
   const modes = ['active-backup', '802.3ad', 'balance-rr', 'balance-xor', 'balance-tlb', 'balance-alb', 'broadcast'].map(value => ({ value, label: value }));
 
@@ -36,19 +36,19 @@
   }
 </script>
 
-<Dialog title={old ? t('{name} on {node}', { name: old.iface, node }) : t('A new interface on {node}', { node })} action={t('Prepare it')} run={prepare} {close}>
+<Dialog title={old ? t('{name} on {node}', { name: old.iface, node }) : t('Add an interface on {node}', { node })} action={t('Save as pending')} run={prepare} {close}>
   {#if !old}
     <Field name="type" label={t('Type')} options={types} bind:value={type} />
     <Field name="iface" label={t('Name')} bind:value={iface} placeholder={{ bridge: 'vmbr1', bond: 'bond0' }[type] ?? 'eno1.40'} />
   {/if}
   {#if has(type, 'bridge_ports')}
-    <Field name="bridge_ports" label={t('Its cards')} bind:value={wish.bridge_ports!} known={cards} hint={t('None joins its guests with each other alone.')} />
-    <label class="check"><input type="checkbox" bind:checked={aware} /> {t('Guests may use VLANs')}</label>
+    <Field name="bridge_ports" label={t('Ports')} bind:value={wish.bridge_ports!} known={cards} hint={t('Leave empty for a bridge that only connects guests to each other.')} />
+    <label class="check"><input type="checkbox" bind:checked={aware} /> {t('VLAN aware')}</label>
   {:else if has(type, 'slaves')}
-    <Field name="slaves" label={t('Its cards')} bind:value={wish.slaves!} known={cards} placeholder="eno1 eno2" />
-    <Field name="bond_mode" label={t('How they share the work')} options={modes} bind:value={wish.bond_mode!} />
+    <Field name="slaves" label={t('Ports')} bind:value={wish.slaves!} known={cards} placeholder="eno1 eno2" />
+    <Field name="bond_mode" label={t('Bond mode')} options={modes} bind:value={wish.bond_mode!} />
   {:else if has(type, 'vlan-id')}
-    <Field name="vlan-raw-device" label={t('Its card')} bind:value={wish['vlan-raw-device']!} known={cards} />
+    <Field name="vlan-raw-device" label={t('VLAN raw device')} bind:value={wish['vlan-raw-device']!} known={cards} />
     <Field name="vlan-id" label={t('VLAN')} type="number" min={1} max={4094} bind:value={wish['vlan-id']!} />
   {/if}
   <div class="pair even">

@@ -18,7 +18,7 @@
 
   async function create() {
     if (links.link1 && !links.link0) {
-      throw new ApiError(0, '', { link0: t('With a second network, the first one has to be named too.') });
+      throw new ApiError(0, '', { link0: t('Link 0 is required when link 1 is set.') });
     }
     await ended(await call<string>('POST', '/cluster/config', { clustername, ...given(links) }));
     lookAgain(/./);
@@ -26,7 +26,7 @@
 </script>
 
 <Dialog title={t('Create a cluster')} action={t('Create')} run={create} {close}>
-  <p>{t('This node becomes its first member; its guests run on. Further nodes are added afterwards.')}</p>
-  <Field name="clustername" label={t('Name')} bind:value={clustername} hint={t('It cannot be changed later.')} {check} />
-  <Links {links} otherwise={t('the only one it has')} />
+  <p>{t('This node becomes the first member, and its guests keep running. You can add more nodes afterwards.')}</p>
+  <Field name="clustername" label={t('Name')} bind:value={clustername} hint={t('The name cannot be changed later.')} {check} />
+  <Links {links} otherwise={t('this node’s only address')} />
 </Dialog>

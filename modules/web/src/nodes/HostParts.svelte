@@ -57,7 +57,7 @@
       <dl class="props">
         {#each disks.data ?? [] as disk (disk.devpath)}
           {@const ill = disk.health !== undefined && !/^(?:PASSED|OK|UNKNOWN)$/i.test(disk.health)}
-          <div><dt>{disk.devpath}</dt><dd>{#if ill}<Icon shape="warn" tone="bad" /> {t('its own check says {health};', { health: disk.health ?? '' })} {/if}{[size(disk.size), disk.type, disk.model, disk.used ?? t('empty')].filter(Boolean).join(', ')}</dd></div>
+          <div><dt>{disk.devpath}</dt><dd>{#if ill}<Icon shape="warn" tone="bad" /> {t('SMART status {health};', { health: disk.health ?? '' })} {/if}{[size(disk.size), disk.type, disk.model, disk.used ?? t('empty')].filter(Boolean).join(', ')}</dd></div>
         {/each}
       </dl>
     </Section>
@@ -72,7 +72,7 @@
           <dt title={service.desc}>{service.service}</dt>
           <dd class="service">
             <span><Icon shape={well ? 'ok' : 'warn'} tone={well ? 'ok' : 'warn'} /> {service.state}</span>
-            {#if may('Sys.Modify')}<Menu label={t('Actions')} about={service.service} quiet choices={[{ label: t('Restart'), hint: t('guests go on running'), run: () => restart(service.service) }]} />{/if}
+            {#if may('Sys.Modify')}<Menu label={t('Actions')} about={service.service} quiet choices={[{ label: t('Restart'), hint: t('guests keep running'), run: () => restart(service.service) }]} />{/if}
           </dd>
         </div>
       {/each}

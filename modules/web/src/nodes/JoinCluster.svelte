@@ -27,7 +27,7 @@
 
   async function join() {
     if (!read) {
-      throw new ApiError(0, '', { hostname: t('The join information is damaged: copy all of it.') });
+      throw new ApiError(0, '', { hostname: t('The join information is invalid: copy it completely.') });
     }
     const task = await call<string>('POST', '/cluster/config/join', { ...read, ...(read.token ? {} : { password }), ...given(links), ...(force ? { force: '1' } : {}) });
     joins = true;
@@ -44,11 +44,11 @@
 </script>
 
 <Dialog title={t('Join a cluster')} action={t('Join')} run={join} {close}>
-  <p>{t('This node takes over the cluster’s configuration. In a member’s console, "Add a node" shows the join information.')}</p>
+  <p>{t('This node adopts the cluster’s configuration. To get the join information, select "Add a node" in the console of a cluster member.')}</p>
   <Field name="hostname" also={['fingerprint', 'token']} label={t('Join information')} type="area" mono bind:value={information} />
-  {#if read}<p>{t('It leads to {host}.', { host: read.hostname })}</p>{/if}
-  {#if read && !read.token}<Field name="password" label={t('Password of root there')} type="password" bind:value={password} />{/if}
-  <Links {links} otherwise={t('the one in the members’ network')} />
-  <label class="check"><input type="checkbox" bind:checked={force} /> {t('It takes the place of a node of its name that is gone for good')}</label>
-  <p class="dim">{t('Afterwards the browser asks about the node’s new certificate, and you sign in again.')}</p>
+  {#if read}<p>{t('Peer address: {host}', { host: read.hostname })}</p>{/if}
+  {#if read && !read.token}<Field name="password" label={t('Peer’s root password')} type="password" bind:value={password} />{/if}
+  <Links {links} otherwise={t('this node’s address in the cluster network')} />
+  <label class="check"><input type="checkbox" bind:checked={force} /> {t('Replace a permanently failed node of the same name')}</label>
+  <p class="dim">{t('After the join, accept the node’s new certificate in the browser and sign in again.')}</p>
 </Dialog>

@@ -18,10 +18,10 @@
   }
 </script>
 
-<Dialog title={t('Empty {node} for maintenance', { node })} action={t('Empty it')} run={empty} {close}>
-  <p>{going.length === 0 ? t('No guest under HA runs here.') : n(going.length, '{n} guest under HA moves to another node and comes back afterwards.', '{n} guests under HA move to other nodes and come back afterwards.')} {going.length ? t('They go on running where that is possible.') : ''}</p>
+<Dialog title={t('Put {node} into maintenance mode', { node })} action={t('Enter maintenance mode')} run={empty} {close}>
+  <p>{going.length === 0 ? t('No HA guests are running on this node.') : n(going.length, '{n} HA guest is migrated to another node and returns after maintenance.', '{n} HA guests are migrated to other nodes and return after maintenance.')} {going.length ? t('Live migration is used where possible.') : ''}</p>
   {#if staying.length}
-    <p><b>{n(staying.length, '{n} guest is not under HA and stays: move it or shut it down.', '{n} guests are not under HA and stay: move them or shut them down.')}</b></p>
+    <p><b>{n(staying.length, '{n} guest is not managed by HA and stays on this node: migrate it or shut it down.', '{n} guests are not managed by HA and stay on this node: migrate them or shut them down.')}</b></p>
     <ul class="lines">{#each staying as guest (guest.id)}<li><a href="#/guest/{guest.vmid}" onclick={close}>{guest.name}</a> <span class="dim num">{guest.vmid}</span></li>{/each}</ul>
   {/if}
 </Dialog>

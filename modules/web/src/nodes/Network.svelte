@@ -39,7 +39,7 @@
   });
 
   const cards = $derived((network.data ?? []).filter(one => one.type !== 'bridge').map(one => one.iface));
-  const about = (card: Interface) => [card.cidr, card.cidr6, card.bridge_ports && t('over {ports}', { ports: card.bridge_ports }), card.slaves && t('over {ports}', { ports: card.slaves })].filter(Boolean).join(', ') || card.type;
+  const about = (card: Interface) => [card.cidr, card.cidr6, card.bridge_ports && t('ports {ports}', { ports: card.bridge_ports }), card.slaves && t('ports {ports}', { ports: card.slaves })].filter(Boolean).join(', ') || card.type;
 
   const change = (refused: string, verb: 'PUT' | 'DELETE', where: string) =>
     attempt(refused, async () => {
@@ -53,8 +53,8 @@
     });
 
   const choices = (card: Interface) => [
-    { label: t('Change…'), run: () => open(ChangeInterface, { node, before: card, cards }) },
-    { label: t('Remove'), hint: t('once it is applied'), danger: true, run: () => change(t('Could not remove {what}', { what: card.iface }), 'DELETE', `${path}/${encodeURIComponent(card.iface)}`) },
+    { label: t('Edit…'), run: () => open(ChangeInterface, { node, before: card, cards }) },
+    { label: t('Remove'), hint: t('takes effect when the changes are applied'), danger: true, run: () => change(t('Could not remove {what}', { what: card.iface }), 'DELETE', `${path}/${encodeURIComponent(card.iface)}`) },
   ];
 </script>
 
@@ -64,13 +64,13 @@
   <Awaited of={network} />
   {#if waiting}
     <div class="prepared">
-      <p><b>{t('Prepared, and not in force yet:')}</b></p>
+      <p><b>{t('Pending changes (not applied yet):')}</b></p>
       <pre class="diff">{waiting}</pre>
       {#if may('Sys.Modify')}
         <div class="actions">
           <button class="button is-main" aria-busy={busy} onclick={() => change(t('Could not apply the changes'), 'PUT', path)}>{t('Apply')}</button>
-          <button class="button" onclick={() => change(t('Could not forget the changes'), 'DELETE', path)}>{t('Forget them')}</button>
-          <span class="dim">{t('What costs the node its cluster is taken back by itself.')}</span>
+          <button class="button" onclick={() => change(t('Could not revert the changes'), 'DELETE', path)}>{t('Revert')}</button>
+          <span class="dim">{t('Changes that disconnect the node from the cluster are rolled back automatically.')}</span>
         </div>
       {/if}
     </div>

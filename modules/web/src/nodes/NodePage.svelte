@@ -40,7 +40,7 @@
   const resting = $derived((ha.data ?? []).some(row => row.type === 'lrm' && row.node === id && /maintenance/.test(row.status)));
 
   const back = () =>
-    attempt(t('Could not end the maintenance of {node}', { node: id }), async () => {
+    attempt(t('Could not exit maintenance mode on {node}', { node: id }), async () => {
       await call('POST', `/cluster/ha/quorate/node-maintenance/${id}`, { action: 'disable' });
       lookAgain(/ha|resources/);
     });
@@ -59,28 +59,28 @@
 
 {#if !node}
   <Awaited of={resources} rows={8} />
-  {#if resources.data}<p class="empty">{t('There is no node {id}.', { id })} <a href="#/">{t('Overview')}</a></p>{/if}
+  {#if resources.data}<p class="empty">{t('Node {id} does not exist.', { id })} <a href="#/">{t('Overview')}</a></p>{/if}
 {:else}
   <div class="head">
     <Icon shape={online ? 'ok' : 'warn'} tone={online ? 'ok' : 'bad'} word={online ? t('online') : t('offline')} />
     <h1>{id}</h1>
     <span class="dim">{online ? t('online for {time}', { time: duration(node.uptime ?? 0) }) : t('offline')}</span>
-    {#if resting}<span class="badge is-warn">{t('in maintenance')}</span>{/if}
+    {#if resting}<span class="badge is-warn">{t('maintenance mode')}</span>{/if}
     <div class="actions">
       {#if online && may('Sys.Console')}
         <a class="button" data-key="c" href="#/shell/{id}">{t('Shell')}</a>
-        {#if resting}<button class="button is-main" onclick={back}>{t('End its maintenance')}</button>{:else}<button class="button" onclick={() => open(Maintenance, { node: id, guests })}>{t('Empty it for maintenance…')}</button>{/if}
+        {#if resting}<button class="button is-main" onclick={back}>{t('Exit maintenance mode')}</button>{:else}<button class="button" onclick={() => open(Maintenance, { node: id, guests })}>{t('Enter maintenance mode…')}</button>{/if}
         {#if powers.length}<Menu label={t('More')} about={id} choices={powers} />{/if}
       {:else if !online && may('Sys.Modify')}
-        {#if may('Sys.PowerMgmt')}<button class="button" onclick={wake}>{t('Wake it')}</button>{/if}
-        <button class="button is-danger" onclick={() => open(RemoveNode, { node: id })}>{t('Remove it for good…')}</button>
+        {#if may('Sys.PowerMgmt')}<button class="button" onclick={wake}>{t('Wake on LAN')}</button>{/if}
+        <button class="button is-danger" onclick={() => open(RemoveNode, { node: id })}>{t('Remove from cluster…')}</button>
       {/if}
     </div>
   </div>
   {#if online}<Charts id="node/{id}" path="/nodes/{id}" total={node.maxmem} busy />{/if}
   <div class="columns c-2">
     <Section title={t('Guests')}>
-      {#if guests.length === 0}<p class="empty">{t('None is here.')}</p>{/if}
+      {#if guests.length === 0}<p class="empty">{t('No guests on this node.')}</p>{/if}
       <ul class="lines">
         {#each guests as guest (guest.id)}
           {@const { shape, tone, word } = sign(guest)}
@@ -97,7 +97,7 @@
           <div><dt>{t('Load')}</dt><dd class="num">{host.loadavg.join(', ')}</dd></div>
           <div><dt>{t('Memory')}</dt><dd>{size(node.maxmem)}</dd></div>
           <div><dt>{t('Swap')}</dt><dd>{sizeOf(host.swap.used, host.swap.total)}</dd></div>
-          <div><dt>{t('System disk')}</dt><dd>{sizeOf(host.rootfs.used, host.rootfs.total)}</dd></div>
+          <div><dt>{t('Root file system')}</dt><dd>{sizeOf(host.rootfs.used, host.rootfs.total)}</dd></div>
           <div><dt>{t('Kernel')}</dt><dd>{host.kversion.replace(/^Linux version (\S+).*/s, '$1')}</dd></div>
           <div><dt>{t('Version')}</dt><dd>{host.pveversion}</dd></div>
         </dl>

@@ -16,7 +16,7 @@
   }
 </script>
 
-<Dialog title={command === 'reboot' ? t('Reboot {node}', { node }) : t('Shut {node} down', { node })} action={command === 'reboot' ? t('Reboot') : t('Shut down')} danger {run} {close}>
-  <p>{running ? n(running, '{n} guest runs here. It is shut down first, or moved, as the cluster’s shutdown policy says.', '{n} guests run here. They are shut down first, or moved, as the cluster’s shutdown policy says.') : t('No guest runs here.')}</p>
-  {#if running}<p class="dim">{t('To keep them running, empty the node for maintenance first.')}</p>{/if}
+<Dialog title={command === 'reboot' ? t('Reboot {node}', { node }) : t('Shut down {node}', { node })} action={command === 'reboot' ? t('Reboot') : t('Shut down')} danger {run} {close}>
+  <p>{running ? n(running, '{n} guest is running on this node. It is shut down or migrated first, according to the shutdown policy.', '{n} guests are running on this node. They are shut down or migrated first, according to the shutdown policy.') : t('No guests are running on this node.')}</p>
+  {#if running}<p class="dim">{t('To keep them running, put the node into maintenance mode first.')}</p>{/if}
 </Dialog>

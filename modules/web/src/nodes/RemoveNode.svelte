@@ -19,6 +19,6 @@
 </script>
 
 <Dialog title={t('Remove {node} from the cluster', { node })} action={t('Remove')} danger run={remove} {close}>
-  <p>{t('The node must be switched off, and must not come back with this system on its disk. Its votes are gone; its guests’ configurations stay in the cluster.')}</p>
+  <p>{t('The node must be powered off and must not be started again with its current installation. Its votes are removed; the configurations of its guests remain in the cluster.')}</p>
   <Field name="node" label={t('To confirm, type its name: {name}', { name: node })} bind:value={typed} />
 </Dialog>

@@ -37,12 +37,12 @@
   }
 </script>
 
-<Dialog title={t('Add a witness')} action={t('Next')} run={next} {close}>
-  <p>{t('A small third host gives the deciding vote when one of two nodes fails. It needs the package corosync-qnetd, and runs no guests.')}</p>
-  <Field name="address" label={t('The witness, by name or address')} bind:value={address} />
+<Dialog title={t('Add a QDevice')} action={t('Next')} run={next} {close}>
+  <p>{t('A QDevice on a small third host provides the deciding vote when one of two nodes fails. The host needs the corosync-qnetd package and runs no guests.')}</p>
+  <Field name="address" label={t('QNetd host name or address')} bind:value={address} />
   {#if command}
-    <p role="status">{t('Run the command on {address}, and paste what it prints.', { address })}</p>
-    <Field name="command" label={t('Command to run there')} type="area" mono bind:value={command} />
-    <Field name={wanted} label={t('What it printed')} type="area" mono bind:value={printed} />
+    <p role="status">{t('Run the command on {address} and paste its output.', { address })}</p>
+    <Field name="command" label={t('Command to run')} type="area" mono bind:value={command} />
+    <Field name={wanted} label={t('Output')} type="area" mono bind:value={printed} />
   {/if}
 </Dialog>

@@ -17,6 +17,6 @@
   }
 </script>
 
-<Dialog title={t('An option of the cluster')} action={t('Change')} run={save} {close}>
-  <Field name={setting.key} label={setting.label} bind:value options={setting.choices} placeholder={setting.placeholder} hint={setting.hint ?? (setting.choices ? undefined : t('Leave it empty for the default.'))} />
+<Dialog title={t('Edit a datacenter option')} action={t('Save')} run={save} {close}>
+  <Field name={setting.key} label={setting.label} bind:value options={setting.choices} placeholder={setting.placeholder} hint={setting.hint ?? (setting.choices ? undefined : t('Leave empty to use the default.'))} />
 </Dialog>

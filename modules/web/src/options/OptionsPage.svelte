@@ -16,7 +16,7 @@
   }
 </script>
 
-<div class="head"><h1>{t('Options of the cluster')}</h1></div>
+<div class="head"><h1>{t('Datacenter options')}</h1></div>
 <Awaited of={options} rows={8} />
 {#if options.data}
   {@const known = options.data}
@@ -24,7 +24,7 @@
     {#each settings() as setting (setting.key)}
       <div>
         <dt>{setting.label}</dt>
-        <dd>{#if may('Sys.Modify')}<button class="link" title={t('Change')} onclick={() => open(ChangeOption, { options: known, setting })}>{text(setting, known)}</button>{:else}{text(setting, known)}{/if}</dd>
+        <dd>{#if may('Sys.Modify')}<button class="link" title={t('Edit')} onclick={() => open(ChangeOption, { options: known, setting })}>{text(setting, known)}</button>{:else}{text(setting, known)}{/if}</dd>
       </div>
     {/each}
   </dl>

@@ -20,21 +20,21 @@ export const settings = (): Setting[] => [
   {
     key: 'ha',
     part: 'shutdown_policy',
-    label: t('Guests under HA when their node shuts down'),
+    label: t('HA shutdown policy'),
     choices: [
-      { value: '', label: t('stay at a reboot, start elsewhere at a shutdown') },
-      { value: 'migrate', label: t('move first, while they run') },
-      { value: 'failover', label: t('start elsewhere') },
-      { value: 'freeze', label: t('wait for their node') },
+      { value: '', label: t('conditional: freeze on reboot, fail over on shutdown') },
+      { value: 'migrate', label: t('migrate: live-migrate guests first') },
+      { value: 'failover', label: t('failover: restart guests on other nodes') },
+      { value: 'freeze', label: t('freeze: wait for the node to return') },
     ],
   },
-  { key: 'migration', part: 'network', label: t('Network for migrations'), placeholder: '10.0.2.0/24', hint: t('Empty: the cluster’s first network.') },
-  { key: 'bwlimit', label: t('Limits in KiB/s'), placeholder: 'migration=500000,clone=200000' },
-  { key: 'max_workers', label: t('Guests that start or end at once'), placeholder: '4' },
-  { key: 'mac_prefix', label: t('Addresses of new network cards begin with'), placeholder: 'BC:24:11' },
-  { key: 'keyboard', label: t('Keyboard of consoles'), placeholder: 'fr' },
-  { key: 'email_from', label: t('Sender of mails'), placeholder: 'root@example.org' },
-  { key: 'http_proxy', label: t('Proxy for downloads'), placeholder: 'http://10.0.0.1:3128' },
+  { key: 'migration', part: 'network', label: t('Migration network'), placeholder: '10.0.2.0/24', hint: t('Default: the first cluster network.') },
+  { key: 'bwlimit', label: t('Bandwidth limits, KiB/s'), placeholder: 'migration=500000,clone=200000' },
+  { key: 'max_workers', label: t('Max. workers per bulk action'), placeholder: '4' },
+  { key: 'mac_prefix', label: t('MAC address prefix'), placeholder: 'BC:24:11' },
+  { key: 'keyboard', label: t('Console keyboard layout'), placeholder: 'fr' },
+  { key: 'email_from', label: t('Email sender address'), placeholder: 'root@example.org' },
+  { key: 'http_proxy', label: t('HTTP proxy'), placeholder: 'http://10.0.0.1:3128' },
 ];
 
 /** What is written; empty = the default. */

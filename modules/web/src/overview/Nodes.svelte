@@ -12,7 +12,7 @@
 </script>
 
 <table class="table">
-  <thead><tr><th>{t('Node')}</th><th>{t('Running')}</th><th>{t('CPU')}</th><th>{t('Memory')}</th><th>{t('If it fails now')}</th></tr></thead>
+  <thead><tr><th>{t('Node')}</th><th>{t('Running')}</th><th>{t('CPU')}</th><th>{t('Memory')}</th><th>{t('Impact of a failure')}</th></tr></thead>
   <tbody>
     {#each nodesIn(resources) as node (node.id)}
       {@const online = node.status === 'online'}
@@ -23,8 +23,8 @@
         <td class="num" data-label={t('Guests')}>{running.filter(guest => guest.node === node.node).length}</td>
         <td class="num" data-label={t('CPU')}>{#if node.maxcpu}<Meter share={node.cpu} text={percent(node.cpu)} />{/if}</td>
         <td class="num" data-label={t('Memory')}>{#if node.maxmem}<Meter share={node.mem / node.maxmem} text={sizeOf(node.mem, node.maxmem)} />{/if}</td>
-        <td class="wide" data-label={t('If it fails:')}>
-          {#if loss}<a href="#/what-if?lose={node.node}">{#if loss.wrong}<Icon shape="warn" tone="warn" />{/if} {loss.text}</a>{:else if !online}{t('is offline now')}{/if}
+        <td class="wide" data-label={t('Impact of a failure:')}>
+          {#if loss}<a href="#/what-if?lose={node.node}">{#if loss.wrong}<Icon shape="warn" tone="warn" />{/if} {loss.text}</a>{:else if !online}{t('currently offline')}{/if}
         </td>
       </tr>
     {/each}

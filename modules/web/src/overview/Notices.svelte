@@ -21,8 +21,8 @@
         <Icon shape="warn" word={t('needs attention')} />
         <h2>{notice.title}</h2>
         <p class="text">{notice.text}</p>
-        {#if notice.remedy && current()?.user === 'root@pam'}<div class="actions"><button class="button is-main" onclick={() => open(Witness, {})}>{t('Add a witness…')}</button></div>{/if}
-        {#if notice.href}<div class="actions"><a class="button" href={notice.href}>{t('See why')}</a></div>{/if}
+        {#if notice.remedy && current()?.user === 'root@pam'}<div class="actions"><button class="button is-main" onclick={() => open(Witness, {})}>{t('Add a QDevice…')}</button></div>{/if}
+        {#if notice.href}<div class="actions"><a class="button" href={notice.href}>{t('Details')}</a></div>{/if}
       </section>
     {/each}
     {#if notices.length > shown.length}<button class="button is-quiet more" onclick={() => (all = true)}>{t('and {n} more', { n: notices.length - shown.length })}</button>{/if}

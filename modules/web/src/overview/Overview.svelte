@@ -101,10 +101,10 @@
   {#if found}
     <Ring online={found.online} />
     <div><h1 aria-live="polite">{found.sentence}</h1><p>{capital(found.detail)}</p></div>
-    <p class="age" class:warn={age > STALE_MS}>{age > STALE_MS ? t('{n}\u00a0s old', { n: Math.round(age / 1000) }) : t('live')}</p>
+    <p class="age" class:warn={age > STALE_MS}>{age > STALE_MS ? t('updated {n}\u00a0s ago', { n: Math.round(age / 1000) }) : t('live')}</p>
   {:else}
     {#if status.error}<Icon shape="warn" tone="warn" />{:else}<span class="ring-room"></span>{/if}
-    <div><h1>{status.error ? t('Only a part of the cluster can be shown.') : '\u00a0'}</h1><p>{capital(status.error?.message ?? '\u00a0')}</p></div>
+    <div><h1>{status.error ? t('Only part of the cluster status is available.') : '\u00a0'}</h1><p>{capital(status.error?.message ?? '\u00a0')}</p></div>
   {/if}
 </div>
 {#if !ready}
@@ -116,7 +116,7 @@
       <Section title={t('Nodes')} end={isRoot ? add : undefined}>
         <Awaited of={resources} />
         {#if resources.data}<Nodes resources={resources.data} forecasts={foreseen} />{/if}
-        {#if last}<p class="last dim">{t('Last incident:')} <a href={incident(last.node, last.at / 1000)}>{t('{node} was lost, {when}', { node: last.node, when: moment(last.at / 1000) })}</a></p>{/if}
+        {#if last}<p class="last dim">{t('Last incident:')} <a href={incident(last.node, last.at / 1000)}>{t('{node} failed, {when}', { node: last.node, when: moment(last.at / 1000) })}</a></p>{/if}
       </Section>
       <Checks status={ha} facts={infrastructure.facts} />
     </div>

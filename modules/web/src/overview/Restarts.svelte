@@ -16,11 +16,11 @@
   const end = $derived(Math.max(10, forecast.seconds * 1.2));
 </script>
 
-{#snippet keys()}<span class="key proof">{t('waits')}</span><span class="key">{t('starts')}</span><span class="key light">{t('runs')}</span>{/snippet}
+{#snippet keys()}<span class="key proof">{t('waiting')}</span><span class="key">{t('starting')}</span><span class="key light">{t('running')}</span>{/snippet}
 
-<Section title={t('What runs again, in this order')} end={keys}>
+<Section title={t('Failover order')} end={keys}>
   <table class="table">
-    <thead><tr><th><span class="unseen">{t('Place')}</span></th><th>{t('Guest')}</th><th>{t('On')}</th><th>{t('When')}</th><th class="lane-cell">{t('From now on')}</th></tr></thead>
+    <thead><tr><th><span class="unseen">{t('Position')}</span></th><th>{t('Guest')}</th><th>{t('Node')}</th><th>{t('Running after')}</th><th class="lane-cell">{t('Timeline')}</th></tr></thead>
     <tbody>
       {#each restarts as row, index (row.sid)}
         <tr>
@@ -33,9 +33,9 @@
             {#if row['replica-node']}
               {@const node = row['replica-node']}
               {@const minutes = row['replica-minutes']}
-              <br /><span class="dim">{minutes === undefined ? t('from the replica on {node}, of unknown age: later writes are lost', { node }) : t('from the replica on {node}, {minutes} min old: later writes are lost', { node, minutes })}</span>
+              <br /><span class="dim">{minutes === undefined ? t('from the replica on {node}, age unknown: later writes are lost', { node }) : t('from the replica on {node}, {minutes} min old: later writes are lost', { node, minutes })}</span>
             {/if}
-            {#each row['newer-replicas'] ?? [] as newer (newer['replica-node'])}<br /><span class="dim">{t('a newer replica is passed over: {why}', { why: told(newer.why) })}</span>{/each}
+            {#each row['newer-replicas'] ?? [] as newer (newer['replica-node'])}<br /><span class="dim">{t('a newer replica is skipped: {why}', { why: told(newer.why) })}</span>{/each}
             {#each row.refusals as why, at (at)}<br /><span class="dim">{t('not on {why}', { why: told(why) })}</span>{/each}
           </td>
           <td class="lane-cell not-phone">

@@ -29,10 +29,10 @@
 </script>
 
 <div class="head"><h1>{t('What if nodes fail?')}</h1></div>
-<div class="lose" role="group" aria-label={t('What fails')}>
+<div class="lose" role="group" aria-label={t('Nodes to fail')}>
   {#each nodes as node (node)}<label class="pick"><input type="checkbox" checked={lose.includes(node)} onchange={() => toggle(node)} /> {node}</label>{/each}
-  {#each places as { site, own } (site)}<label class="pick" title={list(own)}><input type="checkbox" checked={isLost(own)} onchange={() => toggleSite(own)} /> {t('all of {site}', { site })}</label>{/each}
-  <span class="dim">{lose.length ? n(lose.length, '{n} node chosen.', '{n} nodes chosen.') : t('Choose what fails.')} {t('Nothing is done to the cluster.')}</span>
+  {#each places as { site, own } (site)}<label class="pick" title={list(own)}><input type="checkbox" checked={isLost(own)} onchange={() => toggleSite(own)} /> {t('site {site}', { site })}</label>{/each}
+  <span class="dim">{lose.length ? n(lose.length, '{n} node selected.', '{n} nodes selected.') : t('Select the nodes that fail.')} {t('This simulation does not affect the cluster.')}</span>
 </div>
 {#if lose.length > 0}<Awaited of={answer} rows={6} />{/if}
 {#if forecast && loss}
@@ -42,7 +42,7 @@
       {n(forecast.lost.length, 'If {nodes} fails now:', 'If {nodes} fail together now:', { nodes: list(forecast.lost) })} <b>{loss.text}.</b>
     </p>
     {#if forecast.stranded.length > 0}
-      <Section title={t('What stays off')}>
+      <Section title={t('Guests that stay down')}>
         <table class="table">
           <tbody>
             {#each forecast.stranded as row (row.sid)}
@@ -54,7 +54,7 @@
     {/if}
     {#if forecast.restarts.length > 0}<Restarts {forecast} names={new Map(guestsIn(resources.data).map(guest => [`vm:${guest.vmid}`, guest.name]))} />{/if}
     {#if forecast.moves.length > 0}
-      <Section title={t('What moves as a consequence')}>
+      <Section title={t('Resulting migrations')}>
         <table class="table">
           <tbody>{#each forecast.moves as row (row.sid)}<tr><td><Service {row} /></td><td>{t('from {from} to {to}', { from: row.from, to: row.to })}</td></tr>{/each}</tbody>
         </table>

@@ -18,7 +18,7 @@ function how(row: HaRow): string {
   }
   const own = row.status.startsWith(`${row.node} (`) ? row.status.slice(row.node.length + 2, -1) : row.status;
   const plain = own.replace(/, \w{3} \w{3} [ \d]\d [\d:]{8} \d{4}$/, '');
-  return row.type === 'master' ? `${row.node}, ${plain}` : row.type === 'quorum' && row.quorate ? t('reached') : plain;
+  return row.type === 'master' ? `${row.node}, ${plain}` : row.type === 'quorum' && row.quorate ? t('quorate') : plain;
 }
 
 export function checks(ha: HaRow[]): { what: string; how: string }[] {

@@ -40,14 +40,14 @@ export interface Forecast {
 export function consequence(forecast: Pick<Forecast, 'quorate' | 'votes' | 'quorum' | 'settled' | 'seconds'> & { restarts: unknown[]; stranded: unknown[] }): { text: string; wrong: boolean } {
   const { votes, quorum } = forecast;
   if (!forecast.quorate) {
-    return { text: t('no quorum: {votes} of {quorum} votes are left, and nothing is started', { votes, quorum }), wrong: true };
+    return { text: t('no quorum: {votes} of {quorum} required votes remain, so no guest is started', { votes, quorum }), wrong: true };
   }
   const off = forecast.stranded.length;
   const again = forecast.restarts.length;
   const seconds = Math.round(forecast.seconds);
   const parts = [
-    again && n(again, '{n} runs again within {seconds}\u00a0s', '{n} run again within {seconds}\u00a0s', { seconds }),
-    off && n(off, '{n} stays off', '{n} stay off'),
+    again && n(again, '{n} fails over within {seconds}\u00a0s', '{n} fail over within {seconds}\u00a0s', { seconds }),
+    off && n(off, '{n} stays down', '{n} stay down'),
   ].filter(Boolean);
   return { text: parts.join(', ') || t('no guest is affected'), wrong: off > 0 || !forecast.settled };
 }

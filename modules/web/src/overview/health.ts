@@ -85,46 +85,46 @@ export function verdict(known: Known, troubles = 0): Verdict {
   const missing = nodes.filter(node => !node.online).map(node => node.name);
   const there = nodes.length - missing.length;
   if (!cluster) {
-    return { online, sentence: t('This node is on its own.'), detail: t('If it fails, its guests stay off until it is back. Join it to a cluster to have them restarted elsewhere.') };
+    return { online, sentence: t('This is a standalone node.'), detail: t('If it fails, its guests stay down until it returns. Join a cluster so that they can fail over.') };
   }
   if (!cluster.quorate) {
-    const reached = n(nodes.length, 'Only {online} of {n} node can be reached from here.', 'Only {online} of {n} nodes can be reached from here.', { online: there });
-    const bring = missing.length ? t('Bring {nodes} back.', { nodes: list(missing) }) : t('Look at the links between the nodes.');
+    const reached = n(nodes.length, 'Only {online} of {n} node is reachable from this node.', 'Only {online} of {n} nodes are reachable from this node.', { online: there });
+    const bring = missing.length ? t('Bring {nodes} back online.', { nodes: list(missing) }) : t('Check the cluster links between the nodes.');
     return { online, sentence: t('No quorum: nothing can be started or changed.'), detail: `${reached} ${bring}` };
   }
   const bears = known.capacity && capital(`${known.capacity.text}.`);
-  const alone = known.unprotected ? n(known.unprotected, '{n}\u00a0guest runs without HA and would stay off with its node.', '{n}\u00a0guests run without HA and would stay off with their nodes.') : '';
+  const alone = known.unprotected ? n(known.unprotected, '{n}\u00a0running guest is not managed by HA and would not fail over.', '{n}\u00a0running guests are not managed by HA and would not fail over.') : '';
   const detail = [quorate(there, nodes.length), bears, alone].filter(Boolean).join(' ');
   const spare = known.capacity?.absorbs;
   if (missing.length) {
     return { online, detail, sentence: [n(missing.length, '{nodes} is offline.', '{nodes} are offline.', { nodes: list(missing) }), further(spare)].filter(Boolean).join(' ') };
   }
-  const attends = n(troubles, '{n}\u00a0thing needs attention', '{n}\u00a0things need attention');
+  const attends = n(troubles, '{n}\u00a0issue needs attention', '{n}\u00a0issues need attention');
   if (spare === undefined) {
-    return { online, detail, sentence: troubles ? `${attends}.` : t('All is well.') };
+    return { online, detail, sentence: troubles ? `${attends}.` : t('The cluster is healthy.') };
   }
   if (spare === 0) {
-    return { online, detail, sentence: troubles ? t('{attends}, and no node may fail.', { attends }) : t('All runs, and no node may fail.') };
+    return { online, detail, sentence: troubles ? t('{attends}; the cluster cannot tolerate a node failure.', { attends }) : t('The cluster is running, but cannot tolerate a node failure.') };
   }
-  const well = troubles ? attends : t('All is well');
-  return { online, detail, sentence: n(spare, '{well}; any one node may fail.', '{well}; any {n} nodes may fail.', { well }) };
+  const well = troubles ? attends : t('Healthy');
+  return { online, detail, sentence: n(spare, '{well}; the cluster tolerates 1 node failure.', '{well}; the cluster tolerates {n} node failures.', { well }) };
 }
 
 function further(spare: number | undefined) {
   if (spare === undefined) {
     return '';
   }
-  return spare === 0 ? t('No further node may fail.') : n(spare, 'Any one of the others may fail too.', 'Any {n} of the others may fail too.');
+  return spare === 0 ? t('The cluster cannot tolerate another node failure.') : n(spare, 'The cluster tolerates 1 more node failure.', 'The cluster tolerates {n} more node failures.');
 }
 
 /** "node2 lost (membership-lost 0.0 s; proven off by fence-agent)" */
 const proof = (status: string) =>
   /; not proven off\)$/.test(status)
-    ? t('It is not proven off; HA guests that are to run elsewhere wait for that.')
-    : t('It is {proof}, so its HA guests may run elsewhere.', { proof: /; ([^;]*)\)$/.exec(status)?.[1] ?? t('off') });
+    ? t('The node is not fenced yet; its HA guests cannot fail over until it is.')
+    : t('The node is {proof}, so its HA guests can fail over.', { proof: /; ([^;]*)\)$/.exec(status)?.[1] ?? t('fenced') });
 
 /** Empty if it was unplanned. */
-const armedAgain = (row: HaRow) => (row['armed-again'] ? t('Lost guests are not restarted. It is armed again by itself: {time}.', { time: moment(row['armed-again']) }) : undefined);
+const armedAgain = (row: HaRow) => (row['armed-again'] ? t('Guests do not fail over. HA is armed again automatically: {time}.', { time: moment(row['armed-again']) }) : undefined);
 
 function haNotice(row: HaRow, known: Known): Notice[] {
   const id = row.sid?.replace(/^\w+:/, '') ?? '';
@@ -134,15 +134,15 @@ function haNotice(row: HaRow, known: Known): Notice[] {
   switch (row.type) {
     case 'fencing':
       return /disarm/.test(row['armed-state'] ?? '')
-        ? [{ title: t('HA is disarmed'), text: armedAgain(row) ?? t('Lost guests are not restarted until somebody arms it again.'), href: '#/ha' }]
+        ? [{ title: t('HA is disarmed'), text: armedAgain(row) ?? t('Guests do not fail over until HA is armed again.'), href: '#/ha' }]
         : [];
     case 'service':
       return row.state === 'error' || row.state === 'fence' || row.state === 'recovery'
-        ? [{ title: t('HA cannot run {guest} now', { guest }), text: t('Its state is {state}; its page says why, and what comes next.', { state: row.state }), bad: row.state === 'error', href: `#/guest/${id}` }]
+        ? [{ title: t('HA cannot currently run {guest}', { guest }), text: t('Its HA state is {state}. See the guest’s page for the reason and the next action.', { state: row.state }), bad: row.state === 'error', href: `#/guest/${id}` }]
         : [];
     case 'down':
       // The rows of the service and of the ledger already report a failed node.
-      return row.state === 'recovery' || row.state === 'unknown' ? [] : [{ title: t('HA cannot run {guest} now', { guest }), text: `${row.status}.`, bad: row.state !== 'starting', href: `#/guest/${id}` }];
+      return row.state === 'recovery' || row.state === 'unknown' ? [] : [{ title: t('HA cannot currently run {guest}', { guest }), text: `${row.status}.`, bad: row.state !== 'starting', href: `#/guest/${id}` }];
     case 'fence-device':
       return [
         {
@@ -153,13 +153,13 @@ function haNotice(row: HaRow, known: Known): Notice[] {
         },
       ];
     case 'probe':
-      return row.healthy === 0 ? [{ title: t('{guest} does not answer its probe', { guest }), text, href: `#/guest/${id}` }] : [];
+      return row.healthy === 0 ? [{ title: t('{guest} is failing its health probe', { guest }), text, href: `#/guest/${id}` }] : [];
     case 'ledger':
-      return [{ title: t('{node} is lost', { node }), text: `${proof(row.status)} ${t('Bring it back, or remove it for good with "pvecm delnode {node}".', { node })}`, href: `#/incident/${node}` }];
+      return [{ title: t('{node} has failed', { node }), text: `${proof(row.status)} ${t('Bring it back online, or remove it permanently with "pvecm delnode {node}".', { node })}`, href: `#/incident/${node}` }];
     case 'lrm':
     case 'master':
       return /dead\?|time drift/.test(row.status)
-        ? [{ title: row.type === 'lrm' ? t('The HA daemon of {node} is silent', { node }) : t('The HA master is silent'), text: `${text} ${t('Look at "systemctl status quorate-ha" there, and at the clocks.')}` }]
+        ? [{ title: row.type === 'lrm' ? t('The HA daemon on {node} is not responding', { node }) : t('The HA master is not responding'), text: `${text} ${t('Check "systemctl status quorate-ha" on that node, and check that the clocks are synchronized.')}` }]
         : [];
     default:
       return [];
@@ -185,7 +185,7 @@ export function attention(known: Known): Notice[] {
   const silent = new Set(nodesOf(known).filter(node => !node.online).map(node => node.name));
   for (const node of silent) {
     if (!lost.has(node)) {
-      found.push({ title: t('{node} is offline', { node }), text: t('Switch it on, or look at its links: "pvecm status" there says what it sees.') });
+      found.push({ title: t('{node} is offline', { node }), text: t('Power it on, or check its cluster links with "pvecm status" on that node.') });
     }
   }
   for (const { name: node, 'space-level': level, 'space-warning': warning } of nodesOf(known)) {
@@ -199,13 +199,13 @@ export function attention(known: Known): Notice[] {
     }
   }
   if (known.needsWitness) {
-    found.push({ title: t('Two nodes, and no third vote'), text: t('If one fails, the other can start nothing either. A witness, a small third host, changes that.'), remedy: 'witness' });
+    found.push({ title: t('Two-node cluster without a third vote'), text: t('If one node fails, the other loses quorum and cannot start guests. Add a QDevice on a small third host to prevent this.'), remedy: 'witness' });
   }
   if (known.capacity?.kept === 0) {
-    found.push({ title: t('The promise of HA is not kept'), text: capital(`${known.capacity.text}.`), href: '#/what-if' });
+    found.push({ title: t('HA is at risk'), text: capital(`${known.capacity.text}.`), href: '#/what-if' });
   }
   for (const { file, line, reason } of known.notices ?? []) {
-    found.push({ title: t('A part of {file} has no effect', { file }), text: line ? t('Line {line}: {reason}', { line, reason }) : reason, href: placeOf(file) });
+    found.push({ title: t('Part of {file} is ignored', { file }), text: line ? t('Line {line}: {reason}', { line, reason }) : reason, href: placeOf(file) });
   }
   return found.sort((a, b) => Number(b.bad ?? false) - Number(a.bad ?? false));
 }

@@ -58,50 +58,50 @@ function links(all: Link[], notices: Notice[]): Fact {
   const numbers = [...new Set(all.map(row => row.link))];
   const cut = all.filter(row => !row.connected);
   for (const row of cut) {
-    notices.push({ title: t('{node} does not reach all nodes on link {link}', { node: row.node, link: row.link }), text: t('Its address there is {address}. Look at its cable, the switch and the firewall.', { address: row.address }) });
+    notices.push({ title: t('{node} cannot reach all nodes on link {link}', { node: row.node, link: row.link }), text: t('Its address on this link is {address}. Check the cable, the switch and the firewall.', { address: row.address }) });
   }
   const slowest = Math.max(...all.map(row => row['latency-ms'] ?? 0));
-  const latency = slowest ? t(', {n}\u00a0ms there and back', { n: slowest < 10 ? slowest.toFixed(1) : Math.round(slowest) }) : '';
-  return { what: t('Links'), how: cut.length ? n(cut.length, '{n} is cut', '{n} are cut') : n(numbers.length, '{n} link, all nodes connected', '{n} links, all nodes connected') + latency, wrong: cut.length > 0 };
+  const latency = slowest ? t(', latency {n}\u00a0ms', { n: slowest < 10 ? slowest.toFixed(1) : Math.round(slowest) }) : '';
+  return { what: t('Links'), how: cut.length ? n(cut.length, '{n} is down', '{n} are down') : n(numbers.length, '{n} link, all nodes connected', '{n} links, all nodes connected') + latency, wrong: cut.length > 0 };
 }
 
 function witness(status: Record<string, string>, notices: Notice[]): Fact {
-  const what = t('Witness');
+  const what = t('QDevice');
   if (status.Resting) {
-    return { what, how: t('rests at {address}', { address: status.Resting }) };
+    return { what, how: t('inactive, at {address}', { address: status.Resting }) };
   }
   const host = (status['QNetd host'] ?? '').replace(/:\d+$/, '');
   const connected = status.State === 'Connected';
   if (!connected) {
-    notices.push({ title: t('The witness does not answer'), text: t('{host} gives no vote now. Look at "systemctl status corosync-qnetd" there.', { host }) });
+    notices.push({ title: t('The QDevice is not responding'), text: t('{host} is not providing a vote. Check "systemctl status corosync-qnetd" on that host.', { host }) });
   }
   return { what, how: connected ? t('{host}, connected', { host }) : t('{host}, not connected', { host }), wrong: !connected };
 }
 
 function clocks({ others, findings }: Clocks, notices: Notice[]): Fact {
-  findings.forEach(({ node, text }) => notices.push({ title: t('The clock of {node} is wrong', { node }), text }));
+  findings.forEach(({ node, text }) => notices.push({ title: t('The clock of {node} is out of sync', { node }), text }));
   const farthest = Math.max(0, ...others.map(other => Math.abs(other['ahead-ms'])));
-  return { what: t('Clocks'), how: farthest < 1000 ? t('agree') : t('up to {n}\u00a0s apart', { n: Math.round(farthest / 1000) }), wrong: findings.length > 0 };
+  return { what: t('Clocks'), how: farthest < 1000 ? t('synchronized') : t('up to {n}\u00a0s apart', { n: Math.round(farthest / 1000) }), wrong: findings.length > 0 };
 }
 
 function certificates(all: Map<string, Certificate[]>, now: number, notices: Notice[]): Fact | undefined {
   const ends = [...all].flatMap(([node, own]) => own.flatMap(({ filename, notafter }) => (notafter ? [{ node, filename, notafter }] : []))).sort((a, b) => a.notafter - b.notafter);
   for (const { node, filename, notafter } of ends.filter(each => each.notafter - now < SOON)) {
-    notices.push({ title: notafter < now ? t('A certificate of {node} has ended', { node }) : t('A certificate of {node} ends soon', { node }), text: t('{file} is good until {time}. "pvecm updatecerts" there makes a new one.', { file: filename, time: moment(notafter) }) });
+    notices.push({ title: notafter < now ? t('A certificate of {node} has expired', { node }) : t('A certificate of {node} expires soon', { node }), text: t('{file} is valid until {time}. Run "pvecm updatecerts" on that node to renew it.', { file: filename, time: moment(notafter) }) });
   }
-  return ends.length ? { what: t('Certificates'), how: t('good for {time}', { time: duration(Math.max(0, ends[0].notafter - now)) }), wrong: ends[0].notafter - now < SOON } : undefined;
+  return ends.length ? { what: t('Certificates'), how: t('valid for {time}', { time: duration(Math.max(0, ends[0].notafter - now)) }), wrong: ends[0].notafter - now < SOON } : undefined;
 }
 
 function storages(all: StorageRow[], notices: Notice[]): Fact | undefined {
   const silent = all.filter(storage => storage.status !== 'available');
   for (const name of new Set(silent.map(storage => storage.storage))) {
-    notices.push({ title: t('The storage {name} does not answer', { name }), text: t('It is asked in vain on {nodes}.', { nodes: list(silent.filter(each => each.storage === name).map(each => each.node)) }), href: `#/storage/${name}` });
+    notices.push({ title: t('Storage {name} is unreachable', { name }), text: t('Affected nodes: {nodes}.', { nodes: list(silent.filter(each => each.storage === name).map(each => each.node)) }), href: `#/storage/${name}` });
   }
   const fullest = all.filter(storage => storage.status === 'available').sort((a, b) => share(b) - share(a))[0];
   if (fullest && share(fullest) > FULL) {
-    notices.push({ title: t('The storage {name} is nearly full', { name: fullest.storage }), text: t('{share} are in use on {node}. A guest whose disk cannot grow is paused.', { share: percent(share(fullest)), node: fullest.node }), href: `#/storage/${fullest.storage}?node=${fullest.node}` });
+    notices.push({ title: t('Storage {name} is nearly full', { name: fullest.storage }), text: t('Usage is {share} on {node}. A guest is paused if its disk runs out of space.', { share: percent(share(fullest)), node: fullest.node }), href: `#/storage/${fullest.storage}?node=${fullest.node}` });
   }
-  return all.length ? { what: t('Storages'), how: silent.length ? n(new Set(silent.map(each => each.storage)).size, '{n} does not answer', '{n} do not answer') : t('all answer; the fullest is {name} with {share}', { name: fullest.storage, share: percent(share(fullest)) }), wrong: silent.length > 0 || share(fullest) > FULL } : undefined;
+  return all.length ? { what: t('Storages'), how: silent.length ? n(new Set(silent.map(each => each.storage)).size, '{n} is unreachable', '{n} are unreachable') : t('all available; highest usage: {name}, {share}', { name: fullest.storage, share: percent(share(fullest)) }), wrong: silent.length > 0 || share(fullest) > FULL } : undefined;
 }
 
 export function inspect(known: Infrastructure): { facts: Fact[]; notices: Notice[] } {

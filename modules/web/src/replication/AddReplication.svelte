@@ -27,12 +27,12 @@
   }
 </script>
 
-<Dialog title={t('Replicate a guest')} action={t('Add')} run={add} {close}>
-  <p>{t('Copies of its disks are kept on another node, for guests on storages that nodes do not share. If its node fails, what was written since the last copy is lost.')}</p>
+<Dialog title={t('Add a replication job')} action={t('Add')} run={add} {close}>
+  <p>{t('Replicates the disks of a guest on local storage to another node. If the guest’s node fails, data written since the last sync is lost.')}</p>
   <Field name="id" label={t('Guest')} bind:value={guest} options={guests.map(each => ({ value: String(each.vmid), label: `${label(each)}, ${each.node}` }))} />
-  <Field name="target" label={t('To')} bind:value={() => target, value => (wished = value)} options={others.map(value => ({ value, label: value }))} />
+  <Field name="target" label={t('Target')} bind:value={() => target, value => (wished = value)} options={others.map(value => ({ value, label: value }))} />
   <div class="pair even">
-    <Field name="schedule" label={t('When')} bind:value={schedule} known={SCHEDULES} placeholder="*/15" hint={t('"*/15" is every 15 minutes.')} />
-    <Field name="rate" label={t('At most, MB/s')} bind:value={rate} type="number" placeholder={t('no limit')} />
+    <Field name="schedule" label={t('Schedule')} bind:value={schedule} known={SCHEDULES} placeholder="*/15" hint={t('"*/15" means every 15 minutes.')} />
+    <Field name="rate" label={t('Rate limit, MB/s')} bind:value={rate} type="number" placeholder={t('unlimited')} />
   </div>
 </Dialog>

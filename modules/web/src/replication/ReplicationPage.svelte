@@ -24,40 +24,40 @@
   const mayChange = may('VM.Replicate');
 
   const change = (job: Job, what: () => Promise<unknown>) =>
-    attempt(t('Could not change the replication {job}', { job: job.id }), async () => {
+    attempt(t('Could not change the replication job {job}', { job: job.id }), async () => {
       await what();
       lookAgain(/replication/);
     });
 
   const choices = (job: Job, home: string | undefined) => [
-    ...(home ? [{ label: t('Copy now'), run: () => change(job, () => call('POST', `/nodes/${home}/replication/${job.id}/schedule_now`)) }] : []),
+    ...(home ? [{ label: t('Sync now'), run: () => change(job, () => call('POST', `/nodes/${home}/replication/${job.id}/schedule_now`)) }] : []),
     job.disable
-      ? { label: t('Switch on'), run: () => change(job, () => call('PUT', `/cluster/replication/${job.id}`, { disable: '0' })) }
-      : { label: t('Switch off'), hint: t('the copy stays, and grows old'), run: () => change(job, () => call('PUT', `/cluster/replication/${job.id}`, { disable: '1' })) },
-    { label: t('Remove'), hint: t('with the copy'), danger: true, run: () => change(job, () => call('DELETE', `/cluster/replication/${job.id}`)) },
+      ? { label: t('Enable'), run: () => change(job, () => call('PUT', `/cluster/replication/${job.id}`, { disable: '0' })) }
+      : { label: t('Disable'), hint: t('the replica is kept, but no longer updated'), run: () => change(job, () => call('PUT', `/cluster/replication/${job.id}`, { disable: '1' })) },
+    { label: t('Remove'), hint: t('including the replica'), danger: true, run: () => change(job, () => call('DELETE', `/cluster/replication/${job.id}`)) },
   ];
 </script>
 
 <div class="head">
-  <h1>{failing ? n(failing, '{n} copy is not kept up', '{n} copies are not kept up') : jobs.data?.length ? t('All copies are kept up') : t('Replication')}</h1>
-  <div class="actions">{#if mayChange}<button class="button" onclick={() => open(AddReplication, { guests: guests.filter(guest => !guest.template && guest.type === 'qemu'), nodes: online, jobs: jobs.data ?? [] })}><Icon shape="add" />{t('Replicate a guest')}</button>{/if}</div>
+  <h1>{failing ? n(failing, '{n} replication job needs attention', '{n} replication jobs need attention') : jobs.data?.length ? t('All replicas are in sync') : t('Replication')}</h1>
+  <div class="actions">{#if mayChange}<button class="button" onclick={() => open(AddReplication, { guests: guests.filter(guest => !guest.template && guest.type === 'qemu'), nodes: online, jobs: jobs.data ?? [] })}><Icon shape="add" />{t('Add a replication job')}</button>{/if}</div>
 </div>
 <Awaited of={jobs} rows={4} />
-{#if jobs.data?.length === 0}<p class="empty">{t('No guest has a copy on another node. Without a shared storage, one brings it back after the loss of its node.')}</p>{/if}
+{#if jobs.data?.length === 0}<p class="empty">{t('No replication jobs. Replication lets a guest without shared storage fail over to another node.')}</p>{/if}
 {#if jobs.data?.length}
   <table class="table">
-    <thead><tr><th>{t('Guest')}</th><th>{t('To')}</th><th>{t('When')}</th><th>{t('Last copy')}</th><th>{t('Next')}</th><th><span class="unseen">{t('Actions')}</span></th></tr></thead>
+    <thead><tr><th>{t('Guest')}</th><th>{t('Target')}</th><th>{t('Schedule')}</th><th>{t('Last sync')}</th><th>{t('Next sync')}</th><th><span class="unseen">{t('Actions')}</span></th></tr></thead>
     <tbody>
       {#each jobs.data as job (job.id)}
         {@const guest = guests.find(each => each.vmid === job.guest)}
         {@const state = states.get(job.id)}
         {@const tone = health(state)}
         <tr class:dim={job.disable}>
-          <td><Icon shape={tone === 'bad' ? 'warn' : tone} {tone} word={{ busy: t('runs'), bad: t('failed'), warn: t('no failover'), ok: t('kept up') }[tone]} /> <a class="name" href="#/guest/{job.guest}">{guest?.name ?? job.guest}</a> <span class="dim num">{job.guest}</span></td>
+          <td><Icon shape={tone === 'bad' ? 'warn' : tone} {tone} word={{ busy: t('running'), bad: t('failed'), warn: t('no failover'), ok: t('in sync') }[tone]} /> <a class="name" href="#/guest/{job.guest}">{guest?.name ?? job.guest}</a> <span class="dim num">{job.guest}</span></td>
           <td data-label={t('to')}>{job.target}</td>
           <td>{job.schedule ?? '*/15'}{#if job.comment}<br /><span class="dim">{job.comment}</span>{/if}</td>
           <td class="num" class:wide={state?.error ?? state?.warning}>{state?.last_sync ? moment(state.last_sync) : t('none yet')}{#if state?.duration}<span class="dim">, {t('took {time}', { time: duration(state.duration) })}</span>{/if}{#if state?.error}<br /><span class="bad">{state.error}</span>{:else if state?.warning}<br /><span class="dim">{state.warning}</span>{/if}</td>
-          <td class="num" data-label={t('next:')}>{job.disable ? t('switched off') : state?.next_sync ? moment(state.next_sync) : ''}</td>
+          <td class="num" data-label={t('next:')}>{job.disable ? t('disabled') : state?.next_sync ? moment(state.next_sync) : ''}</td>
           <td class="right act">{#if mayChange}<Menu label={t('Actions')} about={job.id} quiet choices={choices(job, guest?.node)} />{/if}</td>
         </tr>
       {/each}

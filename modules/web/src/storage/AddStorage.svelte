@@ -18,7 +18,7 @@
 
   const kind = $derived(KINDS.find(each => each.type === type) ?? KINDS[0]);
   const wanted = $derived(content.filter(each => kind.content.includes(each)));
-  const check = (value: string): Flaw | undefined => (/^[A-Za-z][A-Za-z0-9._-]*[A-Za-z0-9]$/.test(value) ? undefined : { text: t('A letter first, then letters, digits, dots and hyphens.') });
+  const check = (value: string): Flaw | undefined => (/^[A-Za-z][A-Za-z0-9._-]*[A-Za-z0-9]$/.test(value) ? undefined : { text: t('Start with a letter; use only letters, digits, dots and hyphens.') });
 
   async function add() {
     const given = Object.fromEntries(kind.properties.map(({ key }) => [key, values[key] ?? '']).filter(([, value]) => value));
@@ -36,8 +36,8 @@
     <Field name={property.key} label={property.label} placeholder={property.placeholder} type={property.secret ? 'password' : 'text'} bind:value={() => values[property.key] ?? '', value => (values[property.key] = value)} />
   {/each}
   <fieldset class="field">
-    <legend>{t('For')}</legend>
+    <legend>{t('Content')}</legend>
     {#each kind.content as each (each)}<label class="check"><input type="checkbox" bind:group={content} value={each} /> {contentName(each)}</label>{/each}
   </fieldset>
-  {#if type === 'dir'}<label class="check"><input type="checkbox" bind:checked={shared} /> <span>{t('All nodes see the same files there')}<br /><span class="dim">{t('Only then can guests be started elsewhere when their node fails.')}</span></span></label>{/if}
+  {#if type === 'dir'}<label class="check"><input type="checkbox" bind:checked={shared} /> <span>{t('Shared')}<br /><span class="dim">{t('All nodes see the same files at this path. Required for failover.')}</span></span></label>{/if}
 </Dialog>

@@ -22,8 +22,8 @@
   }
 </script>
 
-<Dialog title={t('Fetch an ISO image from the web')} action={t('Fetch')} {run} {close}>
-  <Field name="url" label={t('Address')} bind:value={url} placeholder="https://…/debian-13.iso" />
-  <Field name="filename" label={t('Name on the storage')} bind:value={filename} placeholder={named} />
-  <Field name="checksum" label="SHA-256" mono bind:value={checksum} hint={t('Optional: a damaged file is refused then.')} />
+<Dialog title={t('Download an ISO image from a URL')} action={t('Download')} {run} {close}>
+  <Field name="url" label={t('URL')} bind:value={url} placeholder="https://…/debian-13.iso" />
+  <Field name="filename" label={t('File name')} bind:value={filename} placeholder={named} />
+  <Field name="checksum" label="SHA-256" mono bind:value={checksum} hint={t('Optional: the file is rejected if its checksum does not match.')} />
 </Dialog>

@@ -14,5 +14,5 @@
 </script>
 
 <Dialog title={t('Remove the storage {storage}', { storage })} action={t('Remove')} danger run={remove} {close}>
-  <p>{t('The cluster forgets it. What lies on it stays, and is there again when the storage is added again. Guests with disks there cannot start until then.')}</p>
+  <p>{t('Only the storage definition is removed. The data is kept and is available again if you add the storage back. Until then, guests with disks on it cannot start.')}</p>
 </Dialog>

@@ -44,15 +44,15 @@
   function choicesFor(volume: Volume): Choice[] {
     const offered = volumeActions(volume.content, may);
     return [
-      ...(offered.restore ? [{ label: t('Restore…'), hint: t('as a new guest, or over the old one'), run: () => open(Restore, { volume, node, resources }) }] : []),
-      ...(offered.remove ? [{ label: t('Remove'), hint: t('it cannot be brought back; a disk in use is refused'), danger: true, run: () => remove(volume) }] : []),
+      ...(offered.restore ? [{ label: t('Restore…'), hint: t('as a new guest, or overwriting the original'), run: () => open(Restore, { volume, node, resources }) }] : []),
+      ...(offered.remove ? [{ label: t('Remove'), hint: t('cannot be undone; disks in use cannot be removed'), danger: true, run: () => remove(volume) }] : []),
     ];
   }
 </script>
 
 {#if !place || !row}
   <Awaited of={resources} rows={8} />
-  {#if resources.data}<p class="empty">{t('There is no storage {id} that you may see.', { id })} <a href="#/storage">{t('All storages')}</a></p>{/if}
+  {#if resources.data}<p class="empty">{t('Storage {id} does not exist, or you do not have permission to view it.', { id })} <a href="#/storage">{t('All storages')}</a></p>{/if}
 {:else}
   <div class="head">
     <h1>{id}</h1>
@@ -60,7 +60,7 @@
     <div class="actions">
       {#if place.content.includes('iso') && may('Datastore.AllocateTemplate')}
         <button class="button" onclick={() => open(Upload, { path })}>{t('Upload an ISO image…')}</button>
-        {#if may('Sys.AccessNetwork') || (may('Sys.Audit') && may('Sys.Modify'))}<button class="button" onclick={() => open(Fetch, { path })}>{t('Fetch one from the web…')}</button>{/if}
+        {#if may('Sys.AccessNetwork') || (may('Sys.Audit') && may('Sys.Modify'))}<button class="button" onclick={() => open(Fetch, { path })}>{t('Download from URL…')}</button>{/if}
       {/if}
       {#if may('Datastore.Allocate')}<button class="button is-danger" onclick={() => open(RemoveStorage, { storage: id })}>{t('Remove…')}</button>{/if}
     </div>
@@ -68,16 +68,16 @@
   {#if row.status === 'available'}<Charts id={row.id} {path} total={row.maxdisk} busy={false} />{/if}
   <div class="spans">
     {#if !place.shared && place.rows.length > 1}
-      <label>{t('On')} <select class="input" value={node} onchange={event => vary({ node: event.currentTarget.value })}>{#each place.rows as each (each.node)}<option>{each.node}</option>{/each}</select></label>
+      <label>{t('Node')} <select class="input" value={node} onchange={event => vary({ node: event.currentTarget.value })}>{#each place.rows as each (each.node)}<option>{each.node}</option>{/each}</select></label>
     {/if}
-    <button class="link" aria-pressed={kind === ''} onclick={() => vary({ content: '' })}>{t('everything')}</button>
+    <button class="link" aria-pressed={kind === ''} onclick={() => vary({ content: '' })}>{t('all content')}</button>
     {#each place.content as each (each)}<button class="link" aria-pressed={kind === each} onclick={() => vary({ content: each })}>{contentName(each)}</button>{/each}
   </div>
   <Awaited of={volumes} rows={6} />
-  {#if volumes.data && shown.length === 0}<p class="empty">{t('Nothing lies here yet.')}</p>{/if}
+  {#if volumes.data && shown.length === 0}<p class="empty">{t('No content.')}</p>{/if}
   {#if shown.length > 0}
     <table class="table">
-      <thead><tr><th>{t('Volume')}</th><th>{t('Kind')}</th><th>{t('Guest')}</th><th class="right">{t('Size')}</th><th class="right">{t('From')}</th><th><span class="unseen">{t('Actions')}</span></th></tr></thead>
+      <thead><tr><th>{t('Volume')}</th><th>{t('Type')}</th><th>{t('Guest')}</th><th class="right">{t('Size')}</th><th class="right">{t('Date')}</th><th><span class="unseen">{t('Actions')}</span></th></tr></thead>
       <tbody>
         {#each shown as volume (volume.volid)}
           {@const owner = volume.vmid ? nameOf(guests, String(volume.vmid)) : undefined}

@@ -20,7 +20,7 @@
       form.append('filename', file);
       const request = new XMLHttpRequest();
       request.upload.onprogress = ({ loaded, total }) => (sent = total ? loaded / total : 0);
-      request.onerror = () => reject(new Error(t('The upload broke off. The storage has nothing of it.')));
+      request.onerror = () => reject(new Error(t('The upload was interrupted. Nothing was saved to the storage.')));
       request.onload = () => (request.status < 300 ? resolve() : reject(new ApiError(request.status, refusal(request.status, parsed(request.responseText)))));
       request.open('POST', `/api2/json${path}/upload`);
       request.setRequestHeader('CSRFPreventionToken', current()?.csrf ?? '');
@@ -38,7 +38,7 @@
   async function run() {
     const file = files?.[0];
     if (!file) {
-      throw new Error(t('Choose a file first.'));
+      throw new Error(t('Select a file first.'));
     }
     await send(file);
     lookAgain(/content|resources|tasks/);

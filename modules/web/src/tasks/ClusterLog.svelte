@@ -25,10 +25,10 @@
 
 <Section title={t('Cluster log')}>
   <Awaited of={log} rows={4} />
-  {#if log.data && shown.length === 0}<p class="empty">{t('Nothing was said.')}</p>{/if}
+  {#if log.data && shown.length === 0}<p class="empty">{t('No log entries.')}</p>{/if}
   {#if shown.length}
     <table class="table tasks">
-      <thead><tr><th>{t('Message')}</th><th>{t('Node')}</th><th>{t('From')}</th><th>{t('Time')}</th></tr></thead>
+      <thead><tr><th>{t('Message')}</th><th>{t('Node')}</th><th>{t('Service')}</th><th>{t('Time')}</th></tr></thead>
       <tbody>
         {#each shown as entry (`${entry.node} ${entry.uid} ${entry.time}`)}
           <tr><td class="written" class:bad={entry.pri <= 3} class:warn={entry.pri === 4}>{entry.msg}</td><td data-label={t('on')}>{entry.node}</td><td class="dim">{entry.tag}</td><td class="num dim nowrap">{moment(entry.time)}</td></tr>

@@ -15,7 +15,7 @@
   const guests = $derived(guestsIn(resources.data));
 </script>
 
-<section class="drawer" aria-label={t('Last tasks')}>
+<section class="drawer" aria-label={t('Recent tasks')}>
   {#each (tasks.data ?? []).slice(0, SHOWN) as task (task.upid)}
     {@const { shape, tone, word } = outcome(task)}
     <a class="task" href="#/task/{task.upid}">
@@ -24,5 +24,5 @@
       <span class="minor">{task.node}</span><span class="minor dim cut">{task.user}</span><span class="dim right">{moment(task.starttime)}</span>
     </a>
   {/each}
-  {#if tasks.data?.length === 0}<p class="empty">{t('Nothing was done yet.')}</p>{/if}
+  {#if tasks.data?.length === 0}<p class="empty">{t('No tasks yet.')}</p>{/if}
 </section>

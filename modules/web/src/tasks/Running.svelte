@@ -44,7 +44,7 @@
 </script>
 
 <div class="running" role="status">
-  <Icon shape="busy" tone="busy" word={t('runs')} />
+  <Icon shape="busy" tone="busy" word={t('running')} />
   <div>
     <a class="name" href="#/task/{task.upid}">{title(task, name)}</a>
     {#if share !== undefined}<div class="progress" style:--v="{Math.round(share * 100)}%"></div>{/if}

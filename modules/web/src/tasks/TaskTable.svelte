@@ -11,10 +11,10 @@
 </script>
 
 {#if tasks.length === 0}
-  <p class="empty">{t('Nothing was done yet.')}</p>
+  <p class="empty">{t('No tasks yet.')}</p>
 {:else}
   <table class="table tasks">
-    <thead><tr><th>{t('Task')}</th><th>{t('Result')}</th><th>{t('Node')}</th><th>{t('User')}</th><th>{t('Begin')}</th><th class="right">{t('Took')}</th></tr></thead>
+    <thead><tr><th>{t('Task')}</th><th>{t('Result')}</th><th>{t('Node')}</th><th>{t('User')}</th><th>{t('Start time')}</th><th class="right">{t('Duration')}</th></tr></thead>
     <tbody>
       {#each tasks as task (task.upid)}
         {@const { shape, tone, word } = outcome(task)}

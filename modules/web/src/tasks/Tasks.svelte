@@ -17,7 +17,7 @@
 
 <div class="head">
   <h1>{t('Recent tasks of all nodes')}</h1>
-  <input class="input find" type="search" placeholder={t('Find')} aria-label={t('Find in tasks and log')} value={wanted} oninput={event => refine('tasks', { find: event.currentTarget.value })} />
+  <input class="input find" type="search" placeholder={t('Search')} aria-label={t('Search tasks and log')} value={wanted} oninput={event => refine('tasks', { find: event.currentTarget.value })} />
 </div>
 <Awaited of={tasks} rows={8} />
 {#if tasks.data}<TaskTable tasks={found} {resources} />{/if}

@@ -39,7 +39,7 @@ export function t(text: string, values: Record<string, string | number> = {}): s
   return (dictionary[text] ?? text).replace(/\{(\w+)\}/g, (whole, name: string) => String(values[name] ?? whole));
 }
 
-/** One or many: `n(2, '{n} guest chosen', '{n} guests chosen')`. */
+/** One or many: `n(2, '{n} guest selected', '{n} guests selected')`. */
 export function n(count: number, one: string, many: string, values: Record<string, string | number> = {}): string {
   return t(count === 1 ? one : many, { n: count, ...values });
 }

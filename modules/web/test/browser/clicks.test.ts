@@ -12,30 +12,30 @@ type Step = string | [field: string, value: string] | RegExp;
 
 /** In a cluster of three nodes; a task that is done on two hosts stands in two of these. */
 const USUAL: Record<string, Step[]> = {
-  'see whether the cluster is well, and what a failure would mean': [/any one node may fail/],
+  'see whether the cluster is well, and what a failure would mean': [/tolerates 1 node failure/],
   'add a node': ['Add a node', 'Copy', /^Copied$/],
-  'add a fence device': ['High availability', 'Add a device', ['Its address', '10.0.0.103'], ['Password', 'hush'], 'Add'],
+  'add a fence device': ['High availability', 'Add a fence device', ['Device address', '10.0.0.103'], ['Password', 'hush'], 'Add'],
   'add an NFS storage': ['Storage', 'Add a storage', ['Name', 'vms'], ['Server', '10.0.0.9'], ['Export', '/srv/vms'], 'Add'],
-  'give Ceph a disk': ['Ceph', 'Give it a disk', 'Add'],
+  'give Ceph a disk': ['Ceph', 'Create an OSD', 'Add'],
   'add a Ceph pool': ['Ceph', 'Add a pool', ['Name', 'vm-pool'], 'Add'],
   'create a VM from an ISO image and start it': ['Create VM', ['Name', 'first'], 'Create and start'],
-  "change a guest's memory": ['erp-app', '8 GiB', ['Memory', '16'], 'Change'],
+  "change a guest's memory": ['erp-app', '8 GiB', ['Memory', '16'], 'Save'],
   "take back a change of a guest's configuration": ['erp-app', 'Undo'],
   "see a guest's addresses": ['db-primary', /10\.0\.0\.52/],
   "open a guest's console": ['db-primary', 'Console', /Serial console/],
   'shut a guest down': ['db-primary', 'Shut down', /^stopped on/],
   'move a guest while it runs': ['erp-app', 'Migrate…', 'Migrate'],
-  'move a disk to another storage': ['web-01', '32 GiB on vmstore', ['Storage', 'local'], 'Change'],
-  'put a guest under HA': ['gitlab', 'More', 'Put under HA', /^HA$/],
-  'keep guests on certain nodes': ['High availability', 'Add a rule', ['Name', 'site-b'], 'web-01', ['What it does', 'best'], 'node1', 'Add'],
-  'take a snapshot': ['db-primary', 'Take one', 'Take it'],
+  'move a disk to another storage': ['web-01', '32 GiB on vmstore', ['Storage', 'local'], 'Save'],
+  'put a guest under HA': ['gitlab', 'More', 'Add to HA', /^HA$/],
+  'keep guests on certain nodes': ['High availability', 'Add a rule', ['Name', 'site-b'], 'web-01', ['Rule type', 'best'], 'node1', 'Add'],
+  'take a snapshot': ['db-primary', 'Take snapshot', 'Take snapshot'],
   'back a guest up now': ['mail', 'More', 'Back up…', 'Back up'],
   'see why a guest is where it is': ['db-primary', /a running guest is not migrated without a reason/],
-  'empty a node for maintenance': ['node2', 'Empty it for maintenance…', 'Empty it'],
+  'empty a node for maintenance': ['node2', 'Enter maintenance mode…', 'Enter maintenance mode'],
   'reboot a node': ['node2', 'More', 'Reboot…', 'Reboot'],
-  'disarm HA for an hour': ['High availability', 'Disarm it…', 'Disarm'],
+  'disarm HA for an hour': ['High availability', 'Disarm HA…', 'Disarm'],
   "open a node's shell": ['node2', 'Shell', /mock login/],
-  "say what a node's shutdown means for its guests": ['Options', 'move first', ['Guests under HA', 'failover'], 'Change'],
+  "say what a node's shutdown means for its guests": ['Options', 'migrate: live-migrate', ['HA shutdown policy', 'failover'], 'Save'],
 };
 
 /** On a host that is in no cluster. */
@@ -45,11 +45,11 @@ const ALONE: Record<string, Step[]> = {
 };
 
 const TWO_NODES: Record<string, Step[]> = {
-  'add a witness': ['Add a witness…', ['The witness', '10.0.9.9'], 'Next', ['What it printed', 'A'], 'Next', ['What it printed', 'B'], 'Next'],
+  'add a witness': ['Add a QDevice…', ['QNetd host', '10.0.9.9'], 'Next', ['Output', 'A'], 'Next', ['Output', 'B'], 'Next'],
 };
 
 const WITHOUT_CEPH: Record<string, Step[]> = {
-  'set Ceph up on three nodes': ['Ceph', 'Set Ceph up…', 'Set it up'],
+  'set Ceph up on three nodes': ['Ceph', 'Set up Ceph…', 'Set up'],
 };
 
 /** The clicks that each task may take. Typing does not count; choosing from a list counts one. */

@@ -60,10 +60,10 @@ export async function visit(hash = '#/', options: BrowserContextOptions & { clus
   await page.getByLabel(/^(Password|Mot de passe)$/).fill('secret');
   await page.keyboard.press('Enter');
   if (code) {
-    await page.getByLabel('Second factor').fill('000000');
+    await page.getByLabel('Authentication code').fill('000000');
     await page.keyboard.press('Enter');
-    await page.getByText('This code is wrong').waitFor();
-    await page.getByLabel('Second factor').fill(code);
+    await page.getByText('This code is incorrect').waitFor();
+    await page.getByLabel('Authentication code').fill(code);
     await page.keyboard.press('Enter');
   }
   await page.locator('.shell').waitFor();

@@ -38,11 +38,11 @@ story('a new guest needs a name, and a wrong one comes with the right one', '#/'
 story('what the API refuses stands at its field, and the dialog stays', '#/guest/102', async (page, { cluster }) => {
   await page.getByRole('button', { name: '4 cores' }).click();
   await dialog(page).getByLabel('Cores').fill('2000');
-  await dialog(page).getByRole('button', { name: 'Change' }).click();
+  await dialog(page).getByRole('button', { name: 'Save' }).click();
   await dialog(page).getByText('must be between 1 and 1024').waitFor();
   assert.equal(await dialog(page).getByLabel('Cores').getAttribute('aria-invalid'), 'true');
   await dialog(page).getByLabel('Cores').fill('8');
-  await dialog(page).getByRole('button', { name: 'Change' }).click();
+  await dialog(page).getByRole('button', { name: 'Save' }).click();
   await page.getByRole('button', { name: '8 cores' }).waitFor();
   assert.equal(cluster.config('102').cores, '8');
   const last = page.getByRole('listitem').filter({ hasText: 'cores: 4 → 8' });
@@ -52,8 +52,8 @@ story('what the API refuses stands at its field, and the dialog stays', '#/guest
 
 story('a shutdown that fails comes with its remedy', '#/guest/105', async (page, { cluster }) => {
   await page.getByRole('button', { name: 'Shut down' }).click();
-  const message = page.getByRole('alert').filter({ hasText: 'Shutdown of mail (105) failed' });
-  await message.getByRole('button', { name: 'Stop it at once' }).click();
+  const message = page.getByRole('alert').filter({ hasText: 'Shut down mail (105) failed' });
+  await message.getByRole('button', { name: 'Force stop' }).click();
   await gone(message);
   assert.ok(cluster.tasks.some(task => task.type === 'qmstop' && task.id === '105'));
 });
@@ -62,40 +62,40 @@ story('before a guest moves it is told what is in the way, and how long it takes
   await page.getByRole('heading', { name: /^erp-app/ }).waitFor();
   await page.keyboard.press('m');
   await dialog(page).getByText("the bridge 'vmbr1' is not on node1").waitFor();
-  await dialog(page).getByText(/The CD in ide2 is taken out first/).waitFor();
-  await dialog(page).getByText(/about 41\ss with 1 Gbit/).waitFor();
+  await dialog(page).getByText(/The CD in ide2 is ejected first/).waitFor();
+  await dialog(page).getByText(/about 41\ss at 1 Gbit/).waitFor();
   await dialog(page).getByRole('button', { name: 'Migrate' }).click();
-  await page.getByText('runs on node3').waitFor();
+  await page.getByText(/^running on node3/).waitFor();
   await gone(dialog(page));
   assert.deepEqual([cluster.guest('104').node, cluster.config('104').ide2], ['node3', 'none,media=cdrom']);
 });
 
 story('a snapshot is taken and appears in the tree', '#/guest/102', async page => {
-  await page.getByRole('button', { name: 'Take one' }).click();
+  await page.getByRole('button', { name: 'Take snapshot' }).click();
   await dialog(page).getByLabel('Name').fill('before-v20');
-  await dialog(page).getByRole('button', { name: 'Take it' }).click();
-  await page.getByRole('button', { name: 'Use: before-v20' }).waitFor();
+  await dialog(page).getByRole('button', { name: 'Take snapshot' }).click();
+  await page.getByRole('button', { name: 'Actions: before-v20' }).waitFor();
 });
 
 story('a guest is removed only by its number', '#/guest/111', async (page, { cluster }) => {
   await page.getByRole('button', { name: /^More/ }).click();
-  await page.getByRole('menuitem', { name: /Remove/ }).click();
+  await page.getByRole('menuitem', { name: /^Remove…/ }).click();
   await dialog(page).getByRole('button', { name: 'Remove' }).click();
   await dialog(page).getByText(/Type 111 to remove/).waitFor();
   await dialog(page).getByLabel(/type its ID/).fill('111');
   await dialog(page).getByRole('button', { name: 'Remove' }).click();
-  await page.getByRole('heading', { name: '11 of 12 guests run' }).waitFor();
+  await page.getByRole('heading', { name: '11 of 12 guests running' }).waitFor();
   assert.ok(!cluster.guests.some(guest => guest.vmid === 111));
 });
 
 story('many guests at once, with a result for each', '#/guests', async page => {
   for (const name of ['web-01', 'files', 'erp-rehearsal-2026-12-migration-to-v19']) {
-    await page.getByLabel(`Choose ${name}`).check();
+    await page.getByLabel(`Select ${name}`).check();
   }
   await page.getByRole('button', { name: 'Shut down…' }).click();
   await dialog(page).getByRole('button', { name: 'Shut down' }).click();
   await dialog(page).getByText('VM is locked (backup)').waitFor();
-  await dialog(page).getByText(/left out: is off already/).waitFor();
+  await dialog(page).getByText(/skipped: already stopped/).waitFor();
   await dialog(page).getByRole('listitem').filter({ hasText: 'web-01' }).getByRole('img', { name: 'done' }).waitFor();
 });
 
@@ -161,18 +161,18 @@ story('charts go as far back as the address says', '#/storage/local?node=node2',
 });
 
 story('a loss is told from its guest and from the first page, second by second', '#/', async (page, { cluster }) => {
-  await page.getByRole('link', { name: /node1 was lost/ }).click();
-  await page.getByRole('heading', { name: /^node1 fell silent. Its 3 guests ran again after about \d+/ }).waitFor();
-  await page.getByText('to prove it off').waitFor();
-  await page.getByText('bmc1: 2 of 2; seen by node2').waitFor();
+  await page.getByRole('link', { name: /node1 failed/ }).click();
+  await page.getByRole('heading', { name: /^node1 stopped responding. Its 3 guests failed over in about \d+/ }).waitFor();
+  await page.getByText('to fence').waitFor();
+  await page.getByText('bmc1: 2 of 2; reported by node2').waitFor();
   await page.getByRole('row', { name: /^db-primary 102 node3/ }).waitFor();
   await page.evaluate(() => (location.hash = '#/guest/102'));
-  await page.getByRole('link', { name: 'What happened' }).click();
-  await page.getByText('to decide').waitFor();
+  await page.getByRole('link', { name: 'View incident' }).click();
+  await page.getByText('to schedule').waitFor();
   cluster.losses.push({ node: 'node2', member: 0, evidence: evidence(Date.now()).slice(0, 1), history: [] });
   await page.getByRole('link', { name: 'All incidents' }).click();
   await page.locator('main').getByRole('link', { name: 'node2', exact: true }).click();
-  await page.getByRole('heading', { name: 'node2 is lost, and nothing proves yet that it is off.' }).waitFor();
+  await page.getByRole('heading', { name: 'node2 has failed and is not fenced yet.' }).waitFor();
 });
 
 story('a node that keeps no history shows what happens now', '#/tasks', async page => {
@@ -193,7 +193,7 @@ story('a rule and a user, refused at their fields and then made', '#/ha', async 
   await dialog(page).getByLabel('web-01').check();
   await dialog(page).getByLabel('web-02').check();
   await dialog(page).getByRole('button', { name: 'Add' }).click();
-  await page.getByText('keeps apart: web-01 and web-02').waitFor();
+  await page.getByText('anti-affinity: web-01 and web-02').waitFor();
   await page.getByRole('link', { name: 'Access' }).click();
   await page.getByRole('button', { name: 'Add a user' }).click();
   await dialog(page).getByLabel('Name').fill('new');
@@ -202,35 +202,35 @@ story('a rule and a user, refused at their fields and then made', '#/ha', async 
   await dialog(page).getByText('must have 8 characters or more').waitFor();
   await dialog(page).getByLabel('Password').fill('long enough');
   await dialog(page).getByRole('button', { name: 'Add' }).click();
-  await page.getByRole('cell', { name: 'may sign in new@pve' }).waitFor();
+  await page.getByRole('cell', { name: 'account enabled new@pve' }).waitFor();
   assert.equal(cluster.users.at(-1)?.userid, 'new@pve');
 });
 
 story('a fence device is added and asked, and HA disarmed for a while', '#/ha', async (page, { cluster }) => {
-  await page.getByText('node3 has none').waitFor();
-  await page.getByRole('button', { name: 'Add a device' }).click();
-  await dialog(page).getByLabel('Its address').fill('10.0.0.103');
+  await page.getByText('node3 has no fence device').waitFor();
+  await page.getByRole('button', { name: 'Add a fence device' }).click();
+  await dialog(page).getByLabel('Device address').fill('10.0.0.103');
   await dialog(page).getByRole('button', { name: 'Add' }).click();
   await dialog(page).getByText('the device asks for one').waitFor();
   await dialog(page).getByLabel('Password').fill('hush');
   await dialog(page).getByRole('button', { name: 'Add' }).click();
   await page.getByRole('button', { name: 'Actions: bmc-node3' }).click();
   await page.getByRole('menuitem', { name: /^Test/ }).click();
-  await page.getByText('node3 is on').waitFor();
+  await page.getByText('node3 is powered on').waitFor();
   assert.deepEqual(cluster.devices.at(-1)?.nodes, ['node3']);
-  await page.getByRole('button', { name: 'Disarm it…' }).click();
+  await page.getByRole('button', { name: 'Disarm HA…' }).click();
   await dialog(page).getByRole('button', { name: 'Disarm' }).click();
   await page.getByText(/disarmed until/).waitFor();
-  await page.getByRole('button', { name: 'Arm it again' }).click();
+  await page.getByRole('button', { name: 'Arm HA', exact: true }).click();
   await gone(page.getByText(/disarmed until/));
 }, { user: 'root@pam' });
 
 story('guests that nobody saves are named, until a job does', '#/backup', async (page, { cluster }) => {
-  await page.getByRole('heading', { name: '9 guests are saved by no job' }).waitFor();
+  await page.getByRole('heading', { name: '9 guests are not covered by a backup job' }).waitFor();
   await page.getByRole('button', { name: 'Add a job' }).click();
   await dialog(page).getByText('next:').waitFor();
   await dialog(page).getByRole('button', { name: 'Add' }).click();
-  await page.getByRole('heading', { name: 'Every guest is saved' }).waitFor();
+  await page.getByRole('heading', { name: 'All guests are covered by a backup job' }).waitFor();
   await page.evaluate(() => (location.hash = '#/guest/104'));
   await page.getByRole('button', { name: /^More/ }).click();
   await page.getByRole('menuitem', { name: /Back up/ }).click();
@@ -240,10 +240,10 @@ story('guests that nobody saves are named, until a job does', '#/backup', async 
 });
 
 story('an address from the web names the file, also while it is typed', '#/storage/vmstore', async page => {
-  await page.getByRole('button', { name: 'Fetch one from the web' }).click();
-  await dialog(page).getByLabel('Address').fill('https://example.org/debian%');
+  await page.getByRole('button', { name: 'Download from URL' }).click();
+  await dialog(page).getByLabel('URL', { exact: true }).fill('https://example.org/debian%');
   await dialog(page).getByPlaceholder('debian%', { exact: true }).waitFor();
-  await dialog(page).getByLabel('Address').fill('https://example.org/debian%2013.iso');
+  await dialog(page).getByLabel('URL', { exact: true }).fill('https://example.org/debian%2013.iso');
   await dialog(page).getByPlaceholder('debian 13.iso', { exact: true }).waitFor();
 });
 
@@ -251,8 +251,8 @@ story('a node whose maintenance cannot be ended says why', '#/node/node2', async
   cluster.resting = 'node2';
   await page.route('**/node-maintenance/node2', route => route.fulfill({ status: 500, json: { data: null, message: 'there is no quorum' } }));
   await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
-  await page.getByRole('button', { name: 'End its maintenance' }).click();
-  await page.getByRole('alert').filter({ hasText: 'Could not end the maintenance of node2' }).getByText('there is no quorum').waitFor();
+  await page.getByRole('button', { name: 'Exit maintenance mode' }).click();
+  await page.getByRole('alert').filter({ hasText: 'Could not exit maintenance mode on node2' }).getByText('there is no quorum').waitFor();
 });
 
 story('two places that show the same ask once, and a page that is left asks no more', '#/tasks', async page => {
@@ -297,7 +297,7 @@ story('letters are keys, until they are switched off', '#/guest/102', async page
   await page.keyboard.press('s');
   assert.equal(await page.evaluate(() => document.activeElement?.textContent), 'Shut down');
   await page.keyboard.press('?');
-  await dialog(page).getByLabel('Letters are keys').uncheck();
+  await dialog(page).getByLabel('Enable single-letter shortcuts').uncheck();
   await page.keyboard.press('Escape');
   await gone(dialog(page));
   await page.keyboard.press('t');
@@ -352,10 +352,10 @@ story('a security key is added, and then opens the door', '#/access', async (pag
   await browser.send('WebAuthn.addVirtualAuthenticator', { options: { protocol: 'ctap2', transport: 'usb', automaticPresenceSimulation: true } });
   cluster.users.push({ userid: 'keyed@pve', enable: 1 });
   await page.getByRole('button', { name: 'Actions: keyed@pve' }).click();
-  await page.getByRole('menuitem', { name: 'Second factors…' }).click();
-  await dialog(page).getByText('None yet').waitFor();
-  await dialog(page).getByLabel('Which one it is').fill('blue');
-  await dialog(page).getByRole('button', { name: 'Add it' }).click();
+  await page.getByRole('menuitem', { name: 'Two-factor authentication…' }).click();
+  await dialog(page).getByText('is not set up').waitFor();
+  await dialog(page).getByLabel('Description').fill('blue');
+  await dialog(page).getByRole('button', { name: 'Add' }).click();
   await gone(dialog(page));
   assert.deepEqual(cluster.factors.map(({ type, description }) => [type, description]), [['webauthn', 'blue']]);
   await page.context().clearCookies();
@@ -368,17 +368,17 @@ story('a security key is added, and then opens the door', '#/access', async (pag
 
 story('a bridge is changed when its change is applied', '#/node/node2', async (page, { cluster }) => {
   await page.getByRole('button', { name: 'Actions: vmbr1' }).click();
-  await page.getByRole('menuitem', { name: 'Change…' }).click();
+  await page.getByRole('menuitem', { name: 'Edit…' }).click();
   await dialog(page).getByLabel('IPv4 address').fill('10.0.9.2/24');
-  await dialog(page).getByRole('button', { name: 'Prepare it' }).click();
+  await dialog(page).getByRole('button', { name: 'Save as pending' }).click();
   await page.getByText('+\taddress 10.0.9.2/24').waitFor();
   await page.getByRole('button', { name: 'Apply' }).click();
-  await gone(page.getByText('Prepared, and not in force yet'));
+  await gone(page.getByText('Pending changes (not applied yet)'));
   assert.equal(cluster.prepared, '');
 });
 
 story('a whole site fails, as a question', '#/what-if', async page => {
-  await page.getByLabel('all of lyon').check();
+  await page.getByLabel('site lyon').check();
   await page.getByText('If node1 and node2 fail together now').waitFor();
   await page.getByLabel('node2', { exact: true }).uncheck();
   await page.getByText('If node1 fails now').waitFor();
@@ -421,14 +421,14 @@ story('the tree by tags, a shell of a node, and a probe', '#/node/node2', async 
   await tree.getByRole('button', { name: 'Guests of node1' }).click();
   await gone(tree.getByRole('link', { name: /web-01/ }));
   await page.getByRole('button', { name: 'View' }).click();
-  await page.getByRole('menuitem', { name: 'By kind' }).click();
+  await page.getByRole('menuitem', { name: 'By type' }).click();
   await tree.getByRole('link', { name: 'vmstore' }).waitFor();
   await page.getByRole('button', { name: 'View' }).click();
   await page.getByRole('menuitem', { name: 'By tag' }).click();
   await tree.getByText('prod', { exact: true }).waitFor();
   await page.evaluate(() => (location.hash = '#/ha'));
-  await page.getByRole('button', { name: 'Watch over a guest' }).click();
-  await dialog(page).getByLabel('It is well when').selectOption('http');
+  await page.getByRole('button', { name: 'Add a health probe' }).click();
+  await dialog(page).getByLabel('Probe type').selectOption('http');
   await dialog(page).getByLabel('Address').fill('http://10.0.0.1/health');
   await dialog(page).getByRole('button', { name: 'Add' }).click();
   await page.getByText('http://10.0.0.1/health').waitFor();
@@ -442,9 +442,9 @@ story('en français', '#/', async page => {
 }, { locale: 'fr-FR' });
 
 story('who may only look is offered nothing else', '#/guest/102', async page => {
-  await page.getByText('runs on node3').waitFor();
+  await page.getByText(/^running on node3/).waitFor();
   await page.getByText('32 GiB on vmstore').waitFor();
-  assert.equal(await page.locator('main').getByRole('button', { name: /Shut down|Migrate|Add|Take one|cores/ }).count(), 0);
+  assert.equal(await page.locator('main').getByRole('button', { name: /Shut down|Migrate|Add|Take snapshot|cores/ }).count(), 0);
 }, { user: 'reader@pve' });
 
 story('of a thousand guests only those are drawn that are seen', '#/', async page => {

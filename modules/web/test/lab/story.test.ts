@@ -49,9 +49,9 @@ const on = (node: string, command: string) => lab('exec', node, '--', 'sh', '-c'
 async function join(page: Page, information: string, node: number) {
   await page.getByRole('button', { name: 'Join a cluster' }).click();
   await dialog(page).getByLabel('Join information').fill(information);
-  await seen(dialog(page).getByText(/It leads to/));
-  await dialog(page).getByLabel(/address on the cluster/).fill(`10.70.0.${node}`);
-  await dialog(page).getByLabel('On a second network').fill(`10.70.1.${node}`);
+  await seen(dialog(page).getByText(/Peer address:/));
+  await dialog(page).getByLabel(/Cluster network address/).fill(`10.70.0.${node}`);
+  await dialog(page).getByLabel('Redundant address (link 1)').fill(`10.70.1.${node}`);
   // Certificate and tickets are the cluster's from now on.
   const anew = page.waitForEvent('load');
   await dialog(page).getByRole('button', { name: 'Join' }).click();
@@ -81,11 +81,11 @@ test('three hosts become a cluster, and a guest survives the loss of its node', 
 
   const one = await at(1);
   await step('a cluster is created', async () => {
-    await seen(one.getByRole('heading', { name: 'This node is on its own.' }));
+    await seen(one.getByRole('heading', { name: 'This is a standalone node.' }));
     await one.getByRole('button', { name: 'Create a cluster' }).click();
     await dialog(one).getByLabel('Name').fill('lyon');
-    await dialog(one).getByLabel(/address on the cluster/).fill('10.70.0.1');
-    await dialog(one).getByLabel('On a second network').fill('10.70.1.1');
+    await dialog(one).getByLabel(/Cluster network address/).fill('10.70.0.1');
+    await dialog(one).getByLabel('Redundant address (link 1)').fill('10.70.1.1');
     await dialog(one).getByRole('button', { name: 'Create' }).click();
     await seen(one.getByText(/quorate with 1 of 1 node/));
   });
@@ -95,17 +95,17 @@ test('three hosts become a cluster, and a guest survives the loss of its node', 
     await join(two, await joinInformation(one), 2);
     await seen(two.getByText(/quorate with 2 of 2 nodes/));
     on('node3', 'corosync-qnetd-certutil -i >/dev/null; corosync-qnetd');
-    await one.getByRole('button', { name: 'Add a witness…' }).click();
-    await dialog(one).getByLabel(/The witness/).fill('10.70.3.3');
+    await one.getByRole('button', { name: 'Add a QDevice…' }).click();
+    await dialog(one).getByLabel(/QNetd host/).fill('10.70.3.3');
     await dialog(one).getByRole('button', { name: 'Next' }).click();
     for (let round = 0; round < 2; round++) {
-      const command = await dialog(one).getByLabel('Command to run there').inputValue();
-      await dialog(one).getByLabel('What it printed').fill(on('node3', command));
+      const command = await dialog(one).getByLabel('Command to run').inputValue();
+      await dialog(one).getByLabel('Output').fill(on('node3', command));
       await dialog(one).getByRole('button', { name: 'Next' }).click();
       await one.waitForFunction(before => document.querySelector<HTMLTextAreaElement>('dialog textarea')?.value !== before, command);
     }
     await seen(one.getByText('10.70.3.3, connected'));
-    await seen(one.getByRole('heading', { name: /any one node may fail/ }));
+    await seen(one.getByRole('heading', { name: /tolerates 1 node failure/ }));
   });
 
   await step('a third node joins', async () => {
@@ -123,11 +123,11 @@ test('three hosts become a cluster, and a guest survives the loss of its node', 
     await seen(one.getByRole('link', { name: 'shared' }));
     await one.getByRole('button', { name: 'Create VM' }).click();
     await dialog(one).getByLabel('Name').fill('first');
-    await dialog(one).getByLabel('From the network').check();
+    await dialog(one).getByLabel('Network boot').check();
     await dialog(one).getByLabel('Node', { exact: true }).selectOption('node1');
     await dialog(one).getByLabel('Memory, GiB').fill('0.125');
     await dialog(one).getByLabel('Disk, GiB').fill('1');
-    await dialog(one).getByLabel('Start it when it is made').uncheck();
+    await dialog(one).getByLabel('Start after creation').uncheck();
     const made = two.getByRole('navigation', { name: 'Nodes and guests' }).getByRole('link', { name: /first/ });
     await dialog(one).getByRole('button', { name: 'Create' }).click();
     await seen(one.getByRole('heading', { name: /^first/ }));
@@ -138,13 +138,13 @@ test('three hosts become a cluster, and a guest survives the loss of its node', 
 
   await step('it gets a system, starts, and answers in its console', async () => {
     await one.getByRole('button', { name: 'Add: Hardware' }).click();
-    await one.getByRole('menuitem', { name: /Another option/ }).click();
+    await one.getByRole('menuitem', { name: /Other option/ }).click();
     await dialog(one).getByLabel('Option').fill('args');
     await dialog(one).getByLabel('Value').fill(SYSTEM);
-    await dialog(one).getByRole('button', { name: 'Change' }).click();
+    await dialog(one).getByRole('button', { name: 'Save' }).click();
     await dialog(one).waitFor({ state: 'detached' });
     await one.getByRole('button', { name: 'Start', exact: true }).click();
-    await seen(one.getByText(/runs on node1/));
+    await seen(one.getByText(/^running on node1/));
     await one.getByRole('link', { name: 'Console' }).click();
     await one.locator('canvas').waitFor();
     await one.getByRole('button', { name: 'Serial console' }).click();
@@ -169,30 +169,30 @@ test('three hosts become a cluster, and a guest survives the loss of its node', 
 
   await step('a node is emptied: its guest moves while it runs, and comes back', async () => {
     await go(one, '#/node/node1');
-    await one.getByRole('button', { name: 'Empty it for maintenance…' }).click();
-    await dialog(one).getByRole('button', { name: 'Empty it' }).click();
+    await one.getByRole('button', { name: 'Enter maintenance mode…' }).click();
+    await dialog(one).getByRole('button', { name: 'Enter maintenance mode' }).click();
     await go(two, '#/guest/100');
-    await seen(two.getByText(/runs on node[23]/));
-    await one.getByRole('button', { name: 'End its maintenance' }).click();
-    await seen(two.getByText(/runs on node1/));
+    await seen(two.getByText(/^running on node[23]/));
+    await one.getByRole('button', { name: 'Exit maintenance mode' }).click();
+    await seen(two.getByText(/^running on node1/));
   });
 
   await step('a guest moves live', async () => {
     await two.getByRole('button', { name: 'Migrate…' }).click();
     await dialog(two).getByLabel('to node3').check();
     await dialog(two).getByRole('button', { name: 'Migrate' }).click();
-    await seen(two.getByText(/runs on node3/));
+    await seen(two.getByText(/^running on node3/));
     await dialog(two).waitFor({ state: 'detached' });
   });
 
   await step('the power of its node fails, and it runs again elsewhere', async () => {
     lab('power', 'node3', 'off');
-    await seen(two.getByText(/runs on node[12]/));
+    await seen(two.getByText(/^running on node[12]/));
     await go(two, '#/incidents');
     // It was lost for a moment too when it joined.
-    await two.getByRole('row').filter({ hasText: 'is offline now' }).getByRole('link', { name: 'node3', exact: true }).click();
-    await seen(two.getByRole('heading', { name: /Its guest ran again/ }));
-    await seen(two.getByText('to prove it off'));
+    await two.getByRole('row').filter({ hasText: 'currently offline' }).getByRole('link', { name: 'node3', exact: true }).click();
+    await seen(two.getByRole('heading', { name: /Its guest failed over/ }));
+    await seen(two.getByText('to fence'));
   });
   assert.match(on('node1', 'ha-manager status'), /vm:100/);
 });

@@ -46,12 +46,12 @@
   }
 </script>
 
-<Dialog title={isNew ? t('Add a network card to {guest}', { guest: label(guest) }) : t('{part} of {guest}', { part: part.label, guest: label(guest) })} action={out ? t('Remove') : isNew ? t('Add') : t('Change')} danger={out} run={save} {close}>
+<Dialog title={isNew ? t('Add a network device to {guest}', { guest: label(guest) }) : t('{part} of {guest}', { part: part.label, guest: label(guest) })} action={out ? t('Remove') : isNew ? t('Add') : t('Save')} danger={out} run={save} {close}>
   <div class="pair even">
-    <Field name={part.key} label={t('Bridge')} bind:value={bridge} known={bridges} hint={bridges.length ? undefined : t('You have the privilege SDN.Use on no bridge of this node.')} />
+    <Field name={part.key} label={t('Bridge')} bind:value={bridge} known={bridges} hint={bridges.length ? undefined : t('You do not have the SDN.Use privilege on any bridge of this node.')} />
     <Field name="tag" label="VLAN" bind:value={tag} type="number" placeholder={t('none')} />
   </div>
-  <Field name="model" label={t('Model')} bind:value={model} options={MODELS.map(each => ({ value: each, label: each === 'virtio' ? t('virtio, the fastest') : each }))} />
-  <label class="check"><input type="checkbox" bind:checked={plugged} /> {t('Its cable is plugged in')}</label>
-  {#if !isNew}<label class="check"><input type="checkbox" bind:checked={out} /> {t('Remove this card')}</label>{/if}
+  <Field name="model" label={t('Model')} bind:value={model} options={MODELS.map(each => ({ value: each, label: each === 'virtio' ? t('virtio (fastest)') : each }))} />
+  <label class="check"><input type="checkbox" bind:checked={plugged} /> {t('Connected')}</label>
+  {#if !isNew}<label class="check"><input type="checkbox" bind:checked={out} /> {t('Remove this network device')}</label>{/if}
 </Dialog>

@@ -26,6 +26,6 @@
   const choices = $derived([{ value: 'none', label: t('empty') }, ...[...new Set([had, ...images])].filter(each => each !== 'none').map(each => ({ value: each, label: each }))]);
 </script>
 
-<Dialog title={t('{part} of {guest}', { part: part.label, guest: label(guest) })} action={t('Change')} run={() => change(guest, config, { [part.key]: `${image},media=cdrom` })} {close}>
-  <Field name={part.key} label={t('ISO image')} bind:value={image} options={choices} hint={t('A running guest sees it at once.')} />
+<Dialog title={t('{part} of {guest}', { part: part.label, guest: label(guest) })} action={t('Save')} run={() => change(guest, config, { [part.key]: `${image},media=cdrom` })} {close}>
+  <Field name={part.key} label={t('ISO image')} bind:value={image} options={choices} hint={t('Takes effect immediately in a running guest.')} />
 </Dialog>

@@ -45,7 +45,7 @@
     if (!drive) {
       const [storage] = await targetsOn(guest.node, 'images');
       if (!storage) {
-        throw new Error(t('This node has no storage for disks that answers: add one, or choose another node.'));
+        throw new Error(t('This node has no active storage for disk images: add one, or select another node.'));
       }
       wanted[free(config, 'ide')] = `${storage.storage}:cloudinit`;
     }
@@ -53,19 +53,19 @@
   }
 </script>
 
-<Dialog title={t('Cloud-init of {guest}', { guest: label(guest) })} action={t('Change')} run={save} {close}>
-  <p>{t('Systems made from a cloud’s image take this up at their next start.')}</p>
+<Dialog title={t('Cloud-init of {guest}', { guest: label(guest) })} action={t('Save')} run={save} {close}>
+  <p>{t('Guests created from a cloud image apply these settings at their next start.')}</p>
   <div class="pair even">
-    <Field name="ciuser" label={t('User')} bind:value={ciuser} placeholder={t('the image’s own')} />
-    <Field name="cipassword" label={t('Password')} type="password" bind:value={cipassword} placeholder={'cipassword' in config ? t('as it is') : t('none')} />
+    <Field name="ciuser" label={t('User')} bind:value={ciuser} placeholder={t('image default')} />
+    <Field name="cipassword" label={t('Password')} type="password" bind:value={cipassword} placeholder={'cipassword' in config ? t('unchanged') : t('none')} />
   </div>
-  <Field name="sshkeys" label={t('SSH keys, one a line')} type="area" mono bind:value={sshkeys} placeholder="ssh-ed25519 AAAA… me@desk" />
+  <Field name="sshkeys" label={t('SSH public keys, one per line')} type="area" mono bind:value={sshkeys} placeholder="ssh-ed25519 AAAA… me@desk" />
   <div class="pair even">
-    <Field name="ipconfig0" label={t('Address')} bind:value={ip} placeholder="DHCP" hint="10.0.0.5/24" />
+    <Field name="ipconfig0" label={t('IP address')} bind:value={ip} placeholder="DHCP" hint="10.0.0.5/24" />
     <Field name="gw" label={t('Gateway')} bind:value={gw} placeholder={t('none')} />
   </div>
   <div class="pair even">
-    <Field name="nameserver" label={t('Name server')} bind:value={nameserver} placeholder={t('the node’s')} />
-    <Field name="searchdomain" label={t('Domain')} bind:value={searchdomain} placeholder={t('the node’s')} />
+    <Field name="nameserver" label={t('DNS server')} bind:value={nameserver} placeholder={t('use host settings')} />
+    <Field name="searchdomain" label={t('DNS domain')} bind:value={searchdomain} placeholder={t('use host settings')} />
   </div>
 </Dialog>

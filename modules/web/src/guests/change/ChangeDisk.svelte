@@ -50,10 +50,10 @@
   }
 </script>
 
-<Dialog title={t('{part} of {guest}', { part: part.label, guest: label(guest) })} action={out ? t('Take it out') : t('Change')} danger={out} {run} {close}>
+<Dialog title={t('{part} of {guest}', { part: part.label, guest: label(guest) })} action={out ? t('Detach') : t('Save')} danger={out} {run} {close}>
   <div class="pair even">
-    <Field name="size" also={['disk']} label={t('Size, GiB')} bind:value={gib} type="number" hint={t('It can grow, also while the guest runs, and never shrinks.')} />
+    <Field name="size" also={['disk']} label={t('Size, GiB')} bind:value={gib} type="number" hint={t('A disk can be enlarged, even while the guest is running, but not shrunk.')} />
     <Field name="storage" label={t('Storage')} bind:value={storage} options={places} />
   </div>
-  <label class="check"><input type="checkbox" bind:checked={out} /> <span>{t('Take it out of the guest')}<br /><span class="dim">{t('The disk stays, as an unused one, until that is removed too.')}</span></span></label>
+  <label class="check"><input type="checkbox" bind:checked={out} /> <span>{t('Detach this disk')}<br /><span class="dim">{t('The disk is kept as an unused disk until you remove it.')}</span></span></label>
 </Dialog>

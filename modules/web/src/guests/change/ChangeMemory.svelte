@@ -18,9 +18,9 @@
   const inMib = (text: string) => (text ? String(Math.round(Number(text.replace(',', '.')) * MIB)) : '');
 </script>
 
-<Dialog title={t('Memory of {guest}', { guest: label(guest) })} action={t('Change')} run={() => change(guest, config, { memory: inMib(gib), balloon: inMib(least) })} {close}>
+<Dialog title={t('Memory of {guest}', { guest: label(guest) })} action={t('Save')} run={() => change(guest, config, { memory: inMib(gib), balloon: inMib(least) })} {close}>
   <div class="pair even">
     <Field name="memory" label={t('Memory, GiB')} bind:value={gib} type="number" />
-    <Field name="balloon" label={t('At least, GiB')} bind:value={least} type="number" placeholder={t('all of it')} hint={t('What it keeps when its node runs short.')} />
+    <Field name="balloon" label={t('Minimum memory, GiB')} bind:value={least} type="number" placeholder={t('same as memory')} hint={t('Ballooning never reduces the guest’s memory below this value.')} />
   </div>
 </Dialog>

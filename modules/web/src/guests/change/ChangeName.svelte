@@ -36,8 +36,8 @@
   }
 </script>
 
-<Dialog title={t('Name, tags and pool of {guest}', { guest: label(guest) })} action={t('Change')} run={save} {close}>
+<Dialog title={t('Name, tags and pool of {guest}', { guest: label(guest) })} action={t('Save')} run={save} {close}>
   <Field name="name" label={t('Name')} bind:value={name} check={nameFlaw} />
-  <Field name="tags" label={t('Tags')} bind:value={tags} {known} placeholder="prod db" hint={t('The tree can be sorted by them, and every search finds them.')} />
-  {#if may('Pool.Allocate')}<Field name="poolid" also={['vms']} label={t('Pool')} bind:value={pool} known={pools} hint={t('For permissions and backups of several guests. A new name makes a new pool.')} />{/if}
+  <Field name="tags" label={t('Tags')} bind:value={tags} {known} placeholder="prod db" hint={t('You can search by tag and group the tree by tag.')} />
+  {#if may('Pool.Allocate')}<Field name="poolid" also={['vms']} label={t('Pool')} bind:value={pool} known={pools} hint={t('Groups guests for permissions and backups. A new name creates a pool.')} />{/if}
 </Dialog>

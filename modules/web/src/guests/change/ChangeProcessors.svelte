@@ -16,10 +16,10 @@
   let cpu = $state(String(hadModel));
 </script>
 
-<Dialog title={t('Processors of {guest}', { guest: label(guest) })} action={t('Change')} run={() => change(guest, config, { cores, sockets, cpu })} {close}>
+<Dialog title={t('Processors of {guest}', { guest: label(guest) })} action={t('Save')} run={() => change(guest, config, { cores, sockets, cpu })} {close}>
   <div class="pair even">
     <Field name="cores" label={t('Cores')} bind:value={cores} type="number" placeholder="1" />
     <Field name="sockets" label={t('Sockets')} bind:value={sockets} type="number" placeholder="1" />
   </div>
-  <Field name="cpu" label={t('Model')} bind:value={cpu} known={MODELS} placeholder={t('default')} hint={t('"host" is the fastest, and moves only between nodes with the same processors.')} />
+  <Field name="cpu" label={t('Model')} bind:value={cpu} known={MODELS} placeholder={t('default')} hint={t('"host" is the fastest, but allows live migration only between nodes with identical CPUs.')} />
 </Dialog>

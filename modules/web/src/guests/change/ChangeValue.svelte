@@ -35,7 +35,7 @@
   );
 </script>
 
-<Dialog title={isNew ? t('Set an option of {guest}', { guest: label(guest) }) : t('{part} of {guest}', { part: part.label, guest: label(guest) })} action={t('Change')} run={() => change(guest, config, { [key]: value })} {close}>
-  {#if isNew}<Field name="key" label={t('Option')} bind:value={key} known={missing} hint={t('As "qm set" calls it.')} />{/if}
-  <Field name={key || 'value'} label={isNew ? t('Value') : labelOf(key)} bind:value type={['description', 'sshkeys'].includes(key) ? 'area' : 'text'} {options} hint={options ? undefined : t('Leave it empty for the default.')} />
+<Dialog title={isNew ? t('Set an option of {guest}', { guest: label(guest) }) : t('{part} of {guest}', { part: part.label, guest: label(guest) })} action={t('Save')} run={() => change(guest, config, { [key]: value })} {close}>
+  {#if isNew}<Field name="key" label={t('Option')} bind:value={key} known={missing} hint={t('The option name as in "qm set".')} />{/if}
+  <Field name={key || 'value'} label={isNew ? t('Value') : labelOf(key)} bind:value type={['description', 'sshkeys'].includes(key) ? 'area' : 'text'} {options} hint={options ? undefined : t('Leave empty to use the default.')} />
 </Dialog>
