@@ -1,6 +1,8 @@
 package org.quorate.dist;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.stream.Collectors.toSet;
@@ -302,6 +304,21 @@ class ArchitectureTest {
                 type ->
                     type.getPackageName().startsWith("org.quorate.clusterfs")
                         && !type.getPackageName().startsWith("org.quorate.clusterfs.client")))
+        .check(QUORATE);
+  }
+
+  /** Every other package of {@code guest} counts as specific to QEMU, including new ones. */
+  @Test
+  void theTopPackageOfGuestDoesNotDependOnQemu() {
+    DescribedPredicate<JavaClass> shared =
+        resideInAnyPackage("org.quorate.guest", "org.quorate.guest.files")
+            .or(within("org.quorate.guest.migration.MigrationOptions"))
+            .or(within("org.quorate.guest.migration.StreamOptions"))
+            .or(within("org.quorate.guest.migration.TargetStorages"));
+    noClasses()
+        .that(shared)
+        .should()
+        .dependOnClassesThat(resideInAnyPackage("org.quorate.guest..").and(not(shared)))
         .check(QUORATE);
   }
 

@@ -3,7 +3,6 @@ package org.quorate.guest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.quorate.guest.config.VmConfig;
 import org.quorate.model.Refused;
 
 /**
@@ -30,7 +29,7 @@ public record ConfigChange(
   }
 
   /** Refuses a configuration that has changed since the caller read it. */
-  public static void requireDigest(VmConfig config, Optional<String> digest) {
+  public static void requireDigest(GuestConfig config, Optional<String> digest) {
     if (digest.filter(seen -> !seen.equals(config.digest())).isPresent()) {
       throw new Refused("detected modified configuration - file changed by other user? Try again.");
     }

@@ -1,7 +1,6 @@
 package org.quorate.guest;
 
 import java.util.Optional;
-import org.quorate.guest.config.VmConfig;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
@@ -19,7 +18,7 @@ public final class ConfigLock {
   private ConfigLock() {}
 
   /** Refuses when an operation has locked the configuration. */
-  public static void requireUnlocked(VmId vmid, VmConfig config, boolean ignoreLock) {
+  public static void requireUnlocked(VmId vmid, GuestConfig config, boolean ignoreLock) {
     if (!ignoreLock) {
       requireNoUnfinishedRollback(vmid, config);
     }
@@ -40,19 +39,19 @@ public final class ConfigLock {
   }
 
   /** Whether the configuration has a migration's lock. */
-  public static boolean isMigrating(VmConfig config) {
+  public static boolean isMigrating(GuestConfig config) {
     return config.get("lock").filter(MIGRATE::equals).isPresent();
   }
 
   /** The snapshot to which a rollback began and did not end, with or without the lock. */
-  public static Optional<String> unfinishedRollback(VmConfig config) {
+  public static Optional<String> unfinishedRollback(GuestConfig config) {
     return config.snapshots().stream()
         .filter(name -> ROLLBACK.equals(config.snapshot(name).orElseThrow().get(SNAPSHOT_STATE)))
         .findFirst();
   }
 
   /** Refuses a guest whose disks may be a mix of two states. */
-  public static void requireNoUnfinishedRollback(VmId vmid, VmConfig config) {
+  public static void requireNoUnfinishedRollback(VmId vmid, GuestConfig config) {
     Optional<String> name = unfinishedRollback(config);
     if (name.isPresent()) {
       throw new Refused(rollbackMessage(vmid, name.get()));

@@ -18,10 +18,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
@@ -32,11 +32,13 @@ import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Uninterruptible;
 
 /**
- * The configuration files {@code nodes/NODE/qemu-server/ID.conf}. The directory a file is in
- * decides which node may run the guest. Under /etc/pve the file system itself refuses a second file
- * for the same id on any node.
+ * The configuration files of one type of guest, {@code nodes/NODE/TYPE/ID.conf}. The directory a
+ * file is in decides which node may run the guest. Under /etc/pve the file system itself refuses a
+ * second file for the same id on any node.
+ *
+ * @param <C> the parsed configuration
  */
-public class ConfigStore {
+public class ConfigStore<C extends GuestConfig> {
   /** Larger files are refused: /etc/pve holds none above 1 MiB. */
   private static final long MAX_BYTES = 1 << 20;
 
@@ -46,20 +48,22 @@ public class ConfigStore {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   private static final Pattern FILE = Pattern.compile("([1-9][0-9]{2,8})\\.conf");
-  private static final String GUESTS = GuestType.VM.directory();
-  private static final String CONTAINERS = GuestType.CONTAINER.directory();
 
   private final Path nodes;
   private final NodeName node;
+  private final GuestType type;
+  private final Function<byte[], C> parser;
   private final ReplicaCatalogs catalogs;
 
   /**
    * @param nodes normally {@code /etc/pve/nodes}
    * @param node this node
    */
-  public ConfigStore(Path nodes, NodeName node) {
+  protected ConfigStore(Path nodes, NodeName node, GuestType type, Function<byte[], C> parser) {
     this.nodes = nodes;
     this.node = node;
+    this.type = type;
+    this.parser = parser;
     this.catalogs = new ReplicaCatalogs(nodes, node);
   }
 
@@ -69,18 +73,18 @@ public class ConfigStore {
   }
 
   /** The guest's configuration when it is this node's, else empty. */
-  public Optional<VmConfig> read(VmId vmid) throws IOException {
+  public Optional<C> read(VmId vmid) throws IOException {
     return read(node, vmid);
   }
 
   /** The guest's configuration when it is that node's, else empty. */
-  public Optional<VmConfig> read(NodeName owner, VmId vmid) throws IOException {
+  public Optional<C> read(NodeName owner, VmId vmid) throws IOException {
     Path file = file(owner, vmid);
     try {
       if (Files.size(file) > MAX_BYTES) {
         throw new IOException("configuration of VM " + vmid + " is larger than 1 MiB");
       }
-      return Optional.of(VmConfig.parse(ReadLimit.DEFAULT.readBytes(file)));
+      return Optional.of(parser.apply(ReadLimit.DEFAULT.readBytes(file)));
     } catch (NoSuchFileException absent) {
       return Optional.empty();
     }
@@ -88,13 +92,14 @@ public class ConfigStore {
 
   /** Creates this node's directories, including the one for containers, unless they exist. */
   public void makeDirectory() throws IOException {
-    Files.createDirectories(nodes.resolve(node.value()).resolve(GUESTS));
-    Files.createDirectories(nodes.resolve(node.value()).resolve(CONTAINERS));
+    for (String directory : GuestType.directories()) {
+      Files.createDirectories(nodes.resolve(node.value()).resolve(directory));
+    }
   }
 
   /** The guests whose configuration is this node's. */
   public SortedSet<VmId> local() throws IOException {
-    return ids(nodes.resolve(node.value()).resolve(GUESTS));
+    return ids(nodes.resolve(node.value()).resolve(type.directory()));
   }
 
   /**
@@ -106,8 +111,9 @@ public class ConfigStore {
     for (Path directory : list(nodes)) {
       NodeName owner = NodeName.of(String.valueOf(directory.getFileName())).orElse(null);
       if (owner != null) {
-        ids(directory.resolve(GUESTS)).forEach(vmid -> guests.put(vmid, owner));
-        ids(directory.resolve(CONTAINERS)).forEach(vmid -> guests.put(vmid, owner));
+        for (String ofType : GuestType.directories()) {
+          ids(directory.resolve(ofType)).forEach(vmid -> guests.put(vmid, owner));
+        }
       }
     }
     return guests;
@@ -118,7 +124,7 @@ public class ConfigStore {
    *
    * @throws FileAlreadyExistsException if a guest on any node has that ID
    */
-  public void create(VmId vmid, VmConfig config) throws IOException {
+  public void create(VmId vmid, C config) throws IOException {
     if (everywhere().containsKey(vmid)) {
       throw new FileAlreadyExistsException(vmid.toString());
     }
@@ -136,7 +142,7 @@ public class ConfigStore {
   }
 
   /** Replaces the file atomically; readers see either the old or the new text. */
-  public void write(VmId vmid, VmConfig config) throws IOException {
+  public void write(VmId vmid, C config) throws IOException {
     Path file = file(node, vmid);
     try (DurableFile.Staged staged = DurableFile.stageReplicated(file, config.bytes())) {
       catalogs.replacing(vmid, config.text(), staged::commit);
@@ -149,7 +155,7 @@ public class ConfigStore {
    * As {@link #write}, for the final write of an operation, without which the guest would stay
    * locked. If the cluster rejects writes, it retries for a while, even in a cancelled task.
    */
-  public void writeWithRetry(VmId vmid, VmConfig config) throws IOException {
+  public void writeWithRetry(VmId vmid, C config) throws IOException {
     long end = System.nanoTime() + PATIENCE.toNanos();
     Uninterruptible.run(
         () -> {
@@ -214,7 +220,7 @@ public class ConfigStore {
   }
 
   private Path file(NodeName owner, VmId vmid) {
-    return nodes.resolve(owner.value()).resolve(GUESTS).resolve(vmid + ".conf");
+    return nodes.resolve(owner.value()).resolve(type.directory()).resolve(vmid + ".conf");
   }
 
   private static SortedSet<VmId> ids(Path directory) throws IOException {
@@ -237,8 +243,8 @@ public class ConfigStore {
   }
 
   /** The guest's configuration; refused when the guest is unknown or another node's. */
-  public VmConfig require(VmId vmid) throws IOException {
-    Optional<VmConfig> config = read(vmid);
+  public C require(VmId vmid) throws IOException {
+    Optional<C> config = read(vmid);
     if (config.isPresent()) {
       return config.get();
     }
@@ -250,20 +256,20 @@ public class ConfigStore {
   }
 
   /** The configuration of a guest of this or another node; empty when none has it. */
-  public Optional<VmConfig> readOnAnyNode(VmId vmid) throws IOException {
-    Optional<VmConfig> here = read(vmid);
+  public Optional<C> readOnAnyNode(VmId vmid) throws IOException {
+    Optional<C> here = read(vmid);
     NodeName owner = here.isPresent() ? null : everywhere().get(vmid);
     return owner == null ? here : read(owner, vmid);
   }
 
   /** The configuration of a guest of this or another node; refused when none has it. */
-  public VmConfig requireOnAnyNode(VmId vmid) throws IOException {
+  public C requireOnAnyNode(VmId vmid) throws IOException {
     return readOnAnyNode(vmid).orElseThrow(() -> new Refused("VM " + vmid + " does not exist"));
   }
 
-  /** The configurations of the VMs of all nodes. */
-  public Map<VmId, VmConfig> readAll() throws IOException {
-    Map<VmId, VmConfig> all = new TreeMap<>();
+  /** The configurations of this type on all nodes. */
+  public Map<VmId, C> readAll() throws IOException {
+    Map<VmId, C> all = new TreeMap<>();
     for (Map.Entry<VmId, NodeName> guest : everywhere().entrySet()) {
       read(guest.getValue(), guest.getKey()).ifPresent(one -> all.put(guest.getKey(), one));
     }

@@ -7,12 +7,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * The configuration version of each guest of a node, from the cluster file system's {@code
+ * The configuration version of a node's guests of one type, from the cluster file system's {@code
  * .version} and {@code .vmlist}: two reads instead of one per guest. Read them before the
  * configurations, so that a version is never newer than the text.
  *
@@ -22,7 +23,7 @@ public record ConfigVersions(String start, SortedMap<VmId, Long> guests) {
   private static final Pattern START = Pattern.compile("\"starttime\":\\s*(\\d+)");
   private static final Pattern GUEST =
       Pattern.compile(
-          "\"([1-9][0-9]{2,8})\":\\s*\\{\\s*\"node\":\\s*\"([^\"]*)\",\\s*\"type\":\\s*\"qemu\","
+          "\"([1-9][0-9]{2,8})\":\\s*\\{\\s*\"node\":\\s*\"([^\"]*)\",\\s*\"type\":\\s*\"([a-z]+)\","
               + "\\s*\"version\":\\s*([0-9]{1,18})\\s*}");
 
   /**
@@ -30,7 +31,7 @@ public record ConfigVersions(String start, SortedMap<VmId, Long> guests) {
    *
    * @param nodes normally {@code /etc/pve/nodes}
    */
-  public static Optional<ConfigVersions> read(Path nodes, NodeName node) {
+  public static Optional<ConfigVersions> read(Path nodes, NodeName node, GuestType type) {
     try {
       Matcher start = START.matcher(ReadLimit.DEFAULT.readString(nodes.resolveSibling(".version")));
       String list = ReadLimit.DEFAULT.readString(nodes.resolveSibling(".vmlist"));
@@ -40,8 +41,8 @@ public record ConfigVersions(String start, SortedMap<VmId, Long> guests) {
       SortedMap<VmId, Long> guests = new TreeMap<>();
       Matcher guest = GUEST.matcher(list);
       while (guest.find()) {
-        if (guest.group(2).equals(node.value())) {
-          guests.put(VmId.parse(guest.group(1)), Long.parseLong(guest.group(3)));
+        if (guest.group(2).equals(node.value()) && guest.group(3).equals(type.apiName())) {
+          guests.put(VmId.parse(guest.group(1)), Long.parseLong(guest.group(4)));
         }
       }
       return Optional.of(new ConfigVersions(start.group(1), guests));

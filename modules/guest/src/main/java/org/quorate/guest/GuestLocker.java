@@ -1,6 +1,7 @@
 package org.quorate.guest;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
@@ -18,14 +19,13 @@ public final class GuestLocker {
     void takeOver(VmId vmid) throws IOException, InterruptedException;
   }
 
-  private final GuestSettings settings;
+  private final Duration lockWait;
   private final GuestLocks locks;
   private final LockWaiters waiters;
   private final Takeover takeover;
 
-  public GuestLocker(
-      GuestSettings settings, GuestLocks locks, LockWaiters waiters, Takeover takeover) {
-    this.settings = settings;
+  public GuestLocker(Duration lockWait, GuestLocks locks, LockWaiters waiters, Takeover takeover) {
+    this.lockWait = lockWait;
     this.locks = locks;
     this.waiters = waiters;
     this.takeover = takeover;
@@ -36,7 +36,7 @@ public final class GuestLocker {
     GuestLocks.Held held;
     waiters.ask(vmid);
     try {
-      held = locks.take(vmid, settings.lockWait());
+      held = locks.take(vmid, lockWait);
     } finally {
       waiters.got(vmid);
     }
@@ -47,7 +47,7 @@ public final class GuestLocker {
               + " is busy with "
               + locks.holder(vmid).flatMap(GuestLocker::task).orElse("another operation")
               + ": try again when it has finished (waited "
-              + settings.lockWait().toSeconds()
+              + lockWait.toSeconds()
               + " s)");
     }
     boolean ready = false;

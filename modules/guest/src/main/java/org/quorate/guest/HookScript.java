@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -46,7 +45,7 @@ public final class HookScript {
    *
    * @throws IOException if it cannot be run or fails; only {@link Phase#PRE_START} aborts on that
    */
-  public void run(VmId vmid, VmConfig config, Phase turn, Progress progress)
+  public void run(VmId vmid, GuestConfig config, Phase turn, Progress progress)
       throws IOException, InterruptedException {
     Optional<String> volume = config.get("hookscript");
     if (volume.isEmpty()) {
@@ -77,7 +76,7 @@ public final class HookScript {
   }
 
   /** As {@link #run}, but a failure is only logged. */
-  public void tell(VmId vmid, VmConfig config, Phase turn, Progress progress)
+  public void tell(VmId vmid, GuestConfig config, Phase turn, Progress progress)
       throws InterruptedException {
     try {
       run(vmid, config, turn, progress);

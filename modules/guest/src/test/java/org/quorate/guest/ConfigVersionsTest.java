@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -19,7 +20,7 @@ class ConfigVersionsTest {
   @Test
   void aNodesGuestsAreReadWithTheirLastChange() throws IOException {
     Path nodes = etcPve.resolve("nodes");
-    assertThat(ConfigVersions.read(nodes, NODE)).as("nobody counts").isEmpty();
+    assertThat(ConfigVersions.read(nodes, NODE, GuestType.VM)).as("nobody counts").isEmpty();
     Files.writeString(etcPve.resolve(".version"), "{\n\"starttime\": 17,\n\"vmlist\": 9\n}\n");
     Files.writeString(
         etcPve.resolve(".vmlist"),
@@ -33,7 +34,7 @@ class ConfigVersionsTest {
 
         }
         """);
-    ConfigVersions read = ConfigVersions.read(nodes, NODE).orElseThrow();
+    ConfigVersions read = ConfigVersions.read(nodes, NODE, GuestType.VM).orElseThrow();
     assertThat(read.start()).isEqualTo("17");
     assertThat(read.guests()).isEqualTo(Map.of(new VmId(100), 9L));
   }

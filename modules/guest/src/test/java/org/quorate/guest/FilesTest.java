@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -26,8 +27,8 @@ class FilesTest {
 
   @Test
   void anIdIsTakenOnceInTheWholeCluster() throws IOException {
-    ConfigStore first = new ConfigStore(dir, NODE1);
-    ConfigStore second = new ConfigStore(dir, NODE2);
+    VmConfigStore first = new VmConfigStore(dir, NODE1);
+    VmConfigStore second = new VmConfigStore(dir, NODE2);
     first.create(VM, VmConfig.empty().with("cores", "1"));
     assertThatThrownBy(() -> first.create(VM, VmConfig.empty()))
         .isInstanceOf(FileAlreadyExistsException.class);
@@ -40,7 +41,7 @@ class FilesTest {
 
   @Test
   void aRewriteLeavesNoPartsBehindAndOtherFilesAreNoGuests() throws IOException {
-    ConfigStore store = new ConfigStore(dir, NODE1);
+    VmConfigStore store = new VmConfigStore(dir, NODE1);
     store.create(VM, VmConfig.empty());
     store.write(VM, VmConfig.empty().with("cores", "2"));
     Path guests = dir.resolve("node1/qemu-server");

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.Quorum.State;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.vm.Guests;
+import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;

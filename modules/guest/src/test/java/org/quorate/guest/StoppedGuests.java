@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vm.Guests;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -23,10 +25,10 @@ public final class StoppedGuests {
 
   public final Guests guests;
   private final Path dir;
-  private final BiFunction<Path, NodeName, ConfigStore> stores;
+  private final BiFunction<Path, NodeName, VmConfigStore> stores;
 
   public StoppedGuests(Path dir) throws IOException {
-    this(dir, ConfigStore::new);
+    this(dir, VmConfigStore::new);
   }
 
   /**
@@ -34,7 +36,7 @@ public final class StoppedGuests {
    *
    * @param stores creates the store that reads and writes the configurations
    */
-  public StoppedGuests(Path dir, BiFunction<Path, NodeName, ConfigStore> stores)
+  public StoppedGuests(Path dir, BiFunction<Path, NodeName, VmConfigStore> stores)
       throws IOException {
     Assumptions.assumeTrue(Files.isExecutable(TestedQemu.BINARY), "qemu-system-x86 is missing");
     this.dir = dir;

@@ -1,6 +1,7 @@
 package org.quorate.guest;
 
 import java.nio.file.Path;
+import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.NodeName;
 
 /** The QEMU that the tests run: the system's, or the one that the property {@code qemu} names. */

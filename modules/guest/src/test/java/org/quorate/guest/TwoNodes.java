@@ -29,7 +29,6 @@ import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.migration.nodes.TargetNode.Resumption;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.replication.nodes.ReplicaHost;
-import org.quorate.guest.start.StartObstacle;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;

@@ -19,13 +19,13 @@ import org.quorate.api.Request;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.clusterfs.client.ClusterInfo;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.bulk.action.BulkActions;
 import org.quorate.guest.bulk.action.GuestSelection;
 import org.quorate.guest.bulk.shutdown.ClusterShutdown;
 import org.quorate.guest.bulk.shutdown.ShutdownOrder;
 import org.quorate.guest.bulk.shutdown.StartDependency;
 import org.quorate.guest.config.Startup;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.model.NodeName;
@@ -40,7 +40,7 @@ public final class ClusterShutdownMethods implements MethodSet {
   private static final String POWER = "Sys.PowerMgmt";
 
   private final BulkActions guests;
-  private final ConfigStore configs;
+  private final VmConfigStore configs;
   private final ClusterShutdownMark mark;
   private final Supplier<ClusterInfo> cluster;
   private final Tree tree;
@@ -51,7 +51,7 @@ public final class ClusterShutdownMethods implements MethodSet {
    */
   public ClusterShutdownMethods(
       BulkActions guests,
-      ConfigStore configs,
+      VmConfigStore configs,
       ClusterShutdownMark mark,
       Supplier<ClusterInfo> cluster,
       Tree tree,

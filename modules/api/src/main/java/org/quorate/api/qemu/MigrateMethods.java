@@ -279,7 +279,7 @@ final class MigrateMethods {
         MigrationOptions.of(
             call.integer("bwlimit", -1),
             call.optional("migration_network"),
-            config,
+            config.values(),
             datacenter.get());
     options.network().ifPresent(Cidr::parse);
     return options
@@ -291,7 +291,7 @@ final class MigrateMethods {
   private Object forecast(Call call) throws IOException, InterruptedException {
     VmId vmid = call.vmid();
     long limit =
-        MigrationOptions.of(-1, Optional.empty(), guests.config(vmid), datacenter.get())
+        MigrationOptions.of(-1, Optional.empty(), guests.config(vmid).values(), datacenter.get())
             .bytesPerSecond();
     Map<String, Long> speeds = new LinkedHashMap<>();
     if (limit > 0) {

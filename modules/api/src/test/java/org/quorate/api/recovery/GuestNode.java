@@ -12,14 +12,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Quorum;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vm.Guests;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
@@ -76,8 +76,8 @@ final class GuestNode implements Cluster {
             root.resolve("run"),
             (task, line) ->
                 taskLogs.computeIfAbsent(task, any -> new CopyOnWriteArrayList<>()).add(line));
-    ConfigStore store =
-        new ConfigStore(settings.nodes(), HERE) {
+    VmConfigStore store =
+        new VmConfigStore(settings.nodes(), HERE) {
           @Override
           public void write(VmId vmid, VmConfig config) throws IOException {
             beforeWrite.run();

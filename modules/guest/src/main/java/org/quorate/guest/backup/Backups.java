@@ -20,10 +20,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.CompressedCopy;
 import org.quorate.guest.blocks.DurableWrites;
@@ -33,6 +31,8 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.GuestType;
@@ -72,7 +72,7 @@ public final class Backups {
   private static final Duration STATE_COPY_TIMEOUT = Duration.ofSeconds(30);
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final GuestLocker locker;
   private final QemuProcesses processes;
@@ -85,7 +85,7 @@ public final class Backups {
 
   public Backups(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       GuestLocker locker,
       QemuProcesses processes,

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.HookScript;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
@@ -17,11 +17,11 @@ import org.quorate.storage.node.Storages;
  * start, whichever thread notices the exit first.
  */
 public final class PostStopHooks {
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final Map<VmId, QemuProcess> running = new ConcurrentHashMap<>();
 
-  public PostStopHooks(ConfigStore store, Storages storages) {
+  public PostStopHooks(VmConfigStore store, Storages storages) {
     this.store = store;
     this.storages = storages;
   }

@@ -13,10 +13,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.config.Net;
@@ -26,6 +24,8 @@ import org.quorate.guest.disk.Disks;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.snapshot.DiskSnapshots;
 import org.quorate.guest.snapshot.Snapshots;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.model.NodeName;
@@ -62,7 +62,7 @@ public final class Clones {
   private static final String CREATE = "create";
 
   private final GuestSettings guestSettings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final GuestLocker locker;
   private final QemuProcesses processes;
@@ -74,7 +74,7 @@ public final class Clones {
 
   public Clones(
       GuestSettings guestSettings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       GuestLocker locker,
       QemuProcesses processes,
@@ -97,7 +97,7 @@ public final class Clones {
 
   private Clones(
       GuestSettings guestSettings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       GuestLocker locker,
       QemuProcesses processes,

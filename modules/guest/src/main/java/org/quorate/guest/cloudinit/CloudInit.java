@@ -14,10 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.CustomCloudInit;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
@@ -25,6 +23,8 @@ import org.quorate.guest.hotplug.qmp.DeviceUpdater;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
@@ -45,7 +45,7 @@ public final class CloudInit {
   private static final ReadLimit SNIPPETS = ReadLimit.mebibytes(3);
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages nodeStorages;
   private final RunFiles runFiles;
   private final GuestLocker locker;
@@ -54,7 +54,7 @@ public final class CloudInit {
 
   public CloudInit(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages nodeStorages,
       RunFiles runFiles,
       GuestLocker locker,

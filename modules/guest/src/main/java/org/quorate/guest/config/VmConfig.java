@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.quorate.guest.GuestConfig;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.FileDigest;
 import org.quorate.model.config.FileText;
@@ -23,7 +24,7 @@ import org.quorate.storage.VolumeId;
  * back byte for byte, unknown options, unknown sections and unreadable lines included; unreadable
  * lines are named in {@link #problems()}. Immutable.
  */
-public final class VmConfig {
+public final class VmConfig implements GuestConfig {
   private static final String PENDING = "PENDING";
   private static final String DELETE = "delete";
 
@@ -57,11 +58,13 @@ public final class VmConfig {
   }
 
   /** The bytes for the file. */
+  @Override
   public byte[] bytes() {
     return origin.bytes(text());
   }
 
   /** The text for the file; equal to what was read when nothing changed. */
+  @Override
   public String text() {
     List<String> lines = new ArrayList<>();
     sections.forEach(section -> lines.addAll(section.raw()));
@@ -71,6 +74,7 @@ public final class VmConfig {
   }
 
   /** Proxmox VE's digest of this configuration's bytes. */
+  @Override
   public String digest() {
     return FileDigest.of(bytes());
   }
@@ -110,6 +114,7 @@ public final class VmConfig {
     return Flag.isOn(get(key).orElse(""));
   }
 
+  @Override
   public Optional<String> get(String key) {
     return main().get(key);
   }
@@ -137,6 +142,7 @@ public final class VmConfig {
   }
 
   /** The snapshots' names in the order of the file. */
+  @Override
   public List<String> snapshots() {
     return sections.stream()
         .map(ConfigSection::name)
@@ -146,6 +152,7 @@ public final class VmConfig {
   }
 
   /** A snapshot's copy of the options. */
+  @Override
   public Optional<SortedMap<String, String>> snapshot(String name) {
     return snapshots().contains(name) ? section(name).map(ConfigSection::values) : Optional.empty();
   }

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.blocks.ZeroFilter;
@@ -17,6 +16,7 @@ import org.quorate.guest.diskmove.Switchover;
 import org.quorate.guest.diskmove.Switchover.Outcome;
 import org.quorate.guest.qemu.BlockNode;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
@@ -40,7 +40,7 @@ import org.quorate.storage.node.VolumeChains;
 public final class DiskMove {
   private static final String JOB = "move-";
 
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final QemuProcesses processes;
   private final GuestDisks guestDisks;
@@ -308,7 +308,7 @@ public final class DiskMove {
 
   /** Creates instances from the dependencies that they share. */
   public record Factory(
-      ConfigStore store, Storages storages, QemuProcesses processes, GuestDisks guestDisks) {
+      VmConfigStore store, Storages storages, QemuProcesses processes, GuestDisks guestDisks) {
     public DiskMove create(VmId vmid, Drive drive, Progress progress) {
       return new DiskMove(this, vmid, drive, progress);
     }

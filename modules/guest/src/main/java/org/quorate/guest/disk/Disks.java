@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.Drive;
@@ -20,6 +19,7 @@ import org.quorate.guest.diskmove.Switchover;
 import org.quorate.guest.hotplug.qmp.DeviceUpdater;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.CopyLimit;
 import org.quorate.guest.volume.DiskCopy;
@@ -41,7 +41,7 @@ import org.quorate.storage.node.Storages;
 
 /** Resizes and moves a guest's existing disks. */
 public final class Disks {
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final GuestLocker locker;
   private final QemuProcesses processes;
@@ -55,7 +55,7 @@ public final class Disks {
   private final long bytesPerSecond;
 
   public Disks(
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       GuestLocker locker,
       QemuProcesses processes,
@@ -80,7 +80,7 @@ public final class Disks {
   }
 
   private Disks(
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       GuestLocker locker,
       QemuProcesses processes,

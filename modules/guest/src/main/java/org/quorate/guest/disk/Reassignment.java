@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.Protection;
 import org.quorate.model.InvalidInput;
@@ -38,7 +38,7 @@ import org.quorate.storage.node.Storages;
 public final class Reassignment {
   private static final String UNUSED = "unused[0-9]{1,3}";
 
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final GuestLocks locks;
   private final GuestLocker locker;
@@ -47,7 +47,7 @@ public final class Reassignment {
   private final Cluster cluster;
 
   public Reassignment(
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       GuestLocks locks,
       GuestLocker locker,

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.UUID;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.CreationVersion;
@@ -19,6 +18,7 @@ import org.quorate.guest.config.OsType;
 import org.quorate.guest.config.Smbios;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.process.HostProbe;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -28,14 +28,14 @@ import org.quorate.model.config.Flag;
 
 /** Creates guests: reserves the ID, allocates the disks, then writes the configuration. */
 public final class GuestCreation {
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final HostProbe probe;
   private final GuestLocker locker;
   private final NewDisks.Factory newDisksFactory;
   private final GuestEdit edit;
 
   public GuestCreation(
-      ConfigStore store,
+      VmConfigStore store,
       HostProbe probe,
       GuestLocker locker,
       NewDisks.Factory newDisksFactory,

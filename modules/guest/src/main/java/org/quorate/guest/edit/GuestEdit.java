@@ -8,8 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.DeviceFormat;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.MacAddress;
@@ -20,6 +18,8 @@ import org.quorate.guest.config.VmOption;
 import org.quorate.guest.importing.ImportSources;
 import org.quorate.guest.qemu.UefiFirmware;
 import org.quorate.guest.runtime.HostResources;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
@@ -42,7 +42,7 @@ public final class GuestEdit {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final ImportSources importSources;
   private final DiskCopy diskCopy;
@@ -51,7 +51,7 @@ public final class GuestEdit {
 
   public GuestEdit(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       ImportSources importSources,
       DiskCopy diskCopy,

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
@@ -37,7 +37,7 @@ public final class DiskImport {
   private static final Pattern OF_REPLICATION =
       Pattern.compile("(.*/)?(vm|base)-[0-9]+-(conflict|replica|arriving-replica)-[^/]+");
 
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final GuestLocker locker;
   private final ActiveVolumes activeVolumes;
@@ -46,7 +46,7 @@ public final class DiskImport {
   private final NewDisks.Factory newDisksFactory;
 
   public DiskImport(
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       GuestLocker locker,
       ActiveVolumes activeVolumes,

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
@@ -28,6 +27,7 @@ import org.quorate.guest.qemu.QemuCommand;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.runtime.HostResources;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestImages;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
@@ -48,7 +48,7 @@ public final class LaunchPlanner {
   private static final String USUAL =
       "memory: 512\nnet0: virtio=02:00:00:00:00:01\nscsi0: local:100/vm-100-disk-0.raw,size=1G\n";
 
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final RunFiles runFiles;
   private final Taps hostTaps;
@@ -58,7 +58,7 @@ public final class LaunchPlanner {
   private final VfioDevices pci;
 
   public LaunchPlanner(
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       RunFiles runFiles,
       Taps hostTaps,

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.Protection;
 import org.quorate.guest.volume.StrandedDisks;
@@ -22,7 +22,7 @@ import org.quorate.storage.node.Storages;
 
 /** Removes stopped guests with their disks. */
 public final class GuestRemoval {
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final GuestLocker locker;
   private final QemuProcesses processes;
@@ -31,7 +31,7 @@ public final class GuestRemoval {
   private final StrandedDisks strandedDisks;
 
   public GuestRemoval(
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       GuestLocker locker,
       QemuProcesses processes,

@@ -12,8 +12,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.HookScript;
 import org.quorate.guest.cleanup.PostStopHooks;
 import org.quorate.guest.cleanup.RuntimeCleanup;
@@ -40,6 +38,8 @@ import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.CdImages;
 import org.quorate.guest.volume.GuestDisks;
@@ -62,7 +62,7 @@ public final class GuestStart {
   private static final Pattern LOCKED = Pattern.compile("Failed to get (shared )?\"[^\"]+\" lock");
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final RunFiles runFiles;
   private final Taps taps;
@@ -86,7 +86,7 @@ public final class GuestStart {
    */
   public GuestStart(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       RunFiles runFiles,
       Taps taps,

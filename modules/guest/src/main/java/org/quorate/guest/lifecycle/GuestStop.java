@@ -7,10 +7,8 @@ import java.time.Duration;
 import java.util.Optional;
 import org.quorate.guest.BootQueue;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.HookScript;
 import org.quorate.guest.cleanup.PostStopHooks;
 import org.quorate.guest.cleanup.RuntimeCleanup;
@@ -20,6 +18,8 @@ import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
@@ -28,7 +28,7 @@ import org.quorate.storage.node.Storages;
 /** Stops one guest, either immediately or by a graceful shutdown. */
 public final class GuestStop {
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final RunFiles runFiles;
   private final PostStopHooks postStops;
@@ -40,7 +40,7 @@ public final class GuestStop {
 
   public GuestStop(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       RunFiles runFiles,
       PostStopHooks postStops,

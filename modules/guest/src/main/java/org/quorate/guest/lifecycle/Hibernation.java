@@ -17,10 +17,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.hotplug.qmp.DeviceTopologyReader;
 import org.quorate.guest.migration.StreamState;
@@ -32,6 +30,8 @@ import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.guest.volume.VolumeFile;
@@ -67,7 +67,7 @@ public final class Hibernation {
   private static final long BESIDE_MEMORY = 320L << 20;
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final RunFiles runFiles;
   private final GuestLocker locker;
@@ -79,7 +79,7 @@ public final class Hibernation {
 
   public Hibernation(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       RunFiles runFiles,
       GuestLocker locker,

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.agent.AgentChannel;
 import org.quorate.guest.agent.GuestAgent;
 import org.quorate.guest.config.VmConfig;
@@ -16,6 +15,7 @@ import org.quorate.guest.monitor.StatusReader;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
@@ -24,7 +24,7 @@ import org.quorate.model.VmId;
  * desktops and Windows often ignore the ACPI power button, and otherwise through that button.
  */
 record ShutdownRequest(
-    ConfigStore store,
+    VmConfigStore store,
     RunFiles runFiles,
     QemuProcesses processes,
     MigrationRecords migrationRecords,

@@ -14,8 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
+import org.quorate.guest.StartObstacle;
 import org.quorate.guest.config.CustomCloudInit;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Memory;
@@ -34,7 +33,8 @@ import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.start.HostMemory;
-import org.quorate.guest.start.StartObstacle;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.CdImages;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
@@ -76,7 +76,7 @@ public final class StartCheck {
   }
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final Taps taps;
   private final QemuProcesses processes;
@@ -87,7 +87,7 @@ public final class StartCheck {
 
   public StartCheck(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       Taps taps,
       QemuProcesses processes,

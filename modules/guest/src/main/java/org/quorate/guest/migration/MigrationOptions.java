@@ -1,7 +1,7 @@
 package org.quorate.guest.migration;
 
+import java.util.Map;
 import java.util.Optional;
-import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
@@ -50,15 +50,20 @@ public record MigrationOptions(
    *
    * @param kibibytesPerSecond negative when not given
    * @param network empty when not given
+   * @param guest the guest's current options
    */
   public static MigrationOptions of(
-      long kibibytesPerSecond, Optional<String> network, VmConfig guest, String datacenter) {
+      long kibibytesPerSecond,
+      Optional<String> network,
+      Map<String, String> guest,
+      String datacenter) {
     long speed = kibibytesPerSecond * KIB;
     if (kibibytesPerSecond < 0) {
-      long megabytes = (long) (number("migrate_speed", guest.get("migrate_speed")) * MIB);
+      long megabytes =
+          (long) (number("migrate_speed", Optional.ofNullable(guest.get("migrate_speed"))) * MIB);
       speed = megabytes > 0 ? megabytes : bwlimit(datacenter) * KIB;
     }
-    double seconds = number("migrate_downtime", guest.get("migrate_downtime"));
+    double seconds = number("migrate_downtime", Optional.ofNullable(guest.get("migrate_downtime")));
     int downtime = seconds > 0 ? (int) Math.min(seconds * 1000, DOWNTIME_MAX_MS) : DOWNTIME_MS;
     return new MigrationOptions(
             speed, Math.max(1, downtime), network.or(() -> network(datacenter, "migration")))

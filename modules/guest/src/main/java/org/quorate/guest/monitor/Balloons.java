@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.balloon.BalloonPolicy;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
@@ -19,6 +18,7 @@ import org.quorate.guest.launch.LaunchPlanner;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
@@ -32,14 +32,14 @@ public final class Balloons {
   private static final int SHARES = 1000;
   private static final int PERCENT = 100;
 
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final QemuProcesses processes;
   private final MigrationRecords migrationRecords;
 
   /** Guests known to have all their memory; they are queried again only under memory pressure. */
   private final Set<VmId> whole = new HashSet<>();
 
-  public Balloons(ConfigStore store, QemuProcesses processes, MigrationRecords migrationRecords) {
+  public Balloons(VmConfigStore store, QemuProcesses processes, MigrationRecords migrationRecords) {
     this.store = store;
     this.processes = processes;
     this.migrationRecords = migrationRecords;

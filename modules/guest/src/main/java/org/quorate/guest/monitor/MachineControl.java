@@ -5,25 +5,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.VmId;
 import tools.jackson.databind.JsonNode;
 
 /** Controls a running guest's machine: reset, pause, keyboard and QEMU's monitor. */
 public final class MachineControl {
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final GuestLocker locker;
   private final QemuProcesses processes;
   private final Balloons balloons;
   private final PauseTracker standstills;
 
   public MachineControl(
-      ConfigStore store,
+      VmConfigStore store,
       GuestLocker locker,
       QemuProcesses processes,
       Balloons balloons,

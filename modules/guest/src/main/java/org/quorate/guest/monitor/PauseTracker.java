@@ -15,7 +15,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.config.Drive;
@@ -25,6 +24,7 @@ import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
@@ -65,7 +65,7 @@ public final class PauseTracker {
    */
   private record Diagnosis(PauseState standstill, boolean usable) {}
 
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final RunFiles runFiles;
   private final GuestLocks locks;
@@ -86,7 +86,7 @@ public final class PauseTracker {
   private Set<VmId> ran = Set.of();
 
   public PauseTracker(
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       RunFiles runFiles,
       GuestLocks locks,

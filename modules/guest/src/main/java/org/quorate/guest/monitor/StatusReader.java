@@ -11,9 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.guest.BootQueue;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.ConfigVersions;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Memory;
@@ -23,6 +21,9 @@ import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
@@ -56,7 +57,7 @@ public final class StatusReader {
   }
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final RunFiles runFiles;
   private final Taps taps;
   private final QemuProcesses nodeProcesses;
@@ -69,7 +70,7 @@ public final class StatusReader {
 
   public StatusReader(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       RunFiles runFiles,
       Taps taps,
       QemuProcesses nodeProcesses,
@@ -112,7 +113,8 @@ public final class StatusReader {
 
   /** The status from the configurations; only changed ones are reread. */
   private Map<VmId, Stopped> read() throws IOException {
-    Optional<ConfigVersions> versions = ConfigVersions.read(settings.nodes(), settings.node());
+    Optional<ConfigVersions> versions =
+        ConfigVersions.read(settings.nodes(), settings.node(), GuestType.VM);
     String start = versions.map(ConfigVersions::start).orElse("");
     Known before = known;
     Map<VmId, Stopped> old = before.start().equals(start) ? before.guests() : Map.of();

@@ -2,13 +2,13 @@ package org.quorate.guest.network;
 
 import java.io.IOException;
 import java.util.Map;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -22,7 +22,7 @@ public final class NicReconnect {
   /** Without guests only unused VLAN bridges need care, which can wait for this many polls. */
   private static final int IDLE_POLLS = 30;
 
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final RunFiles runFiles;
   private final GuestLocks locks;
   private final Taps taps;
@@ -38,7 +38,11 @@ public final class NicReconnect {
   private boolean unfinished;
 
   public NicReconnect(
-      ConfigStore store, RunFiles runFiles, GuestLocks locks, Taps taps, QemuProcesses processes) {
+      VmConfigStore store,
+      RunFiles runFiles,
+      GuestLocks locks,
+      Taps taps,
+      QemuProcesses processes) {
     this.store = store;
     this.runFiles = runFiles;
     this.locks = locks;

@@ -9,11 +9,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.guest.ConfigChange;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.edit.GuestCreation;
 import org.quorate.guest.importing.DiskImport;
 import org.quorate.guest.reconfigure.GuestChange;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
@@ -29,14 +29,14 @@ public final class OvfImport {
   /** The decimal places of a size in GiB: enough for whole MiB. */
   private static final int DECIMALS = 9;
 
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final GuestCreation creation;
   private final GuestChange changes;
   private final DiskImport imports;
   private final GuestDriver driver;
 
   public OvfImport(
-      ConfigStore store,
+      VmConfigStore store,
       GuestCreation creation,
       GuestChange changes,
       DiskImport imports,

@@ -14,7 +14,6 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.PendingChanges;
@@ -26,6 +25,7 @@ import org.quorate.guest.edit.OptionWarnings;
 import org.quorate.guest.hotplug.HotplugPlanner;
 import org.quorate.guest.hotplug.HotplugStep;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
@@ -42,7 +42,7 @@ import org.quorate.storage.node.Storages;
  * effect and what is pending.
  */
 public final class GuestChange {
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final GuestLocker locker;
   private final QemuProcesses processes;
@@ -54,7 +54,7 @@ public final class GuestChange {
   private final GuestEdit edit;
 
   public GuestChange(
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       GuestLocker locker,
       QemuProcesses processes,

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.snapshot.Snapshots;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Operation;
@@ -20,7 +20,7 @@ import org.quorate.operations.journal.Recovery.Outcome;
  * configurations show them. An incomplete snapshot is removed; everything else is completed.
  */
 public record InterruptedChanges(
-    ConfigStore store, GuestLocks locks, Cluster cluster, Snapshots snapshots, Clones clones) {
+    VmConfigStore store, GuestLocks locks, Cluster cluster, Snapshots snapshots, Clones clones) {
   /** Any other operation on the guest has priority. */
   private static final Duration NO_WAIT = Duration.ZERO;
 

@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.DiskMove;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.Allocation;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public record OrphanedAllocations(
     GuestSettings settings,
-    ConfigStore store,
+    VmConfigStore store,
     Storages storages,
     GuestLocks locks,
     QemuProcesses processes,

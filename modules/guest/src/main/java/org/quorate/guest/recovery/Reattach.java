@@ -5,10 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.backup.Backups;
 import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.cleanup.ExitWatcher;
@@ -23,6 +21,8 @@ import org.quorate.guest.replication.source.Replication;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.snapshot.DiskSnapshots;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 public record Reattach(
     GuestSettings settings,
-    ConfigStore store,
+    VmConfigStore store,
     Storages storages,
     GuestLocker locker,
     QemuProcesses processes,

@@ -2,8 +2,8 @@ package org.quorate.guest.runtime;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.qemu.RunFiles;
+import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 

@@ -6,9 +6,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.migration.files.MigrationRecords;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -17,13 +17,13 @@ import org.quorate.model.VmId;
  * moved by hand while this node was partitioned. The other node may run them too.
  */
 public final class MisplacedGuests {
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final QemuProcesses processes;
   private final MigrationRecords migrationRecords;
   private final Ownership ownership;
 
   public MisplacedGuests(
-      ConfigStore store,
+      VmConfigStore store,
       QemuProcesses processes,
       MigrationRecords migrationRecords,
       Ownership ownership) {

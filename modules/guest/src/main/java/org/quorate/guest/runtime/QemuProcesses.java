@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
@@ -23,9 +23,9 @@ public final class QemuProcesses {
 
   private final GuestSettings settings;
   private final RunFiles files;
-  private final ConfigStore store;
+  private final VmConfigStore store;
 
-  public QemuProcesses(GuestSettings settings, RunFiles files, ConfigStore store) {
+  public QemuProcesses(GuestSettings settings, RunFiles files, VmConfigStore store) {
     this.settings = settings;
     this.files = files;
     this.store = store;

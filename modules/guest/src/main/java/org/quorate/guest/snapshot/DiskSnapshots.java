@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.disk.DiskMove;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -32,13 +32,13 @@ import tools.jackson.databind.JsonNode;
 
 /** Snapshots all disks of a guest, or none. */
 public final class DiskSnapshots {
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final QemuProcesses processes;
   private final GuestDisks guestDisks;
 
   public DiskSnapshots(
-      ConfigStore store, Storages storages, QemuProcesses processes, GuestDisks guestDisks) {
+      VmConfigStore store, Storages storages, QemuProcesses processes, GuestDisks guestDisks) {
     this.store = store;
     this.storages = storages;
     this.processes = processes;

@@ -13,7 +13,6 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.VmConfig;
@@ -21,6 +20,7 @@ import org.quorate.guest.lifecycle.GuestStop;
 import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.reconfigure.GuestChange;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.guest.volume.Protection;
@@ -65,7 +65,7 @@ public final class Snapshots {
   private static final Pattern OWN =
       Pattern.compile("snaptime|snapstate|parent|vmstate|running.*|lock|unused[0-9]+");
 
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final GuestLocker locker;
   private final QemuProcesses processes;
@@ -76,7 +76,7 @@ public final class Snapshots {
   private final GuestStop stop;
 
   public Snapshots(
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       GuestLocker locker,
       QemuProcesses processes,

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.guest.StartObstacle;
 import org.quorate.guest.qemu.HugePages;
 import org.quorate.model.io.ReadLimit;
 

@@ -1,3 +1,3 @@
-/** What keeps guests from starting on this node, and which guests wait to be started. */
+/** Whether this node has enough memory to start a VM. */
 @org.jspecify.annotations.NullMarked
 package org.quorate.guest.start;

@@ -1,11 +1,11 @@
 package org.quorate.guest.vm;
 
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Quorum;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.recovery.GuestRecovery;
 import org.quorate.guest.recovery.ReleasedMarkers;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.operations.journal.Journal;
 import org.quorate.storage.node.Storages;
 
@@ -28,12 +28,12 @@ public final class GuestWiring {
    * @param quorum queried at each start
    */
   public GuestWiring(GuestSettings settings, Storages storages, Cluster cluster, Quorum quorum) {
-    this(settings, new ConfigStore(settings.nodes(), settings.node()), storages, cluster, quorum);
+    this(settings, new VmConfigStore(settings.nodes(), settings.node()), storages, cluster, quorum);
   }
 
   public GuestWiring(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       Cluster cluster,
       Quorum quorum) {
@@ -45,7 +45,7 @@ public final class GuestWiring {
    */
   public GuestWiring(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       Cluster cluster,
       Quorum quorum,

@@ -2,8 +2,6 @@ package org.quorate.guest.vm;
 
 import java.io.IOException;
 import org.quorate.guest.BootQueue;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.Quorum;
 import org.quorate.guest.backup.Backups;
@@ -33,6 +31,8 @@ import org.quorate.guest.runtime.ConsoleSockets;
 import org.quorate.guest.runtime.GuestAgents;
 import org.quorate.guest.runtime.MisplacedGuests;
 import org.quorate.guest.snapshot.Snapshots;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
 import org.quorate.storage.node.Storages;
@@ -72,7 +72,7 @@ public final class Guests {
     this(
         new GuestWiring(
             settings,
-            new ConfigStore(settings.nodes(), settings.node()),
+            new VmConfigStore(settings.nodes(), settings.node()),
             storages,
             cluster,
             quorum,
@@ -119,7 +119,7 @@ public final class Guests {
   }
 
   /** The configuration files. Change them through {@link #changes}, which takes the lock. */
-  public ConfigStore configs() {
+  public VmConfigStore configs() {
     return wiring.runtime.store;
   }
 

@@ -3,10 +3,8 @@ package org.quorate.guest.vm;
 import java.nio.file.Path;
 import java.util.function.Predicate;
 import org.quorate.guest.BootQueue;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.LockWaiters;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.Quorum;
@@ -24,6 +22,8 @@ import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.MisplacedGuests;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
@@ -33,7 +33,7 @@ import org.quorate.storage.node.Storages;
 public final class RuntimeWiring {
   public final GuestSettings settings;
   public final Storages storages;
-  public final ConfigStore store;
+  public final VmConfigStore store;
   public final Cluster cluster;
   public final Journal journal;
   public final RunFiles runFiles;
@@ -61,7 +61,7 @@ public final class RuntimeWiring {
 
   RuntimeWiring(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       Cluster cluster,
       Quorum quorum,
@@ -77,7 +77,7 @@ public final class RuntimeWiring {
     probe = HostProbe.of(settings.qemu());
     replicas = new LocalReplicas(settings, store, storages);
     lockWaiters = new LockWaiters();
-    locker = new GuestLocker(settings, locks, lockWaiters, replicas::takeOver);
+    locker = new GuestLocker(settings.lockWait(), locks, lockWaiters, replicas::takeOver);
     processes = new QemuProcesses(settings, runFiles, store);
     activeVolumes = new ActiveVolumes(store, storages, processes);
     migrationRecords = new MigrationRecords(journal, runFiles);

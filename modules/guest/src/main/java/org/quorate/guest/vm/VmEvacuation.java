@@ -47,7 +47,7 @@ public final class VmEvacuation implements EvacuationDriver {
       public void migrate(NodeName target, Progress progress)
           throws IOException, InterruptedException {
         MigrationOptions defaults =
-            MigrationOptions.of(-1, Optional.empty(), config, datacenter.get());
+            MigrationOptions.of(-1, Optional.empty(), config.values(), datacenter.get());
         MigrationOptions options =
             withLocalDisks && conditions.needsCopies(vmid, config, target, TargetStorages.SAME)
                 ? defaults.withLocalDisks()

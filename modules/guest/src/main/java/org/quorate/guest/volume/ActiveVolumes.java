@@ -5,10 +5,10 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
@@ -24,11 +24,11 @@ import org.slf4j.LoggerFactory;
 public final class ActiveVolumes {
   private static final Logger log = LoggerFactory.getLogger(ActiveVolumes.class);
 
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final QemuProcesses processes;
 
-  public ActiveVolumes(ConfigStore store, Storages storages, QemuProcesses processes) {
+  public ActiveVolumes(VmConfigStore store, Storages storages, QemuProcesses processes) {
     this.store = store;
     this.storages = storages;
     this.processes = processes;

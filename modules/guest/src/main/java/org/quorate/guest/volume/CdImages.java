@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
@@ -29,11 +29,11 @@ public final class CdImages {
   /** Enough to mount a network file system; a slower storage delays every start by this much. */
   static final Duration LIMIT = Duration.ofSeconds(10);
 
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final QemuProcesses processes;
 
-  public CdImages(ConfigStore store, Storages storages, QemuProcesses processes) {
+  public CdImages(VmConfigStore store, Storages storages, QemuProcesses processes) {
     this.store = store;
     this.storages = storages;
     this.processes = processes;

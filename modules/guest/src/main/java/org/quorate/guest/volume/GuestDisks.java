@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -31,10 +31,10 @@ import org.quorate.storage.node.Storages;
 public final class GuestDisks {
   private static final int MAX_UNUSED = 256;
 
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
 
-  public GuestDisks(ConfigStore store, Storages storages) {
+  public GuestDisks(VmConfigStore store, Storages storages) {
     this.store = store;
     this.storages = storages;
   }

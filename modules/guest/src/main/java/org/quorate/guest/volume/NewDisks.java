@@ -7,11 +7,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.NoQuorumException;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -33,7 +33,7 @@ public final class NewDisks implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NewDisks.class);
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final GuestLocks allocationLocks;
   private final Journal journal;
@@ -235,7 +235,7 @@ public final class NewDisks implements AutoCloseable {
   /** Creates instances from the dependencies that they share. */
   public record Factory(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       GuestLocks allocationLocks,
       Journal journal,

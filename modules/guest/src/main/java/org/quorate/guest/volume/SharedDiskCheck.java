@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
@@ -20,10 +20,10 @@ import org.quorate.storage.node.Storages;
  */
 public final class SharedDiskCheck {
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
 
-  public SharedDiskCheck(GuestSettings settings, ConfigStore store, Storages storages) {
+  public SharedDiskCheck(GuestSettings settings, VmConfigStore store, Storages storages) {
     this.settings = settings;
     this.store = store;
     this.storages = storages;

@@ -43,16 +43,18 @@ class ValuesTest {
   void theAdministratorsWordComesBeforeTheGuestsAndTheDatacenters() {
     VmConfig plain = VmConfig.empty();
     VmConfig tuned = plain.with("migrate_speed", "10").with("migrate_downtime", "0.5");
-    assertThat(MigrationOptions.of(-1, Optional.empty(), plain, ""))
+    assertThat(MigrationOptions.of(-1, Optional.empty(), plain.values(), ""))
         .isEqualTo(new MigrationOptions(0, 100, Optional.empty()));
-    assertThat(MigrationOptions.of(-1, Optional.empty(), plain, DATACENTER))
+    assertThat(MigrationOptions.of(-1, Optional.empty(), plain.values(), DATACENTER))
         .isEqualTo(new MigrationOptions(2048 * 1024, 100, Optional.of("10.0.0.0/24")));
-    assertThat(MigrationOptions.of(-1, Optional.empty(), tuned, DATACENTER))
+    assertThat(MigrationOptions.of(-1, Optional.empty(), tuned.values(), DATACENTER))
         .isEqualTo(new MigrationOptions(10 << 20, 500, Optional.of("10.0.0.0/24")));
-    assertThat(MigrationOptions.of(512, Optional.of("10.1.0.0/16"), tuned, DATACENTER))
+    assertThat(MigrationOptions.of(512, Optional.of("10.1.0.0/16"), tuned.values(), DATACENTER))
         .isEqualTo(new MigrationOptions(512 * 1024, 500, Optional.of("10.1.0.0/16")));
     assertThatThrownBy(
-            () -> MigrationOptions.of(-1, Optional.empty(), plain, "bwlimit: migration=fast\n"))
+            () ->
+                MigrationOptions.of(
+                    -1, Optional.empty(), plain.values(), "bwlimit: migration=fast\n"))
         .isInstanceOf(InvalidInput.class)
         .hasMessage("bwlimit 'fast' is not a number");
   }
@@ -61,12 +63,15 @@ class ValuesTest {
   void theMemoryIsEncryptedUnlessTheClusterSaysOtherwise() {
     for (String secure :
         List.of("", DATACENTER, "migration: secure\n", "migration: type=secure\n")) {
-      assertThat(MigrationOptions.of(-1, Optional.empty(), VmConfig.empty(), secure).encrypted())
+      assertThat(
+              MigrationOptions.of(-1, Optional.empty(), VmConfig.empty().values(), secure)
+                  .encrypted())
           .isTrue();
     }
     for (String plain :
         List.of("migration: insecure\n", "migration: network=10.0.0.0/24,type=insecure\n")) {
-      MigrationOptions options = MigrationOptions.of(-1, Optional.empty(), VmConfig.empty(), plain);
+      MigrationOptions options =
+          MigrationOptions.of(-1, Optional.empty(), VmConfig.empty().values(), plain);
       assertThat(options.encrypted()).isFalse();
       assertThat(options.withLocalDisks().sending(true, false).stream().encrypted()).isFalse();
     }
@@ -132,7 +137,8 @@ class ValuesTest {
   void anyDatacenterTextIsReadOrRefused(@ForAll String text) {
     try {
       assertThat(
-              MigrationOptions.of(-1, Optional.empty(), VmConfig.empty(), "bwlimit: " + text)
+              MigrationOptions.of(
+                      -1, Optional.empty(), VmConfig.empty().values(), "bwlimit: " + text)
                   .downtimeMs())
           .isEqualTo(100);
     } catch (InvalidInput refused) {

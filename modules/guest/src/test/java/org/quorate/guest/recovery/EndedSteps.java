@@ -5,9 +5,9 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedMap;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.NoQuorumException;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -129,8 +129,8 @@ final class EndedSteps implements Progress {
   }
 
   /** A node's configuration store, in which each read and each change is a step. */
-  ConfigStore store(Path nodes, NodeName node) {
-    return new ConfigStore(nodes, node) {
+  VmConfigStore store(Path nodes, NodeName node) {
+    return new VmConfigStore(nodes, node) {
       @Override
       public Optional<VmConfig> read(NodeName owner, VmId vmid) throws IOException {
         step(false);

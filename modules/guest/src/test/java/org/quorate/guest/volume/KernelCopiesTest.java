@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.quorate.guest.ConfigChange;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TwoNodes;
 import org.quorate.guest.clone.Clones;
@@ -28,6 +27,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.snapshot.DiskRollback;
 import org.quorate.guest.vm.KernelStoragesTest;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
@@ -160,8 +160,8 @@ class KernelCopiesTest extends TwoNodes {
     source.driver().destroy(VM, true, false, Progress.SILENT);
   }
 
-  private ConfigStore store() {
-    return new ConfigStore(dir.resolve("pve/nodes"), NODE1);
+  private VmConfigStore store() {
+    return new VmConfigStore(dir.resolve("pve/nodes"), NODE1);
   }
 
   @Test

@@ -14,8 +14,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.MigrationOptions;
@@ -27,6 +25,8 @@ import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.qemu.CpuFlags;
 import org.quorate.guest.replication.source.ReplicatedDisks;
 import org.quorate.guest.snapshot.LostSnapshots;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.CdImages;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.InvalidInput;
@@ -45,14 +45,14 @@ import org.quorate.storage.node.Storages;
 /** Checks whether a guest can run on another node: its disks, its devices and the CPU. */
 public final class MigrationPreconditions {
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages nodeStorages;
   private final CdImages cdImages;
   private final Cluster cluster;
 
   public MigrationPreconditions(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages nodeStorages,
       CdImages cdImages,
       Cluster cluster) {

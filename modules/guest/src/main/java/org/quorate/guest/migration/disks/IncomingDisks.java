@@ -10,8 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Migration;
@@ -22,6 +20,8 @@ import org.quorate.guest.migration.files.MigrationDiskRecords.Move;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DetachedVolumeRemoval;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
@@ -51,7 +51,7 @@ public final class IncomingDisks {
   private static final int ID_LENGTH = 8;
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final QemuProcesses processes;
   private final MigrationDiskRecords moves;
@@ -60,7 +60,7 @@ public final class IncomingDisks {
 
   public IncomingDisks(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       QemuProcesses processes,
       MigrationDiskRecords moves,

@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.files.MigrationDiskRecords;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Disk;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Move;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -22,11 +22,12 @@ import org.quorate.storage.node.Storages;
 /** Frees the source volumes of the disks that a migration has copied. */
 public final class SourceDiskCleanup {
 
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final MigrationDiskRecords diskRecords;
 
-  public SourceDiskCleanup(ConfigStore store, Storages storages, MigrationDiskRecords diskRecords) {
+  public SourceDiskCleanup(
+      VmConfigStore store, Storages storages, MigrationDiskRecords diskRecords) {
     this.store = store;
     this.storages = storages;
     this.diskRecords = diskRecords;

@@ -5,14 +5,14 @@ import java.nio.file.Files;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.migration.files.MigrationDiskRecords;
 import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.migration.offline.MigrationToDisks;
 import org.quorate.guest.replication.files.ReplicaNames;
 import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -24,13 +24,13 @@ import org.quorate.storage.node.Storages;
 public final class VolumeLookup {
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages nodeStorages;
   private final MigrationDiskRecords diskRecords;
 
   public VolumeLookup(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages nodeStorages,
       MigrationDiskRecords diskRecords) {
     this.settings = settings;

@@ -8,7 +8,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.cleanup.RuntimeCleanup;
@@ -26,6 +25,7 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
@@ -48,7 +48,7 @@ public final class IncomingQemu {
   /** The subject is the VM ID. The state is the configuration's lock. */
   public static final OperationKind UNLOCK = OperationKind.persistent("migration-unlock", "locked");
 
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final LocalReplicas replicas;
   private final GuestLocker locker;
   private final QemuProcesses processes;
@@ -65,7 +65,7 @@ public final class IncomingQemu {
    * @param arrived notified of each guest that has resumed
    */
   public IncomingQemu(
-      ConfigStore store,
+      VmConfigStore store,
       LocalReplicas replicas,
       GuestLocker locker,
       QemuProcesses processes,

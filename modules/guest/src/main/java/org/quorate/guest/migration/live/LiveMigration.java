@@ -6,10 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.hotplug.qmp.DeviceTopologyReader;
@@ -34,6 +32,8 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.replication.source.ReplicaHandOver;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.CdImages;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -45,7 +45,7 @@ import org.quorate.operations.journal.RunningOperation;
 public final class LiveMigration {
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final GuestLocker locker;
   private final QemuProcesses processes;
   private final MigrationRecords migrationRecords;
@@ -64,7 +64,7 @@ public final class LiveMigration {
 
   public LiveMigration(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       GuestLocker locker,
       QemuProcesses processes,
       MigrationRecords migrationRecords,

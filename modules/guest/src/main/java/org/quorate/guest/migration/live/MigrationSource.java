@@ -9,8 +9,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.lifecycle.GuestStop;
@@ -28,6 +26,8 @@ import org.quorate.guest.migration.nodes.TargetNode.Resumption;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.replication.source.ReplicaHandOver;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -45,7 +45,7 @@ public final class MigrationSource {
   private static final Duration UNLOCKED_WITHIN = Duration.ofSeconds(5);
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final QemuProcesses processes;
   private final RuntimeCleanup cleanup;
   private final MigrationRecords migrationRecords;
@@ -385,7 +385,7 @@ public final class MigrationSource {
   /** Creates instances from the dependencies that they share. */
   public record Factory(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       QemuProcesses processes,
       RuntimeCleanup cleanup,
       MigrationRecords migrationRecords,

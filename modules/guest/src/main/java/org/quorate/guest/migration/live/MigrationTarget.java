@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.VmConfig;
@@ -22,6 +21,7 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.TargetNode.Resumption;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
@@ -39,7 +39,7 @@ public final class MigrationTarget {
 
   private static final Duration POLL = Duration.ofMillis(2);
 
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final GuestLocker locker;
   private final QemuProcesses processes;
   private final MigrationRecords migrationRecords;
@@ -49,7 +49,7 @@ public final class MigrationTarget {
   private final Map<MigrationId, SourceLiveness> contacts = new ConcurrentHashMap<>();
 
   public MigrationTarget(
-      ConfigStore store,
+      VmConfigStore store,
       GuestLocker locker,
       QemuProcesses processes,
       MigrationRecords migrationRecords,

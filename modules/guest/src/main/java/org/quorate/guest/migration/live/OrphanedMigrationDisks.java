@@ -5,9 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.diskmove.OrphanedDiskAction;
 import org.quorate.guest.diskmove.OrphanedDiskAction.GuestLocation;
@@ -20,6 +18,8 @@ import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -39,7 +39,7 @@ public final class OrphanedMigrationDisks {
   private static final Duration NO_WAIT = Duration.ZERO;
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final GuestLocks locks;
   private final QemuProcesses processes;
@@ -52,7 +52,7 @@ public final class OrphanedMigrationDisks {
 
   public OrphanedMigrationDisks(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       GuestLocks locks,
       QemuProcesses processes,

@@ -6,8 +6,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.config.Drive;
@@ -22,6 +20,8 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.replication.source.ReplicaHandOver;
 import org.quorate.guest.replication.source.ReplicatedDisks;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -31,7 +31,7 @@ import org.quorate.storage.node.Storages;
 /** The disks that a live migration copies, on the source. */
 public final class OutgoingDisks {
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages nodeStorages;
   private final QemuProcesses processes;
   private final SourceDiskCleanup sourceDiskCleanup;
@@ -180,7 +180,7 @@ public final class OutgoingDisks {
   /** Creates instances from the dependencies that they share. */
   public record Factory(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages nodeStorages,
       QemuProcesses processes,
       SourceDiskCleanup sourceDiskCleanup) {

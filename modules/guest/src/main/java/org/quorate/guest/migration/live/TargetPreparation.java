@@ -4,10 +4,8 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.cloudinit.CloudInit;
 import org.quorate.guest.config.Drive;
@@ -29,6 +27,8 @@ import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
@@ -44,7 +44,7 @@ public final class TargetPreparation {
   }
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final GuestLocker locker;
   private final QemuProcesses processes;
   private final MigrationRecords migrationRecords;
@@ -60,7 +60,7 @@ public final class TargetPreparation {
    */
   public TargetPreparation(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       GuestLocker locker,
       QemuProcesses processes,
       MigrationRecords migrationRecords,

@@ -13,8 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
+import org.quorate.guest.StartObstacle;
 import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
@@ -24,7 +23,8 @@ import org.quorate.guest.migration.disks.CopiedDisks;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.snapshot.LostSnapshots;
-import org.quorate.guest.start.StartObstacle;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -53,7 +53,7 @@ public final class MigrationToDisks {
   private static final long ROUNDING_BYTES = 4 << 20;
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages nodeStorages;
   private final RuntimeCleanup cleanup;
   private final OfflineDiskCopy.Factory offlineDiskCopyFactory;
@@ -62,7 +62,7 @@ public final class MigrationToDisks {
 
   public MigrationToDisks(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages nodeStorages,
       RuntimeCleanup cleanup,
       OfflineDiskCopy.Factory offlineDiskCopyFactory,

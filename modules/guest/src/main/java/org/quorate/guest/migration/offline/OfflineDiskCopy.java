@@ -5,8 +5,6 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.Drive;
@@ -20,6 +18,8 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.migration.tls.TlsDirectory;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -37,7 +37,7 @@ public final class OfflineDiskCopy {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final RuntimeCleanup cleanup;
   private final Cluster cluster;
@@ -146,7 +146,7 @@ public final class OfflineDiskCopy {
   /** Creates instances from the dependencies that they share. */
   public record Factory(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       RuntimeCleanup cleanup,
       Cluster cluster,

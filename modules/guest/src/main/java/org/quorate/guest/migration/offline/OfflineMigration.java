@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.Optional;
 import org.quorate.guest.BootQueue;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.cleanup.RuntimeCleanup;
@@ -18,6 +17,7 @@ import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.replication.source.ReplicaHandOver;
 import org.quorate.guest.replication.source.ReplicatedDisks;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -30,7 +30,7 @@ public final class OfflineMigration {
   private static final MigrationOptions WITHOUT_COPIES =
       new MigrationOptions(0, MigrationOptions.DOWNTIME_MS, Optional.empty());
 
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final LocalReplicas replicas;
   private final GuestLocker locker;
@@ -45,7 +45,7 @@ public final class OfflineMigration {
   private final Cluster cluster;
 
   public OfflineMigration(
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       LocalReplicas replicas,
       GuestLocker locker,

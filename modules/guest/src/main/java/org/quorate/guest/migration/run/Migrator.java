@@ -2,7 +2,6 @@ package org.quorate.guest.migration.run;
 
 import java.io.IOException;
 import java.util.function.Function;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.MigrationOptions;
@@ -12,20 +11,21 @@ import org.quorate.guest.migration.MigrationRequest;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.live.LiveMigration;
 import org.quorate.guest.migration.offline.OfflineMigration;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
 /** Collects the facts for a {@link MigrationPlan}, and runs it. */
 public final class Migrator {
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final GuestDriver driver;
   private final MigrationPreconditions conditions;
   private final LiveMigration live;
   private final OfflineMigration offline;
 
   public Migrator(
-      ConfigStore store,
+      VmConfigStore store,
       GuestDriver driver,
       MigrationPreconditions conditions,
       LiveMigration live,

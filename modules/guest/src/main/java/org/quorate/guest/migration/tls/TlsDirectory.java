@@ -13,9 +13,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
+import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.ReadLimit;
 

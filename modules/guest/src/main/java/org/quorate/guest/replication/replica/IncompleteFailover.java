@@ -1,10 +1,10 @@
 package org.quorate.guest.replication.replica;
 
 import java.io.IOException;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.files.ReplicaCatalogs;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -19,10 +19,10 @@ import org.quorate.model.replication.ReplicaState;
 public final class IncompleteFailover {
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final RuntimeCleanup cleanup;
 
-  public IncompleteFailover(GuestSettings settings, ConfigStore store, RuntimeCleanup cleanup) {
+  public IncompleteFailover(GuestSettings settings, VmConfigStore store, RuntimeCleanup cleanup) {
     this.settings = settings;
     this.store = store;
     this.cleanup = cleanup;

@@ -11,8 +11,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.CleanupNotes;
@@ -30,6 +28,8 @@ import org.quorate.guest.replication.files.StoppedDiskTracker;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.nodes.SyncRequest;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -57,7 +57,7 @@ public final class LocalReplicas {
           .retriedEvery(Duration.ofSeconds(1));
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Replicas files;
   private final ReplicaRecords replicaRecords;
   private final StoppedDiskTracker still;
@@ -77,7 +77,7 @@ public final class LocalReplicas {
 
   private final Map<VmId, ReentrantLock> turns = new ConcurrentHashMap<>();
 
-  public LocalReplicas(GuestSettings settings, ConfigStore store, Storages storages) {
+  public LocalReplicas(GuestSettings settings, VmConfigStore store, Storages storages) {
     this.settings = settings;
     this.store = store;
     this.files = new Replicas(storages, settings.node());

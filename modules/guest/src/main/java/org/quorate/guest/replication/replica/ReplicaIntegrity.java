@@ -5,14 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.files.Replicas;
 import org.quorate.guest.replication.files.StoppedDiskTracker;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -22,7 +22,7 @@ import org.quorate.storage.node.Storages;
 /** Detects replicas on this node that were removed or modified externally. */
 record ReplicaIntegrity(
     GuestSettings settings,
-    ConfigStore store,
+    VmConfigStore store,
     Storages storages,
     Replicas files,
     StoppedDiskTracker still) {

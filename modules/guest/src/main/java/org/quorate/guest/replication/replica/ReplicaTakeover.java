@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.cloudinit.CloudInit;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
@@ -27,6 +26,7 @@ import org.quorate.guest.replication.files.StoppedDiskTracker;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.snapshot.LostSnapshots;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  */
 record ReplicaTakeover(
     NodeName node,
-    ConfigStore store,
+    VmConfigStore store,
     Storages storages,
     Replicas files,
     StoppedDiskTracker still,

@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.files.CleanupNotes;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.replication.files.SourceTokens;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -25,14 +25,14 @@ import org.quorate.storage.node.Storages;
 public final class ReplicaCleanup {
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final GuestLocker locker;
   private final Cluster cluster;
 
   public ReplicaCleanup(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       GuestLocker locker,
       Cluster cluster) {

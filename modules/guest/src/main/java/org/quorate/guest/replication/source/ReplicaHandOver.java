@@ -7,8 +7,6 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.process.PollBackoff;
 import org.quorate.guest.replication.Replica;
@@ -17,6 +15,8 @@ import org.quorate.guest.replication.SyncRound;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.replica.LocalReplicas;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -31,7 +31,7 @@ public final class ReplicaHandOver {
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final LocalReplicas replicas;
   private final ReplicaSource.Factory replicaSourceFactory;
   private final VmId vmid;
@@ -187,7 +187,7 @@ public final class ReplicaHandOver {
   /** Creates instances from the dependencies that they share. */
   public record Factory(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       LocalReplicas replicas,
       ReplicaSource.Factory replicaSourceFactory) {
     public ReplicaHandOver create(

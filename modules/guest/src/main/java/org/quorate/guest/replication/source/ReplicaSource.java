@@ -14,9 +14,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.LockWaiters;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.config.Drive;
@@ -37,6 +35,8 @@ import org.quorate.guest.replication.replica.IncompleteFailover;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.PointInTimeDisks;
 import org.quorate.guest.volume.PointInTimeDisks.Disk;
@@ -63,7 +63,7 @@ public final class ReplicaSource {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final LocalReplicas replicas;
   private final LockWaiters lockWaiters;
@@ -434,7 +434,7 @@ public final class ReplicaSource {
   /** Creates instances from the dependencies that they share. */
   public record Factory(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       LocalReplicas replicas,
       LockWaiters lockWaiters,

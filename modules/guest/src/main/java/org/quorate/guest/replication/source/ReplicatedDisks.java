@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.replication.files.Replicas;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -62,13 +62,13 @@ public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacle
    * replica or a job for one there are none.
    */
   public static ReplicatedDisks forMigration(
-      ConfigStore store, Storages nodeStorages, VmId vmid, VmConfig config, NodeName target)
+      VmConfigStore store, Storages nodeStorages, VmId vmid, VmConfig config, NodeName target)
       throws IOException {
     return job(store, vmid, target).isPresent() ? of(nodeStorages, config, target) : NONE;
   }
 
   /** The number of the job that keeps, or kept, the guest's replica on that node. */
-  static Optional<Integer> job(ConfigStore store, VmId vmid, NodeName target) throws IOException {
+  static Optional<Integer> job(VmConfigStore store, VmId vmid, NodeName target) throws IOException {
     ReplicaCatalogs catalogs = store.catalogs();
     Optional<Integer> listed =
         catalogs.read(vmid).flatMap(catalog -> catalog.replica(target)).map(RecoveryPoint::job);

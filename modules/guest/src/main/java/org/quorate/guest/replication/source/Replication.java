@@ -5,9 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.DiskTransfer;
 import org.quorate.guest.blocks.Mirrors;
@@ -24,6 +22,8 @@ import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -41,7 +41,7 @@ public final class Replication {
   private static final Duration LOCK_WAIT = Duration.ofMillis(100);
 
   private final GuestSettings settings;
-  private final ConfigStore store;
+  private final VmConfigStore store;
   private final Storages storages;
   private final GuestLocks locks;
   private final LocalReplicas localReplicas;
@@ -51,7 +51,7 @@ public final class Replication {
 
   public Replication(
       GuestSettings settings,
-      ConfigStore store,
+      VmConfigStore store,
       Storages storages,
       GuestLocks locks,
       LocalReplicas localReplicas,

@@ -14,11 +14,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestSettings;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.vm.Guests;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -36,7 +36,7 @@ class JobStatusTest {
 
   @TempDir private Path dir;
   private Instant now = Instant.parse("2026-12-22T10:00:00Z");
-  private ConfigStore store;
+  private VmConfigStore store;
   private ReplicationJobs jobs;
   private int syncs;
 
@@ -45,7 +45,7 @@ class JobStatusTest {
     Path pve = Files.createDirectories(dir.resolve("pve"));
     Files.createDirectories(pve.resolve("nodes/node2"));
     job("node2", "node1");
-    store = new ConfigStore(pve.resolve("nodes"), NODE1);
+    store = new VmConfigStore(pve.resolve("nodes"), NODE1);
     store.create(VM, config(DISK));
     Tree tree = new Tree(pve, Tree.LIMIT);
     jobs =

@@ -1,4 +1,4 @@
-package org.quorate.guest;
+package org.quorate.guest.vmfiles;
 
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package org.quorate.guest.start;
+package org.quorate.guest;
 
 import java.util.List;
 import java.util.Locale;

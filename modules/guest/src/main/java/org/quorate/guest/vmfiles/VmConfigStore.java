@@ -1,0 +1,18 @@
+package org.quorate.guest.vmfiles;
+
+import java.nio.file.Path;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.model.GuestType;
+import org.quorate.model.NodeName;
+
+/** The configuration files {@code nodes/NODE/qemu-server/ID.conf}. */
+public class VmConfigStore extends ConfigStore<VmConfig> {
+  /**
+   * @param nodes normally {@code /etc/pve/nodes}
+   * @param node this node
+   */
+  public VmConfigStore(Path nodes, NodeName node) {
+    super(nodes, node, GuestType.VM, VmConfig::parse);
+  }
+}
