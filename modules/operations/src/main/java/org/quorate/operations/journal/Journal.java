@@ -91,10 +91,7 @@ public final class Journal implements AutoCloseable {
     }
     boolean written = false;
     try {
-      if (find(operation.kind(), operation.subject()).isPresent()) {
-        throw unfinished(operation);
-      }
-      write(operation);
+      writeFirst(operation);
       written = true;
     } finally {
       if (!written) {
@@ -105,9 +102,17 @@ public final class Journal implements AutoCloseable {
         this,
         operation,
         () -> {
+          // A write whose outcome was unknown to the operation may still take effect.
+          loop.recoverLater(id);
           claims.release(id);
-          loop.recoverSoon(id);
         });
+  }
+
+  private void writeFirst(Operation operation) throws IOException {
+    if (find(operation.kind(), operation.subject()).isPresent()) {
+      throw unfinished(operation);
+    }
+    write(operation);
   }
 
   private static Refused unfinished(Operation operation) {
@@ -142,18 +147,33 @@ public final class Journal implements AutoCloseable {
    * be what frees space on a full disk. An earlier record that awaits recovery stays.
    */
   public TrackedOperation track(Operation operation) {
-    try {
-      RunningOperation running = begin(operation);
-      return () -> {
-        try (running) {
-          running.finish();
-        } catch (IOException failure) {
-          LOG.warn("cannot remove the record of {}: {}", operation.id(), failure.getMessage());
+    String id = operation.id();
+    if (!claims.claim(id, State.RUNNING)) {
+      LOG.warn("{} runs without a journal record: another operation holds it", id);
+      return () -> {};
+    }
+    boolean written = tryWriteFirst(operation);
+    return () -> {
+      try {
+        if (written) {
+          remove(operation.kind(), operation.subject());
         }
-      };
+      } catch (IOException failure) {
+        LOG.warn("cannot remove the record of {}: {}", id, failure.getMessage());
+      } finally {
+        claims.release(id);
+        loop.recoverSoon(id);
+      }
+    };
+  }
+
+  private boolean tryWriteFirst(Operation operation) {
+    try {
+      writeFirst(operation);
+      return true;
     } catch (IOException | Refused failure) {
       LOG.warn("{} runs without a journal record: {}", operation.id(), failure.getMessage());
-      return () -> {};
+      return false;
     }
   }
 

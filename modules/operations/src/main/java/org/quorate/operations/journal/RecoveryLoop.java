@@ -86,6 +86,11 @@ final class RecoveryLoop {
     attempts.putIfAbsent(id, new Attempt(System.nanoTime(), Optional.empty()));
   }
 
+  /** Starts the retry interval of a record again. */
+  void recoverLater(String id) {
+    attempts.put(id, new Attempt(System.nanoTime(), Optional.empty()));
+  }
+
   void recoverSoon(String id) {
     attempts.remove(id);
     wake();

@@ -197,6 +197,38 @@ class JournalTest {
   }
 
   @Test
+  void aTrackedOperationWithoutItsOwnRecordIsNotRecoveredWhileItRuns() throws Exception {
+    Operation earlier = COPY.of("100").withTask(Optional.of(TASK));
+    Journal journal = start();
+    journal.register(COPY, this::recover);
+    journal.write(earlier);
+    Files.createDirectories(dir.resolve("state/copy.101.json.tmp/in-the-way"));
+    try (TrackedOperation _ = journal.track(COPY.of("100"));
+        TrackedOperation _ = journal.track(COPY.of("101"))) {
+      journal.detected(COPY.of("101"));
+      journal.recoverNow(COPY);
+      assertThat(recovered).isEmpty();
+    }
+    journal.recoverNow(COPY);
+    assertThat(recovered).containsExactly(earlier, COPY.of("101"));
+  }
+
+  @Test
+  void anUnfinishedOperationIsRecoveredOnlyAfterItsRetryInterval() throws Exception {
+    OperationKind slow = COPY.retriedEvery(Duration.ofHours(1));
+    try (Journal journal = start();
+        Scheduler scheduler = new Scheduler(InstantSource.system())) {
+      journal.register(slow, this::recover);
+      journal.begin(slow.of("100")).close();
+      journal.detected(slow.of("101"));
+      journal.start(scheduler);
+      await().until(() -> journal.find(slow, "101").isEmpty());
+      assertThat(journal.pending())
+          .containsExactly(new PendingOperation(slow.of("100"), State.WAITING, Optional.empty()));
+    }
+  }
+
+  @Test
   void aRepeatedImportKeepsTheRecordThatAdvanced() throws Exception {
     Path marker = Files.createFile(dir.resolve("100.copying"));
     start().importMarker(marker, COPY.of("100"));
