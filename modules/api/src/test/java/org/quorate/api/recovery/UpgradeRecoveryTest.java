@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.recovery.Reattach;
+import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.volume.Allocation;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
@@ -138,6 +139,23 @@ class UpgradeRecoveryTest {
       node.guests.recovery().start(scheduler, (vmid, what) -> {});
       await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertRecovered(node));
     }
+  }
+
+  @Test
+  void anUnreadableReplicaRecordDelaysNoOtherRecovery() throws Exception {
+    GuestNode node = new GuestNode(root);
+    Path record = Files.createDirectories(node.settings.replicas().resolve("900208"));
+    recoverAll(node);
+    assertThat(node.journal.pending())
+        .singleElement()
+        .satisfies(
+            pending -> {
+              assertThat(pending.operation().id()).isEqualTo("replica-update/900208");
+              assertThat(pending.lastError()).isPresent();
+            });
+    Files.delete(record);
+    node.journal.recoverNow(LocalReplicas.KIND);
+    assertRecovered(node);
   }
 
   @Test

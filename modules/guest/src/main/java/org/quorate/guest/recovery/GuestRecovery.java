@@ -26,6 +26,8 @@ import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.operations.schedule.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Registers the recovery of each kind of operation on guests and storages with the journal. See
@@ -46,6 +48,7 @@ public record GuestRecovery(
     OrphanedMigrationDisks migrationDisks,
     LocalReplicas replicas,
     StorageRecovery storages) {
+  private static final Logger LOG = LoggerFactory.getLogger(GuestRecovery.class);
   private static final Duration UNMOUNT_INTERVAL = Duration.ofSeconds(10);
 
   /**
@@ -58,12 +61,26 @@ public record GuestRecovery(
   public void start(Scheduler scheduler, RecoveryListener findings) throws IOException {
     List<Operation> guests = reattach.detect();
     List<Operation> detected = new ArrayList<>(guests);
-    detected.addAll(StorageDaemon.detect(run));
-    detected.addAll(replicas.detect());
+    detected.addAll(detect("QEMU tools", () -> StorageDaemon.detect(run)));
+    detected.addAll(detect("replica updates", replicas::detect));
     detected.addAll(storages.detect());
     detected.forEach(journal::detected);
     register(new ReattachBarrier(guests), new Reports(findings));
     scheduler.every("storage-unmount", UNMOUNT_INTERVAL, storages::unmountRemoved);
+  }
+
+  private interface Detection {
+    List<Operation> run() throws IOException;
+  }
+
+  /** A failure must not leave running guests and incoming migrations without supervision. */
+  private static List<Operation> detect(String what, Detection detection) {
+    try {
+      return detection.run();
+    } catch (IOException unreadable) {
+      LOG.warn("cannot list the {} of the previous daemon: {}", what, unreadable.getMessage());
+      return List.of();
+    }
   }
 
   private void register(ReattachBarrier barrier, Reports reports) {

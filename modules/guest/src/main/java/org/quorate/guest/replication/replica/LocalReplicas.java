@@ -524,10 +524,15 @@ public final class LocalReplicas {
   public List<Operation> detect() throws IOException {
     List<Operation> updates = new ArrayList<>();
     for (VmId guest : replicaRecords.all()) {
-      switch (replicaRecords.read(guest).replica().phase()) {
-        case WRITING -> updates.add(KIND.of(guest.toString()));
-        case COMPLETE -> updates.add(KIND.of(guest.toString()).inPhase("complete"));
-        case NOTHING, RESTING -> {}
+      Operation update = KIND.of(guest.toString());
+      try {
+        switch (replicaRecords.read(guest).replica().phase()) {
+          case WRITING -> updates.add(update);
+          case COMPLETE -> updates.add(update.inPhase("complete"));
+          case NOTHING, RESTING -> {}
+        }
+      } catch (IOException unreadable) {
+        updates.add(update); // the recovery reads it again and reports the error
       }
     }
     return updates;
