@@ -124,16 +124,27 @@ public final class NetworkFiles {
   /** Restores the previous file; the changes become pending again. */
   void restore() throws IOException {
     if (Files.exists(before)) {
-      // Copied, not renamed: the host must have an interfaces file after a crash at any point.
       if (Files.exists(now) && !read(now).equals(read(before))) {
-        DurableFile.write(
-            wanted, ReadLimit.DEFAULT.readBytes(now), Files.getPosixFilePermissions(now));
+        makePending();
       }
       install(before);
     }
   }
 
-  /** Whether a released version crashed between the two renames of its rollback. */
+  /**
+   * Copies the active file, so that the host has one after a crash at any point. On a full disk it
+   * is renamed instead: without the rollback, the node would stay cut off.
+   */
+  private void makePending() throws IOException {
+    try {
+      DurableFile.write(
+          wanted, ReadLimit.DEFAULT.readBytes(now), Files.getPosixFilePermissions(now));
+    } catch (IOException full) {
+      Files.move(now, wanted, StandardCopyOption.ATOMIC_MOVE);
+    }
+  }
+
+  /** Whether the daemon crashed between the two renames of a rollback. */
   boolean isHalfRestored() {
     return isApplying() && !Files.exists(now) && Files.exists(wanted);
   }

@@ -244,6 +244,24 @@ class NetworkChangesTest {
   }
 
   @Test
+  void aRollbackNeedsNoFreeSpace() throws Exception {
+    Files.move(file, file.resolveSibling("interfaces.before"));
+    Files.writeString(file, "iface vmbr0 inet dhcp\n");
+    // Makes the write of a copy fail, as a full disk does.
+    Files.createDirectories(file.resolveSibling("interfaces.new.tmp/in-the-way"));
+    members = Set.of();
+    List<String> loaded = new ArrayList<>();
+    recover(
+        new NetworkFiles(root),
+        argv -> {
+          loaded.add(Files.readString(file));
+          return "";
+        });
+    assertThat(loaded).containsExactly(BEFORE);
+    assertThat(file.resolveSibling("interfaces.new")).hasContent("iface vmbr0 inet dhcp\n");
+  }
+
+  @Test
   void anInterruptedReloadIsKeptIfTheNodeHasQuorum() throws Exception {
     Files.writeString(file.resolveSibling("interfaces.before"), "iface vmbr0 inet dhcp\n");
     recover(new NetworkFiles(root), argv -> "");
