@@ -127,7 +127,7 @@ class UpgradeRecoveryTest {
     assertRecovered(node);
     assertThat(node.findings)
         .as("a clone's task is about its source")
-        .anyMatch(line -> line.startsWith("900200: VM 900201"));
+        .anyMatch(line -> line.startsWith("900200: the incomplete VM 900201"));
   }
 
   @Test
