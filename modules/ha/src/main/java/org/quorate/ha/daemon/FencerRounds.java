@@ -72,6 +72,9 @@ final class FencerRounds implements Rounds.Round {
 
   private final Links links = new Links();
 
+  /** Has its own connection to Corosync, because the fencer's thread uses it. */
+  private final OrderlyDepartures departures = new OrderlyDepartures(new Links()::to);
+
   /** The nodes' sites as last read; kept while the file cannot be read. */
   private volatile Sites sites = Sites.NONE;
 
@@ -85,6 +88,7 @@ final class FencerRounds implements Rounds.Round {
   @Override
   public Duration run() {
     Optional<ClusterInfo> info = node.cluster().info().filter(ClusterInfo::clustered);
+    Set<NodeName> linked = info.map(now -> departures.among(now.nodes())).orElse(Set.of());
     Map<NodeName, Map<LockName, String>> locks = info.map(this::locks).orElse(Map.of());
     FenceStates devices = states();
     Duration next =
@@ -97,6 +101,7 @@ final class FencerRounds implements Rounds.Round {
                     locks,
                     leasesCount.getAsBoolean(),
                     Map.copyOf(told),
+                    linked,
                     withStorages(devices.config(), locks),
                     devices,
                     sites));

@@ -83,6 +83,7 @@ public final class Fencer implements AutoCloseable {
    * @param locks of lost nodes: the manager lock and their own agent locks, with their digests
    * @param leasesCount see {@link FencingDuty.Situation}
    * @param told the data about lost nodes, as read from the tree
+   * @param linked the lost nodes that a link still reached when they left
    * @param devices the configured switches, and the storages that can fence a lost node
    * @param states which switches are verified, and the delays
    * @param sites of the nodes
@@ -94,6 +95,7 @@ public final class Fencer implements AutoCloseable {
       Map<NodeName, Map<LockName, String>> locks,
       boolean leasesCount,
       Map<NodeName, LostNodeFacts> told,
+      Set<NodeName> linked,
       FenceConfig devices,
       FenceStates states,
       Sites sites) {
@@ -105,11 +107,15 @@ public final class Fencer implements AutoCloseable {
             Map.of(),
             false,
             Map.of(),
+            Set.of(),
             FenceConfig.empty(),
             FenceStates.NONE,
             Sites.NONE);
 
     private LinkReachability reach(NodeName lost) {
+      if (linked.contains(lost)) {
+        return LinkReachability.SOME;
+      }
       LostNodeFacts known = told.get(lost);
       return known == null ? LinkReachability.UNKNOWN : known.reach();
     }
