@@ -51,19 +51,19 @@ class ForwardingTest {
   private static TestNode two;
   private static TestNode stranger;
   private static RawHttps client;
-  private static MetricStore figures;
+  private static MetricStore metrics;
 
   @BeforeAll
   static void start() throws IOException {
     one = new TestNode("one", directory.resolve("pve"), directory, methods("one"));
-    figures = MetricStore.open(directory.resolve("two"), Set::of, InstantSource.system());
+    metrics = MetricStore.open(directory.resolve("two"), Set::of, InstantSource.system());
     two =
         new TestNode(
             "two",
             directory.resolve("pve"),
             directory,
             methods("two"),
-            new RrdMethods(figures, history(figures)));
+            new RrdMethods(metrics, history(metrics)));
     Path foreign = Files.createDirectories(directory.resolve("foreign"));
     new ClusterKeys(foreign).ensure(two.name, List.of("127.0.0.1"), Instant.now()); // not the same
     stranger = new TestNode("two", foreign, directory, methods("stranger"));
@@ -75,7 +75,7 @@ class ForwardingTest {
   static void stop() {
     one.close();
     two.close();
-    figures.close();
+    metrics.close();
     stranger.close();
   }
 
@@ -86,7 +86,7 @@ class ForwardingTest {
 
   @Test
   void aGuestThatMovedHereBringsItsHistory() throws IOException {
-    figures.guest(new VmId(100), Map.of("cpu", 0.5));
+    metrics.guest(new VmId(100), Map.of("cpu", 0.5));
     try (MetricStore here =
         MetricStore.open(directory.resolve("one"), Set::of, InstantSource.system())) {
       RrdMethods methods = new RrdMethods(here, history(here));

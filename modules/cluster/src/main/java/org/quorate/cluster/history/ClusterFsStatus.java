@@ -24,7 +24,7 @@ public final class ClusterFsStatus {
     try {
       ClusterInfo info = clusterFs.info();
       Durability durability = clusterFs.durability();
-      WriteMetrics figures = clusterFs.figures();
+      WriteMetrics metrics = clusterFs.metrics();
       Map<String, Object> out = new LinkedHashMap<>();
       out.put("node", info.node().value());
       out.put("cluster", info.cluster());
@@ -36,12 +36,12 @@ public final class ClusterFsStatus {
       out.put("epoch", durability.epoch());
       out.put("because", durability.because());
       out.put("version", info.version());
-      out.put("seconds", figures.seconds());
-      out.put("transactions", figures.transactions());
-      out.put("row-bytes", figures.rowBytes());
-      out.put("disk-bytes", figures.diskBytes());
-      out.put("p50-micros", figures.p50Micros());
-      out.put("p99-micros", figures.p99Micros());
+      out.put("seconds", metrics.seconds());
+      out.put("transactions", metrics.transactions());
+      out.put("row-bytes", metrics.rowBytes());
+      out.put("disk-bytes", metrics.diskBytes());
+      out.put("p50-micros", metrics.p50Micros());
+      out.put("p99-micros", metrics.p99Micros());
       out.put("discarded", clusterFs.discarded().stream().map(ClusterFsStatus::row).toList());
       clusterFs.space().ifPresent(space -> out.put("space", spaceRow(space)));
       return out;

@@ -29,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
  * The rows of /cluster/resources: configuration from /etc/pve, metrics as the nodes publish them.
  */
 public final class ClusterResources {
-  private static final List<String> FIGURES =
+  private static final List<String> METRICS =
       List.of(
           "cpu", "mem", "disk", "uptime", "netin", "netout", "diskread", "diskwrite", "memhost");
 
@@ -120,8 +120,8 @@ public final class ClusterResources {
     out.put("maxcpu", cores(guest));
     out.put("maxmem", config.memoryBytes());
     out.put("maxdisk", 0);
-    for (String figure : FIGURES) {
-      out.put(figure, state.getOrDefault(figure, 0));
+    for (String metric : METRICS) {
+      out.put(metric, state.getOrDefault(metric, 0));
     }
     for (String text : List.of("lock", "tags")) {
       String value = config.get(text, "");

@@ -192,9 +192,9 @@ public final class ClusterFsClient implements ClusterDaemon {
   }
 
   /** The daemon's write metrics for the last hour. */
-  public WriteMetrics figures() throws IOException {
+  public WriteMetrics metrics() throws IOException {
     try {
-      return RecordLines.figures(ask(op("stats")));
+      return RecordLines.metrics(ask(op("stats")));
     } catch (InvalidInput broken) {
       throw new IOException("invalid response from clusterfs", broken);
     }

@@ -58,16 +58,16 @@ public final class RecordLines {
         Lines.text(line, "directory"));
   }
 
-  public static ObjectNode write(ObjectNode out, WriteMetrics figures) {
-    return out.put("seconds", figures.seconds())
-        .put("transactions", figures.transactions())
-        .put("rowBytes", figures.rowBytes())
-        .put("diskBytes", figures.diskBytes())
-        .put("p50Micros", figures.p50Micros())
-        .put("p99Micros", figures.p99Micros());
+  public static ObjectNode write(ObjectNode out, WriteMetrics metrics) {
+    return out.put("seconds", metrics.seconds())
+        .put("transactions", metrics.transactions())
+        .put("rowBytes", metrics.rowBytes())
+        .put("diskBytes", metrics.diskBytes())
+        .put("p50Micros", metrics.p50Micros())
+        .put("p99Micros", metrics.p99Micros());
   }
 
-  static WriteMetrics figures(JsonNode line) {
+  static WriteMetrics metrics(JsonNode line) {
     if (!line.path("transactions").isNumber()) {
       throw new InvalidInput("the response has no 'transactions'");
     }

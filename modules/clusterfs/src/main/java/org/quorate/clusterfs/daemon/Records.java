@@ -52,8 +52,8 @@ record Records(
   }
 
   @Override
-  public WriteMetrics figures() {
-    return meter.figures();
+  public WriteMetrics metrics() {
+    return meter.metrics();
   }
 
   @Override

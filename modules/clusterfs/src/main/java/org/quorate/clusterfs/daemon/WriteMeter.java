@@ -87,7 +87,7 @@ final class WriteMeter implements Store {
     measured = measured == Integer.MAX_VALUE ? TIMES_MAX : measured + 1;
   }
 
-  synchronized WriteMetrics figures() {
+  synchronized WriteMetrics metrics() {
     long now = nanos.getAsLong();
     long current = (now - start) / MINUTE_NANOS;
     long transactions = 0;

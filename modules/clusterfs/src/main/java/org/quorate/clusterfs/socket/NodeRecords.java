@@ -23,7 +23,7 @@ public interface NodeRecords {
   /** The merges that discarded changes, newest first. */
   List<DiscardedMerge> discarded() throws IOException;
 
-  WriteMetrics figures();
+  WriteMetrics metrics();
 
   /** Free space for the database; empty when it is not known. */
   Optional<DatabaseSpace> space();

@@ -82,9 +82,9 @@ final class RecordRequests {
     return ok;
   }
 
-  ObjectNode figures(ObjectNode ok) {
+  ObjectNode metrics(ObjectNode ok) {
     records.space().ifPresent(space -> ok.set("space", space.json()));
-    return RecordLines.write(ok, records.figures());
+    return RecordLines.write(ok, records.metrics());
   }
 
   private static String wellFormed(String path) {

@@ -69,7 +69,7 @@ final class SocketRequests {
       case "info" -> records.discarded(Lines.write(ok, info(node.view())));
       case "history" -> records.history(ok, text(request, "path", PATH_MAX), request);
       case "history-get" -> records.content(ok, text(request, "path", PATH_MAX), request);
-      case "stats" -> records.figures(ok);
+      case "stats" -> records.metrics(ok);
       case "status-set" -> {
         node.statusSet(key(request), value(request));
         yield ok;

@@ -152,7 +152,7 @@ public final class SpaceMonitor implements AutoCloseable {
     }
   }
 
-  /** A check that is under way ends by itself: a closed store is not refilled. */
+  /** A check in progress ends by itself: a closed store is not refilled. */
   @Override
   public void close() {
     thread.shutdown();

@@ -225,9 +225,9 @@ class FuseErrnoTest {
     create("a");
     write("a", new byte[5000], 0);
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment figures = arena.allocate(256, 8);
-      fact("statfs", "OK", call("statfs", at(""), figures));
-      long[] words = figures.toArray(ValueLayout.JAVA_LONG);
+      MemorySegment metrics = arena.allocate(256, 8);
+      fact("statfs", "OK", call("statfs", at(""), metrics));
+      long[] words = metrics.toArray(ValueLayout.JAVA_LONG);
       facts.assertThat(words[1]).as("f_bsize").isEqualTo(4096);
       facts.assertThat(words[2]).as("f_blocks, 128 MiB").isEqualTo(32_768);
       facts.assertThat(words[3]).as("f_bfree").isEqualTo(32_766);

@@ -31,18 +31,18 @@ class WriteMeterTest {
 
   @Test
   void transactionsOfTheLastHourAreCounted() throws IOException {
-    assertThat(meter.figures()).isEqualTo(new WriteMetrics(0, 0, 0, 0, 0, 0));
+    assertThat(meter.metrics()).isEqualTo(new WriteMetrics(0, 0, 0, 0, 0, 0));
     meter.apply(FILE);
     pass(Duration.ofMinutes(10));
     meter.apply(FILE);
-    assertThat(meter.figures()).isEqualTo(new WriteMetrics(600, 2, 200, 8192, 900, 900));
+    assertThat(meter.metrics()).isEqualTo(new WriteMetrics(600, 2, 200, 8192, 900, 900));
     pass(Duration.ofMinutes(51));
-    assertThat(meter.figures().transactions()).as("the first is older").isEqualTo(1);
-    assertThat(meter.figures().seconds()).isEqualTo(3600);
+    assertThat(meter.metrics().transactions()).as("the first is older").isEqualTo(1);
+    assertThat(meter.metrics().seconds()).isEqualTo(3600);
     pass(Duration.ofMinutes(20));
-    assertThat(meter.figures().transactions()).isZero();
+    assertThat(meter.metrics().transactions()).isZero();
     meter.apply(FILE);
-    assertThat(meter.figures().transactions()).isEqualTo(1);
+    assertThat(meter.metrics().transactions()).isEqualTo(1);
   }
 
   @Test
@@ -51,8 +51,8 @@ class WriteMeterTest {
       tookMicros = i;
       meter.apply(FILE);
     }
-    assertThat(meter.figures().p50Micros()).isEqualTo(51);
-    assertThat(meter.figures().p99Micros()).isEqualTo(100);
+    assertThat(meter.metrics().p50Micros()).isEqualTo(51);
+    assertThat(meter.metrics().p99Micros()).isEqualTo(100);
   }
 
   @Test
@@ -60,7 +60,7 @@ class WriteMeterTest {
     disk = -1;
     WriteMeter silent = new WriteMeter(changes -> {}, () -> nanos, () -> -1);
     silent.apply(FILE);
-    assertThat(silent.figures().diskBytes()).isEqualTo(-1);
+    assertThat(silent.metrics().diskBytes()).isEqualTo(-1);
   }
 
   @Test
@@ -71,7 +71,7 @@ class WriteMeterTest {
               throw new IOException("disk full");
             });
     assertThatThrownBy(() -> failing.apply(FILE)).hasMessage("disk full");
-    assertThat(failing.figures().transactions()).isZero();
-    assertThat(failing.figures().diskBytes()).as("of this process").isNotNegative();
+    assertThat(failing.metrics().transactions()).isZero();
+    assertThat(failing.metrics().diskBytes()).as("of this process").isNotNegative();
   }
 }

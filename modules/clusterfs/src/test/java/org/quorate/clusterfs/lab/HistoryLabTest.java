@@ -84,7 +84,7 @@ class HistoryLabTest {
     assertThat(changes).allMatch(c -> c.user().equals("root") && c.node().equals(node));
     assertThat(content(changes.get(0).number())).isEqualTo("two\nthree\n");
     assertThat(content(changes.get(1).number())).isEqualTo("two\n");
-    assertThat(client().figures().transactions()).isPositive();
+    assertThat(client().metrics().transactions()).isPositive();
 
     Path file = Path.of(space.root() + "/" + dir.resolve("pve/user.cfg"));
     Thread worker =

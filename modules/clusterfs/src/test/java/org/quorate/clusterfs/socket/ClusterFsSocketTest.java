@@ -133,7 +133,7 @@ class ClusterFsSocketTest {
         }
 
         @Override
-        public WriteMetrics figures() {
+        public WriteMetrics metrics() {
           return new WriteMetrics(3600, 12, 4000, 81920, 900, 8000);
         }
       };
@@ -213,7 +213,7 @@ class ClusterFsSocketTest {
   @Test
   void whatWasDiscardedAndWrittenIsTold() throws IOException {
     assertThat(client().discarded()).isEqualTo(records.discarded());
-    assertThat(client().figures()).isEqualTo(records.figures());
+    assertThat(client().metrics()).isEqualTo(records.metrics());
   }
 
   @Test

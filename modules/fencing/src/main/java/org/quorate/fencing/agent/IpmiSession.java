@@ -237,7 +237,7 @@ final class IpmiSession implements AutoCloseable {
     return line;
   }
 
-  /** Closes the session once no {@link #ask} is under way. */
+  /** Closes the session once no {@link #ask} is running. */
   synchronized void closeWhenIdle() {
     close();
   }

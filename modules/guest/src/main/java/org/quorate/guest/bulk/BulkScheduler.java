@@ -14,7 +14,7 @@ import org.quorate.model.VmId;
  * <pre>
  * | the guest before     | same order, no pause | else
  * | waits                | wait                 | wait
- * | is under way         | begin                | wait
+ * | is in progress       | begin                | wait
  * | has failed           | begin                | begin
  * | is done, in pause    | begin                | wait
  * | is done, pause over  | begin                | begin

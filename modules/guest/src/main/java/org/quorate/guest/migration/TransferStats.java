@@ -9,7 +9,7 @@ import java.util.Locale;
  * @param error QEMU's error message; may be empty
  * @param mbps megabits per second
  * @param dirtiedBytes the dirty rate in bytes per second
- * @param rounds the number of passes over the guest's memory
+ * @param rounds the number of passes through the guest's memory
  * @param downtimeMs the downtime that QEMU measured; known at the end
  */
 public record TransferStats(

@@ -44,7 +44,7 @@ import org.quorate.model.ServiceId;
  * | started               | request_stop          | wanted stopped or disabled, or stop command             |
  * | started               | migrate               | user command, or a better node (vm)                     |
  * | started               | relocate              | user command, or a better node (not vm)                 |
- * | started               | error                 | starting failed on 1 + max_relocate nodes, or for good  |
+ * | started               | error                 | starting failed on 1 + max_relocate nodes, or fatally   |
  * | started               | freeze                | its LRM restarts, or disarmed                           |
  * | request_stop          | stopped               | stopped                                                 |
  * | request_stop          | error                 | stopping failed                                         |

@@ -33,12 +33,12 @@ public record MetricServer(Section settings, Secret token) {
   private static final int BODY = 25_000_000;
 
   /** Sends all metrics; UDP datagrams may be lost. */
-  public void send(List<Measurement> figures, long seconds, Supplier<HttpClient> http)
+  public void send(List<Measurement> metrics, long seconds, Supplier<HttpClient> http)
       throws IOException, InterruptedException {
     boolean influx = settings.type().equals(INFLUX);
     String root = settings.get("path").orElse("proxmox");
     List<String> lines =
-        figures.stream()
+        metrics.stream()
             .flatMap(
                 one ->
                     influx

@@ -76,9 +76,9 @@ public final class GuestHistory {
           if (row instanceof Map<?, ?> told && told.get("time") instanceof Number time) {
             Map<String, Object> ours =
                 unknown.getOrDefault(time.longValue(), new LinkedHashMap<>());
-            for (String figure : MetricKind.GUEST.metrics()) {
-              if (told.get(figure) instanceof Number value) {
-                ours.putIfAbsent(figure, value);
+            for (String metric : MetricKind.GUEST.metrics()) {
+              if (told.get(metric) instanceof Number value) {
+                ours.putIfAbsent(metric, value);
               }
             }
           }

@@ -24,19 +24,19 @@ public final class Row {
     return time;
   }
 
-  public float mean(int figure) {
-    return means[figure];
+  public float mean(int metric) {
+    return means[metric];
   }
 
-  public float peak(int figure) {
-    return peaks[figure];
+  public float peak(int metric) {
+    return peaks[metric];
   }
 
   /** Consolidates shorter rows: the mean of the known means, and the maximum of the peaks. */
-  public static Row of(long time, int figures, List<Row> shorter) {
-    float[] means = new float[figures];
-    float[] peaks = new float[figures];
-    for (int i = 0; i < figures; i++) {
+  public static Row of(long time, int metrics, List<Row> shorter) {
+    float[] means = new float[metrics];
+    float[] peaks = new float[metrics];
+    for (int i = 0; i < metrics; i++) {
       double sum = 0;
       int known = 0;
       float peak = Float.NaN;

@@ -10,7 +10,7 @@ import org.quorate.lab.report.LabFailure;
  * A wait with a timeout.
  *
  * @param subject what is awaited, worded to follow "waited for"
- * @param lookAt where to look after a timeout
+ * @param lookAt what to inspect after a timeout
  * @param limit the timeout
  */
 public record Waiting(String subject, String lookAt, Duration limit) {

@@ -38,7 +38,7 @@ public final class NoGuestLeftDown extends Invariant {
   /** Since when each guest is down although it could run. */
   private final Map<ServiceId, Long> downSinceMs = new HashMap<>();
 
-  /** Guests whose starts may have failed for good reasons; never emptied. */
+  /** Guests whose starts may have failed for valid reasons; never emptied. */
   private final Set<ServiceId> suspect = new HashSet<>();
 
   private long lookedMs;
