@@ -164,7 +164,7 @@ class OwnershipTest {
     says(State.PRESENT, State.PRESENT, State.MISSING);
     assertThatThrownBy(this::start)
         .isInstanceOf(Refused.class)
-        .hasMessageContaining("was stopped again: while it was starting, this node lost quorum");
+        .hasMessageContaining("was stopped right after its start, because this node lost quorum");
     assertThat(guests.driver().running(VM)).isFalse();
   }
 

@@ -89,7 +89,7 @@ public final class RealmFile {
           new FileNotice(
               PATH,
               0,
-              "a 'tfa' option belongs to no realm, so all realms require a second factor"));
+              "a 'tfa' option is outside any realm's section, so all realms require a second factor"));
     }
     return notices;
   }

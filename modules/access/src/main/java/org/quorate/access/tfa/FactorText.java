@@ -56,12 +56,12 @@ final class FactorText {
 
   private static List<Factor> factors(@Nullable Object json) {
     if (!(json instanceof Collection<?> list)) {
-      throw new InvalidInput("a user's factors are not a list");
+      throw new InvalidInput("a user's second factors are not a JSON list");
     }
     List<Factor> all = new ArrayList<>();
     for (Object one : list) {
       if (!(one instanceof Map<?, ?> map)) {
-        throw new InvalidInput("a factor is not an object");
+        throw new InvalidInput("a second factor is not a JSON object");
       }
       all.add(factor(map));
     }
@@ -75,7 +75,7 @@ final class FactorText {
   private static Object present(Map<?, ?> one, String key) {
     Object value = one.get(key);
     if (value == null) {
-      throw new InvalidInput("a factor has no '" + key + "'");
+      throw new InvalidInput("a second factor has no field '" + key + "'");
     }
     return value;
   }

@@ -201,7 +201,10 @@ public final class SecondFactors {
       }
     } catch (Refused notNow) {
       LOG.warn(
-          "cannot record the removed second factors of user '{}': {}", user, notNow.getMessage());
+          "cannot record that the Proxmox VE second factors of user '{}' were replaced, will"
+              + " retry at the next login: {}",
+          user,
+          notNow.getMessage());
     }
   }
 

@@ -45,7 +45,7 @@ public record RemoteTask(
       try {
         var unused = ask(Verb.DELETE, task, Map.of());
       } catch (ApiException away) {
-        log.warn("node '" + node + "': cannot stop its task: " + away.sentence());
+        log.warn("cannot stop the task on node '" + node + "': " + away.sentence());
       }
       throw stop;
     }

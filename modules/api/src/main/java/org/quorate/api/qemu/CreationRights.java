@@ -99,7 +99,7 @@ record CreationRights(Guests guests, PoolPlacement pools) {
     }
     if (pools.membership().isAssigned(vmid)) {
       throw ApiException.denied(
-          guest + ", " + ALLOCATE + ": this VMID is reserved for others. Choose another one");
+          guest + ", " + ALLOCATE + ": this VMID is reserved for other users. Choose another one");
     }
     for (VolumeId disk : guests.driver().volumes(vmid)) {
       if (!pools.preallocatedDisks().isOwn(vmid, disk, call.user())) {

@@ -55,7 +55,8 @@ public final class GuestRegistrations {
     try {
       pools().preallocatedDisks().forget(vmid);
     } catch (IOException | ApiException | Refused resists) {
-      log.warn("cannot remove the allocation record of its disks: " + resists.getMessage());
+      log.warn(
+          "cannot remove the record of the disks allocated for the VM: " + resists.getMessage());
     }
     for (String file : List.of("firewall/" + vmid + ".fw", VmidClaims.path(vmid))) {
       try {

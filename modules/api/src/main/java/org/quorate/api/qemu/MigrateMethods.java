@@ -266,7 +266,7 @@ final class MigrateMethods {
     ServiceId sid = GuestType.VM.service(vmid);
     log.line("requesting HA to migrate " + sid + " to node '" + target + "'");
     for (ServiceId other : ha.move(sid, target)) {
-      log.line(other + " has a positive affinity with it and is also migrated");
+      log.line(other + " is also migrated, because of a positive affinity rule");
     }
     log.line(
         "the migration runs in a separate task: see 'ha-manager status' or 'ha-manager why "

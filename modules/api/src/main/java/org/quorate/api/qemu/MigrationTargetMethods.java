@@ -249,7 +249,7 @@ final class MigrationTargetMethods {
           NOT_YET,
           "quorate-ha on this node is not ready to manage vm:"
               + vmid
-              + ": it needs its lock and a watchdog, see 'ha-manager status'");
+              + ": its LRM lock and a watchdog are required, see 'ha-manager status'");
     }
   }
 

@@ -450,7 +450,7 @@ public final class QemuMethods implements MethodSet {
       ha.forget(GuestType.VM.service(vmid))
           .forEach(left -> log.line("removed VM " + vmid + " from " + left));
     } else if (ha.managed(GuestType.VM.service(vmid))) {
-      throw new IOException("VM " + vmid + " was put under HA management meanwhile");
+      throw new IOException("VM " + vmid + " was added to HA while this operation was in progress");
     }
   }
 

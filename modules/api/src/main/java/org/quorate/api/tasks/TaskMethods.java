@@ -33,7 +33,7 @@ import org.quorate.operations.tasks.TaskRow;
 public final class TaskMethods implements MethodSet {
   private static final String INCOMPLETE =
       "this log is incomplete: it could not be written. Check the free space for /var/log;"
-          + " 'journalctl -u quorate-api' has the rest";
+          + " 'journalctl -u quorate-api' has the missing lines";
 
   private static final int DEFAULT_LIMIT = 50;
 

@@ -473,7 +473,7 @@ class QemuMethodsTest {
         .contains(":hamigrate:100:");
     assertThat(requests).containsExactly("vm:100 to node2");
     assertThat(log)
-        .contains("vm:101 has a positive affinity with it and is also migrated")
+        .contains("vm:101 is also migrated, because of a positive affinity rule")
         .endsWith("TASK OK");
     assertThatThrownBy(
             () ->

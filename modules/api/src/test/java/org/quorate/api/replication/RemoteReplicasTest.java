@@ -88,6 +88,6 @@ class RemoteReplicasTest {
     assertThatThrownBy(() -> host.open(arrival, Optional.of("127.0.0.0/8")))
         .isInstanceOf(Refused.class)
         .hasMessageContaining("VM 100 is not on node 'node1'");
-    assertThatThrownBy(() -> host.complete(VM, POINT)).hasMessageContaining("was lost");
+    assertThatThrownBy(() -> host.complete(VM, POINT)).hasMessageContaining("lost the data");
   }
 }

@@ -175,11 +175,9 @@ public final class PointInTimeView implements AutoCloseable {
     return new IOException(
         "the copy was aborted ("
             + message
-            + "), most likely because the blocks that the guest overwrote meanwhile could not be"
-            + " kept in "
+            + "), most likely because there was no space for the fleecing data in "
             + images.places()
-            + ". The guest's writes are not affected. Free space there, or copy when the guest"
-            + " writes less",
+            + ". The guest's writes are not affected. Free space there, or copy when the guest writes less",
         failure);
   }
 

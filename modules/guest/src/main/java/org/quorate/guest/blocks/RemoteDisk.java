@@ -69,7 +69,7 @@ record RemoteDisk(BlockLayer blocks, String node) {
     blocks.add(disk);
     Optional<ProcessHandle> qemu = blocks.process();
     if (qemu.isEmpty() || !TcpOptions.limitSilence(qemu.get().pid(), peer.port())) {
-      log.warn("cannot set a timeout on the connection of '{}' to node {}", node, peer.name());
+      log.warn("cannot set a timeout on the NBD connection for '{}' to node {}", node, peer.name());
     }
   }
 

@@ -112,7 +112,7 @@ public final class StorageDaemon implements AutoCloseable {
     try {
       end(in.resolve(operation.subject()));
     } catch (IOException left) {
-      log.warn("an aborted backup may still have its disks open: {}", left.getMessage());
+      log.warn("an aborted backup may still hold the VM's disks open: {}", left.getMessage());
     }
     return Outcome.DONE;
   }

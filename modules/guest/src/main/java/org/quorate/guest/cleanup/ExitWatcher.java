@@ -54,7 +54,8 @@ public final class ExitWatcher {
         postStops.tell(vmid, new LoggedProgress(vmid));
       }
     } catch (IOException | Refused later) {
-      log.warn("VM {}: cleanup is postponed until its next start: {}", vmid, later.getMessage());
+      log.warn(
+          "VM {}: cleanup is postponed until the VM's next start: {}", vmid, later.getMessage());
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
     }

@@ -330,7 +330,8 @@ public final class Clones {
         && then.get().compareTo(now.get()) > 0
         && snapshots.of(volume).inside()) {
       throw new Refused(
-          "cannot clone %s at snapshot '%s': '%s' is smaller now. Enlarge it to %s with 'qm disk resize' first"
+          ("cannot clone %s at snapshot '%s': volume '%s' is now smaller than at that snapshot."
+                  + " Enlarge it to %s with 'qm disk resize' first")
               .formatted(drive.key(), snapshot, volume, then.get()));
     }
   }

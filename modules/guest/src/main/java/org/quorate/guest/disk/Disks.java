@@ -153,11 +153,11 @@ public final class Disks {
       requireMovable(drive, old, target, format, template);
       if (delete && old.id().owner().isEmpty()) {
         throw new Refused(
-            "'"
+            "cannot delete '"
                 + old.id()
-                + "' cannot be deleted on its server, or is not owned by VM "
+                + "' after the move: it is managed on its storage server, or is not owned by VM "
                 + vmid
-                + ": move it without --delete");
+                + ". Move it without --delete");
       }
       if (delete && isInSnapshot(config, old.id())) {
         throw new Refused(

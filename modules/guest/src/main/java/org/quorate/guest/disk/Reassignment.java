@@ -194,7 +194,13 @@ public final class Reassignment {
           free
               ? config.with(key, value(key, before, disk))
               : GuestDisks.withUnused(config, disk.id()));
-      told.accept("'" + disk.id() + "' is " + (free ? key : "an unused disk") + " of VM " + vmid);
+      told.accept(
+          "volume '"
+              + disk.id()
+              + "' is now "
+              + (free ? key : "an unused disk")
+              + " of VM "
+              + vmid);
     }
   }
 

@@ -168,7 +168,8 @@ public final class DiskImport {
   static void warnIfMisnamed(ForeignImage image, Progress progress) throws IOException {
     if (image.looksMisnamed()) {
       progress.line(
-          "WARN: '%s' is copied as a raw image, but begins with a qcow2 header: name it .qcow2 if it is one"
+          ("WARN: '%s' is copied as a raw image, but begins with a qcow2 header: if it is a"
+                  + " qcow2 image, give it the extension .qcow2")
               .formatted(image.label()));
     }
   }

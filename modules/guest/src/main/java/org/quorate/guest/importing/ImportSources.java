@@ -142,7 +142,8 @@ public final class ImportSources {
       // copy may have read blocks that now belong to another volume.
       if (template.isPresent()
           && (storages.find(id).isEmpty() || !remoteTemplate(id).equals(template))) {
-        throw new Refused(failed(drive) + "its template changed during the copy. Import it again");
+        throw new Refused(
+            failed(drive) + "the source template changed during the copy. Import it again");
       }
       return made;
     } finally {

@@ -89,7 +89,7 @@ public final class GuardedStart {
       throw new Refused(
           "VM "
               + vmid
-              + " was stopped again: while it was starting, "
+              + " was stopped right after its start, because "
               + (lost ? "this node lost quorum, see 'pvecm status'" : "it moved to another node"));
     }
   }

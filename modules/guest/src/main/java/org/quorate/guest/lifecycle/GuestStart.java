@@ -210,7 +210,8 @@ public final class GuestStart {
         throw lacking;
       }
       // The script may be what mounts the storage, or creates the bridge or the device.
-      progress.line("running the hook script first: " + lacking.getMessage());
+      progress.line(
+          "the VM cannot start yet, running its hook script first: " + lacking.getMessage());
       preStart(vmid, current, progress);
       hookRan = true;
       prepared = prepare(vmid, current, asleep, once, progress);
@@ -284,9 +285,9 @@ public final class GuestStart {
             state.cpuFlags(), CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))));
     if (!missing.isEmpty()) {
       throw new Refused(
-          "the VM was hibernated on a node whose CPU has "
+          "the VM was hibernated on a node with CPU features that this node lacks ("
               + String.join(", ", missing)
-              + ": start it there, or discard its saved state with 'qm unlock'");
+              + "): start it there, or discard its saved state with 'qm unlock'");
     }
     return Optional.of(state);
   }

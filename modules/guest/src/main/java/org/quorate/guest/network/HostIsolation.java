@@ -92,7 +92,10 @@ final class HostIsolation {
     } catch (NoSuchFileException noSuchProtocol) {
       log.debug("{} does not exist", setting);
     } catch (IOException readOnly) { // as in a container
-      log.warn("cannot set {}, so guests may reach the host: {}", setting, readOnly.getMessage());
+      log.warn(
+          "cannot set {}, so guests may be able to reach the host over the network: {}",
+          setting,
+          readOnly.getMessage());
     }
   }
 }

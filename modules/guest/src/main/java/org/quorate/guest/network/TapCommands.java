@@ -158,8 +158,8 @@ record TapCommands(List<String> links, List<String> vlans, List<String> limits) 
     // The VLAN bridge of a bridge that the uplink has left does not need it any more.
     if (master != null && (!master.endsWith("v" + tag) || bridge.addressed().contains(master))) {
       throw new InvalidInput(
-          ("%s: tag %d would disconnect '%s' from its port '%s': connect the network device to"
-                  + " '%s' without a tag")
+          ("%s: VLAN tag %d would disconnect bridge '%s' from its port '%s': connect the"
+                  + " network device to '%s' without a tag")
               .formatted(tap.name(), tag, master, vlan, master));
     }
   }

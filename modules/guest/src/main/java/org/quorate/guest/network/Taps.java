@@ -157,7 +157,8 @@ public final class Taps {
     Tap tap = Tap.of(vmid, card, bridge, card.mac().orElseThrow(), OptionalInt.of(mtu));
     return plug(tap)
         ? Optional.empty()
-        : Optional.of("bridge '" + bridge + "' has a different MTU");
+        : Optional.of(
+            "bridge '" + bridge + "' has a different MTU than the running network device");
   }
 
   private void replug(Tap tap) throws IOException, InterruptedException {

@@ -117,11 +117,11 @@ public final class VfioDevices {
     write(bus.resolve("drivers_probe"), address);
     if (!driver(device).equals(LENDER)) {
       throw new IOException(
-          "cannot rebind PCI device "
+          "cannot bind PCI device "
               + address
-              + ", which has "
+              + " to vfio-pci (it has "
               + (before.isEmpty() ? "no driver" : "the driver " + before)
-              + ": see 'dmesg'");
+              + "): see 'dmesg'");
     }
   }
 

@@ -37,7 +37,8 @@ final class CpuArguments {
     int cores = options.whole("cores", 1);
     int vcpus = options.whole("vcpus", sockets * cores);
     if (vcpus > sockets * cores) {
-      throw new InvalidInput("vcpus " + vcpus + " exceeds sockets times cores, " + sockets * cores);
+      throw new InvalidInput(
+          "vcpus " + vcpus + " exceeds sockets times cores (" + sockets * cores + ")");
     }
     line.add(
         "-smp",

@@ -89,7 +89,7 @@ record HostLimits(VmId vmid, Options options, Host host) {
     return missing.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "cpu: this node's CPU lacks %s of type '%s': see 'quorate cpu-baseline'"
+            "cpu: this node's CPU lacks %s, which CPU type '%s' requires: see 'quorate cpu-baseline'"
                 .formatted(String.join(", ", missing), cpu.model()));
   }
 

@@ -78,7 +78,10 @@ public record GuestRecovery(
     try {
       return detection.run();
     } catch (IOException unreadable) {
-      LOG.warn("cannot list the {} of the previous daemon: {}", what, unreadable.getMessage());
+      LOG.warn(
+          "cannot list the {} left over from the previous run of quorate-api: {}",
+          what,
+          unreadable.getMessage());
       return List.of();
     }
   }

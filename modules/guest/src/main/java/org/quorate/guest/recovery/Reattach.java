@@ -123,7 +123,7 @@ public record Reattach(
       }
     } catch (IOException | InvalidInput later) {
       log.warn(
-          "VM {}: cannot remove its replication tokens until the next sync: {}",
+          "VM {}: cannot remove leftover replication marker files, will retry at the next sync: {}",
           vmid,
           later.getMessage());
     }

@@ -27,7 +27,7 @@ public record StorageRecovery(Storages storages, Cluster cluster) {
     try {
       return storages.recoverable().stream().map(id -> KIND.of(id.toString())).toList();
     } catch (IOException | InvalidInput unreadable) {
-      log.warn("cannot check the storages for unfinished work: {}", unreadable.getMessage());
+      log.warn("cannot check the storages for interrupted operations: {}", unreadable.getMessage());
       return List.of();
     }
   }
@@ -36,7 +36,8 @@ public record StorageRecovery(Storages storages, Cluster cluster) {
     try {
       storages.recover(new StorageId(operation.subject()));
     } catch (InvalidInput unusable) {
-      progress.warn("cannot check the storage for unfinished work: " + unusable.getMessage());
+      progress.warn(
+          "cannot check the storage for interrupted operations: " + unusable.getMessage());
     }
     return Outcome.DONE;
   }

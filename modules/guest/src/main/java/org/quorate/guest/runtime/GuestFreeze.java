@@ -194,8 +194,8 @@ public final class GuestFreeze {
   public void thawBeforeMemoryIsCopied(VmId vmid, Progress progress) throws InterruptedException {
     if (!tryThaw(vmid, timeouts.command().plus(timeouts.retry()))) {
       progress.warn(
-          ("the file systems of VM %s may be frozen, and its guest agent does not thaw them. When it"
-                  + " runs from this state, check the agent and run 'qm guest cmd %s fsfreeze-thaw'")
+          ("the file systems of VM %s may be frozen, and its guest agent did not thaw them."
+                  + " Once the VM is running, check the agent and run 'qm guest cmd %s fsfreeze-thaw'")
               .formatted(vmid, vmid));
     }
   }

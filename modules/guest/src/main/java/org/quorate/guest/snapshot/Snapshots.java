@@ -333,7 +333,7 @@ public final class Snapshots {
               && ConfigLock.unfinishedRollback(config).filter(name::equals).isPresent();
       if (abandons) {
         progress.warn(
-            "the rollback was abandoned, and the disks may be a mix of two states; their snapshot '"
+            "the rollback was abandoned, and the disks may be a mix of two states. The safety snapshot '"
                 + DiskRollback.SAFETY
                 + "' is kept until the next rollback");
       } else {

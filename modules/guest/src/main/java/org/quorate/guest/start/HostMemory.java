@@ -28,7 +28,11 @@ public record HostMemory(String meminfo, String overcommit) {
   public Optional<StartObstacle> refusal(long mebibytes) {
     return switch (overcommit) {
       case "0" -> shortage(mebibytes, of("MemTotal") + of("SwapTotal"), "of memory and swap");
-      case "2" -> shortage(mebibytes, of("CommitLimit") - of("Committed_AS"), "left to commit");
+      case "2" ->
+          shortage(
+              mebibytes,
+              of("CommitLimit") - of("Committed_AS"),
+              "left under the kernel's commit limit");
       default -> Optional.empty();
     };
   }

@@ -40,8 +40,8 @@ public final class SharedDiskCheck {
                       drive.key()
                           + ": VM "
                           + other
-                          + " also uses this disk: concurrent writes corrupt it unless the guests coordinate"
-                          + " their access; if they do, set shared=1"));
+                          + " also uses this disk, and concurrent writes can corrupt it. If the guests"
+                          + " coordinate their access, set shared=1"));
     }
     return shared;
   }

@@ -382,7 +382,7 @@ class ImportFromTest {
     assertCopyOf(raw, "scsi2");
 
     assertThatThrownBy(() -> set("scsi3", "store:0,import-from=store:import/a.ova/none.vmdk"))
-        .hasMessageContaining("has no file");
+        .hasMessageContaining("contains no file");
     try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
       for (Path descriptor : descriptors.toList()) {
         assertThat(target(descriptor)).doesNotStartWith(imports.toString());

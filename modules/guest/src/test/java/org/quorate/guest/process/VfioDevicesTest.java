@@ -39,7 +39,9 @@ class VfioDevicesTest {
     assertThatThrownBy(() -> new VfioDevices(bus).lend(CARD))
         .isInstanceOf(IOException.class)
         .hasMessage(
-            "cannot rebind PCI device " + CARD + ", which has the driver nvidia: see 'dmesg'");
+            "cannot bind PCI device "
+                + CARD
+                + " to vfio-pci (it has the driver nvidia): see 'dmesg'");
     assertThat(device.resolve("driver_override")).content().isEqualTo("vfio-pci");
     assertThat(bus.resolve("drivers/nvidia/unbind")).content().isEqualTo(CARD);
     assertThat(bus.resolve("drivers_probe")).content().isEqualTo(CARD);

@@ -277,7 +277,7 @@ class QemuCommandTest {
         "numa: 1\\nnuma0: cpus=0,memory=100|numa: the NUMA nodes have 100 MiB in total and"
             + " the VM has 512",
         "hugepages: 1024|hugepages 1024: memory must be a multiple of 1024 MiB",
-        "vcpus: 3|vcpus 3 exceeds sockets times cores, 1",
+        "vcpus: 3|vcpus 3 exceeds sockets times cores (1)",
         "virtio0: none,media=cdrom|virtio0: a CD drive cannot be of type virtio",
         "cores: x|option 'cores' cannot be 'x'",
       })

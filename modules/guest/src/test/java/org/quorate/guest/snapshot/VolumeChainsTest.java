@@ -133,7 +133,8 @@ class VolumeChainsTest {
     for (VolumeChains.Operation operation : VolumeChains.Operation.values()) {
       chains.require(operation, VolumeId.parse("san:vm-100-disk-0"));
       assertThatThrownBy(() -> chains.require(operation, VolumeId.parse("san:vm-100-disk-0.qcow2")))
-          .hasMessageContaining("'san:vm-100-disk-0.qcow2': it is a qcow2 volume on LVM");
+          .hasMessageContaining(
+              "'san:vm-100-disk-0.qcow2': this operation is not supported for a qcow2 volume on LVM");
     }
   }
 

@@ -62,7 +62,8 @@ class IscsiGuestTest extends TwoNodes {
       assertThat(at(server, 1 << 20)).isEqualTo(5);
       assertThat(at(server, 2 << 20)).isEqualTo(6);
 
-      assertThatThrownBy(() -> leave(true)).hasMessageContaining("cannot be deleted on its server");
+      assertThatThrownBy(() -> leave(true))
+          .hasMessageContaining("it is managed on its storage server");
       leave(false);
       assertThat(destination.config(VM).get("virtio1").orElseThrow()).startsWith("store:100/");
       assertThat(destination.config(VM).get("unused0")).contains("san:lun1");

@@ -188,9 +188,9 @@ class ImageReferencesTest {
     configure("scsi0: " + DISK);
     Files.copy(base, base.resolveSibling("vm-101-disk-1.raw"));
     Map<List<String>, String> wrong = new HashMap<>();
-    wrong.put(List.of("../101/base-101-disk-0.raw", "qcow2"), "declares the format 'qcow2'");
-    wrong.put(List.of("../101/base-101-disk-0.raw", "vmdk"), "declares the format 'vmdk'");
-    wrong.put(List.of("../101/vm-101-disk-1.raw", "qcow2"), "declares the format 'qcow2'");
+    wrong.put(List.of("../101/base-101-disk-0.raw", "qcow2"), "declares the wrong format 'qcow2'");
+    wrong.put(List.of("../101/base-101-disk-0.raw", "vmdk"), "declares the wrong format 'vmdk'");
+    wrong.put(List.of("../101/vm-101-disk-1.raw", "qcow2"), "declares the wrong format 'qcow2'");
     wrong.put(List.of(marker.toString(), "raw"), "is not a permitted base image on its storage");
     wrong.put(
         List.of("json:{\"driver\":\"null-co\"}", "raw"),

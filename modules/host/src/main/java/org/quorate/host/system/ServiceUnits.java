@@ -114,7 +114,7 @@ public final class ServiceUnits {
     String unit = unit(service);
     if (unit.equals(API) && !verb.equals("restart") && !verb.equals("reload")) {
       throw new Refused(
-          "quorate-api cannot do this to itself while it handles the request: use 'systemctl "
+          "quorate-api cannot be started or stopped through the API: use 'systemctl "
               + verb
               + "' on the host");
     }

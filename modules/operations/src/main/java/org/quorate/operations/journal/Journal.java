@@ -149,7 +149,9 @@ public final class Journal implements AutoCloseable {
   public TrackedOperation track(Operation operation) {
     String id = operation.id();
     if (!claims.claim(id, State.RUNNING)) {
-      LOG.warn("{} runs without a journal record: another operation holds it", id);
+      LOG.warn(
+          "operation {} cannot be recovered after a crash: another operation holds its journal record",
+          id);
       return () -> {};
     }
     boolean written = tryWriteFirst(operation);
@@ -159,7 +161,7 @@ public final class Journal implements AutoCloseable {
           remove(operation.kind(), operation.subject());
         }
       } catch (IOException failure) {
-        LOG.warn("cannot remove the record of {}: {}", id, failure.getMessage());
+        LOG.warn("cannot remove the journal record of operation {}: {}", id, failure.getMessage());
       } finally {
         claims.release(id);
         loop.recoverSoon(id);
@@ -172,7 +174,10 @@ public final class Journal implements AutoCloseable {
       writeFirst(operation);
       return true;
     } catch (IOException | Refused failure) {
-      LOG.warn("{} runs without a journal record: {}", operation.id(), failure.getMessage());
+      LOG.warn(
+          "operation {} cannot be recovered after a crash: cannot write its journal record: {}",
+          operation.id(),
+          failure.getMessage());
       return false;
     }
   }

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 public final class TaskList implements Tasks {
 
   private static final String INTERRUPTED =
-      "interrupted: quorate-api stopped while this task was running; the following state"
-          + " was found at its next start, see 'journalctl -u quorate-api' for details";
+      "interrupted: quorate-api stopped while this task was running. The following state"
+          + " was found when quorate-api started again; see 'journalctl -u quorate-api' for details";
 
   /** Task types that affect many guests and have no guest id. */
   private static final Set<String> ABOUT_MANY =

@@ -76,7 +76,7 @@ final class ArchiveReader implements Closeable {
       }
       Entry entry = new Entry(header.get().name(), at + TarHeader.LENGTH, header.get().bytes());
       if (entry.bytes() > channel.size() - entry.offset()) {
-        throw damaged("it ends within " + quoted(entry));
+        throw damaged("it is truncated in the middle of " + quoted(entry));
       }
       if (entries.size() == MAX_ENTRIES) {
         throw damaged("it has more than " + MAX_ENTRIES + " entries");

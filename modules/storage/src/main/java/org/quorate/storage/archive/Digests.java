@@ -62,7 +62,7 @@ final class Digests {
     while (done < entry.bytes()) {
       buffer.clear().limit((int) Math.min(buffer.capacity(), entry.bytes() - done));
       if (archive.read(buffer, entry.offset() + done) < 0) {
-        throw new EOFException("the archive ends within '" + entry.name() + "'");
+        throw new EOFException("the archive is truncated in the middle of '" + entry.name() + "'");
       }
       done += buffer.position();
       digest.update(buffer.flip());

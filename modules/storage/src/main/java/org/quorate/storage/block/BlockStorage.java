@@ -187,8 +187,8 @@ public final class BlockStorage implements ImageStorage {
   private static void refuseQcow2(VolumeId volume, String action) {
     if (DirectoryLayout.format(volume) == DiskFormat.QCOW2) {
       throw new InvalidInput(
-          ("cannot %s '%s': qcow2 on a block storage (snapshot-as-volume-chain) is not supported"
-                  + " for this. Convert the disk to raw first")
+          ("cannot %s '%s': this operation is not supported for qcow2 on a block storage"
+                  + " (snapshot-as-volume-chain). Convert the disk to raw first")
               .formatted(action, volume));
     }
   }

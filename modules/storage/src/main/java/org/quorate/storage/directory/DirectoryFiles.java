@@ -139,7 +139,7 @@ public final class DirectoryFiles {
     requireContent(content(id));
     if (find(id).filter(StoredFile::kept).isPresent()) {
       throw new InvalidInput(
-          "'" + id + "' is protected: set its 'protected' to 0 first, with 'pvesh set'");
+          "backup '" + id + "' is protected: set 'protected' to 0 first, with 'pvesh set'");
     }
     guard.require(id);
   }

@@ -101,7 +101,8 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
         name.endsWith(".qcow2") ? "qcow2" : name.endsWith(".raw") ? "raw" : declared.orElse("");
     if (!format.matches("raw|qcow2") || !declared.orElse(format).equals(format)) {
       throw new InvalidInput(
-          "'%s' declares the format '%s' for its backing file '%s', which must be raw or qcow2 and match that file's name: correct it with 'qemu-img rebase -u'"
+          ("'%s' declares the wrong format '%s' for its backing file '%s'. The format must be"
+                  + " raw or qcow2 and match the file extension: correct it with 'qemu-img rebase -u'")
               .formatted(file, Quoted.of(declared.orElse("")), backing));
     }
     return DiskFormat.parse(format);

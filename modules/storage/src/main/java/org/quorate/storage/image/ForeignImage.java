@@ -90,7 +90,8 @@ public final class ForeignImage {
     Optional<String> marked = requireNoReference(content);
     if (marked.isEmpty() && !name.endsWith(".img")) {
       throw new InvalidInput(
-          "'%s' is not a qcow2 image or a single-file VMDK image: name it .raw if it is a raw image, or convert it with 'qemu-img convert -O qcow2'"
+          ("'%s' is not a qcow2 image or a single-file VMDK image: give it the extension .raw"
+                  + " if it is a raw image, or convert it with 'qemu-img convert -O qcow2'")
               .formatted(content.label()));
     }
     return new ForeignImage(content, marked.orElse(RAW));

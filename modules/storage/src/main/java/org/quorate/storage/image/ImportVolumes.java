@@ -72,7 +72,7 @@ public final class ImportVolumes {
       throw new InvalidInput(
           "'"
               + id
-              + "' is a whole VM, not a disk: use one of the disks that 'import-metadata' lists");
+              + "' is a whole VM, not a disk: use one of the disks that the API call 'import-metadata' lists");
     }
     return ForeignImage.of(
         id.archive().isPresent() ? new OvaArchive(file).member(name) : file, name);

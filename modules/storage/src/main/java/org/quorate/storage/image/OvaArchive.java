@@ -87,7 +87,7 @@ public final class OvaArchive {
       case '0', 0 -> add(name, position, size);
       default -> {
         if (header[TYPE_AT] != '5' || !name.isEmpty()) { // "./" is what 'tar -c .' begins with
-          throw invalid("'" + Quoted.of(name) + "' in it is not a regular file");
+          throw invalid("its entry '" + Quoted.of(name) + "' is not a regular file");
         }
       }
     }
@@ -109,7 +109,7 @@ public final class OvaArchive {
       }
       String key = bytes.substring(blank + 1, equals);
       if (key.startsWith("GNU.sparse")) {
-        throw invalid("it has a sparse member");
+        throw invalid("it contains a sparse file");
       }
       if (key.equals("path") || key.equals("size")) {
         extended.put(key, text(records, equals + 1, (int) end - equals - 2));
@@ -120,7 +120,7 @@ public final class OvaArchive {
 
   private void add(String name, long position, long size) {
     if (name.isEmpty() || name.equals("..") || name.contains("/") || name.contains("\\")) {
-      throw invalid("'" + Quoted.of(name) + "' in it is a path, not a file name");
+      throw invalid("its entry '" + Quoted.of(name) + "' is a path, not a file name");
     }
     String key = volumeName(name);
     FileRange member = file.member(position, size, key);
@@ -185,7 +185,7 @@ public final class OvaArchive {
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "'%s' has no file '%s': see 'import-metadata' for its disks"
+                    "OVA '%s' contains no file '%s': the API call 'import-metadata' lists its disks"
                         .formatted(file.label(), Quoted.of(name))));
   }
 

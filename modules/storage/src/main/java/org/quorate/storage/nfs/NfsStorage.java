@@ -79,7 +79,7 @@ public final class NfsStorage implements ImageStorage {
 
   @Override
   public Path path(VolumeId volume) {
-    throw unmounted("this use of '" + volume + "'");
+    throw unmounted("this operation on '" + volume + "'");
   }
 
   @Override

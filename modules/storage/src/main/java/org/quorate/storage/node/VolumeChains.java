@@ -74,7 +74,8 @@ public record VolumeChains(Storages storages) {
       return;
     }
     throw new InvalidInput(
-        "cannot %s '%s': it is %s of Proxmox VE (snapshot-as-volume-chain), for which that is not supported. %s"
+        ("cannot %s '%s': this operation is not supported for %s created by Proxmox VE"
+                + " (snapshot-as-volume-chain). %s")
             .formatted(
                 operation.verb,
                 volume,
@@ -82,7 +83,7 @@ public record VolumeChains(Storages storages) {
                 operation == Operation.DELETE_SNAPSHOT
                     ? "Use --force to remove the snapshot from the configuration only; its"
                         + " volume is freed with the disk"
-                    : "Shut the VM down and convert the disk, without its snapshots, with 'qm disk"
-                        + " move' to another storage or format"));
+                    : "Shut the VM down and move the disk to another storage or format with 'qm disk"
+                        + " move'; its snapshots are not copied"));
   }
 }

@@ -102,7 +102,8 @@ public final class ClusterShutdown {
     } catch (IOException refused) {
 
       log.warn(
-          "node '%s' is excluded from the ordered shutdown; its guests stop when it powers off: %s"
+          ("node '%s' is excluded from the ordered shutdown, and its guests stop only when the"
+                  + " node powers off: %s")
               .formatted(node, refused.getMessage()));
       return false;
     }
@@ -132,7 +133,7 @@ public final class ClusterShutdown {
         nodes.resumeHa(node);
       } catch (IOException away) {
         log.warn(
-            "HA resumes on node '%s' within %d s: %s"
+            "cannot resume HA on node '%s' now; it resumes automatically within %d s: %s"
                 .formatted(node, nodes.pauseDuration().toSeconds(), away.getMessage()));
       }
     }

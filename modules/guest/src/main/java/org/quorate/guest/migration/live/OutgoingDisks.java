@@ -155,7 +155,7 @@ public final class OutgoingDisks {
   /** The guest runs on the target: its replicated disks here become its replica. */
   void keepReplica() throws IOException {
     if (replica.keepAsReplica()) {
-      progress.line("the VM's replicated disks on this node are now its replica");
+      progress.line("the VM's replicated disks stay on this node as its replica");
     }
   }
 

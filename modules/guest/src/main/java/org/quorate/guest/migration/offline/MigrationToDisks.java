@@ -219,8 +219,8 @@ public final class MigrationToDisks {
   }
 
   private static String describe(Drive disk, NodeName target, FoundVolume found) {
-    return ("%s: '%s' is on node '%s' and not on this one: it is not copied, and the VM continues"
-            + " on that volume (size %s, last change %s)")
+    return ("%s: '%s' exists only on target node '%s', so nothing is copied. The VM will"
+            + " use that volume (size %s, last change %s)")
         .formatted(
             disk.key(),
             disk.volume().orElseThrow(),
@@ -246,8 +246,9 @@ public final class MigrationToDisks {
     for (String storage : unsure) {
       // A plain line, not a warning: clients treat a task with warnings as failed.
       progress.line(
-          ("WARN: storage '%s' has no 'is_mountpoint'. If it is only unmounted on node '%s', the"
-                  + " VM's current data is there: check the last change before you start the VM")
+          ("WARN: storage '%s' does not set 'is_mountpoint', so it may just be unmounted on"
+                  + " node '%s' and still hold the VM's current data. Check the time of the volume's"
+                  + " last change before you start the VM")
               .formatted(storage, settings.node()));
     }
   }

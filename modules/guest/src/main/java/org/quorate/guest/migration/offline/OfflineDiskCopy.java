@@ -122,7 +122,8 @@ public final class OfflineDiskCopy {
     try {
       var dropped = target.drop(migration);
     } catch (Refused | IOException byItself) {
-      progress.line("the target node will free its copies automatically: " + byItself.getMessage());
+      progress.line(
+          "the target node will remove the copied disks automatically: " + byItself.getMessage());
     }
   }
 

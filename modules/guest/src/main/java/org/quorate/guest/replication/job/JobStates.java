@@ -34,7 +34,10 @@ final class JobStates {
     } catch (NoSuchFileException none) {
       // No job has run on this node yet.
     } catch (IOException | JacksonException unreadable) {
-      LOG.warn("{}: {}; resetting the job states", file, unreadable.getMessage());
+      LOG.warn(
+          "cannot read {}: {}; resetting the state of the replication jobs",
+          file,
+          unreadable.getMessage());
     }
   }
 

@@ -52,7 +52,7 @@ public final class IncompleteFailover {
       throw new Refused(advice(vmid));
     }
     progress.line(
-        "the replica on this node lacks a disk: VM %s continues from the disks on node '%s'"
+        "the replica on this node lacks a disk: VM %s will use its disks on node '%s'"
             .formatted(vmid, target));
     store.handOver(vmid, target);
     cleanup.afterExit(vmid);

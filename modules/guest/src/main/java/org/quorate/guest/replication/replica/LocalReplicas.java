@@ -211,7 +211,7 @@ public final class LocalReplicas {
       try {
         followNotes(guest);
       } catch (IOException | InvalidInput later) {
-        log.warn("cannot clean up after VM {}: {}", guest, later.getMessage());
+        log.warn("cannot clean up the replication data of VM {}: {}", guest, later.getMessage());
       } finally {
         turn.unlock();
       }
@@ -359,7 +359,9 @@ public final class LocalReplicas {
       apply(guest, Optional.of(point));
     } else if (!kept.replica().has(point)) {
       throw new Refused(
-          Objects.requireNonNullElse(losses.remove(guest), "the data received so far was lost"));
+          Objects.requireNonNullElse(
+              losses.remove(guest),
+              "the target node lost the data that it had received for this sync"));
     }
     return kept;
   }
@@ -427,7 +429,10 @@ public final class LocalReplicas {
     ReentrantLock turn = turn(guest);
     try {
       if (integrity.isInUse(guest)) {
-        throw new Refused("VM " + guest + " is migrating to its replica: try again afterwards");
+        throw new Refused(
+            "VM "
+                + guest
+                + " is being migrated to the node that holds its replica: try again afterwards");
       }
       if (store.read(guest).isEmpty()) {
         free(guest);

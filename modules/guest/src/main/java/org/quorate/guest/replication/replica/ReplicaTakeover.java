@@ -167,7 +167,8 @@ record ReplicaTakeover(
         still.note(guest, whole, disk.volume(), path);
       }
     } catch (IOException | InvalidInput no) {
-      log.info("'{}' will be sent in full: {}", disk.volume(), no.getMessage());
+      log.info(
+          "the next replication of '{}' will be a full sync: {}", disk.volume(), no.getMessage());
     }
   }
 
@@ -210,7 +211,11 @@ record ReplicaTakeover(
     }
     for (LocalDisks.Disk disk : disks.disks()) {
       if (disk.use() == LocalDisks.Use.UNUSED && !exists(disk.volume())) {
-        log.warn("VM {}: {} '{}' stayed on the failed node", guest, disk.key(), disk.volume());
+        log.warn(
+            "VM {}: removed {} from the configuration: volume '{}' exists only on the failed node",
+            guest,
+            disk.key(),
+            disk.volume());
         changed = changed.without(disk.key());
       }
     }

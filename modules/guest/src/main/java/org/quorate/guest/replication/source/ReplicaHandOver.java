@@ -102,7 +102,8 @@ public final class ReplicaHandOver {
         way.get().keep(vmid, last.point());
       } catch (IOException | Refused | InvalidInput silent) {
         progress.line(
-            "cannot notify the target node, which discards the data prepared for the next sync");
+            "cannot reach the target node: it will discard the data already sent, and the next"
+                + " sync sends it again");
       }
     }
   }

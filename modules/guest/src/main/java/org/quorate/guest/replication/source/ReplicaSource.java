@@ -229,7 +229,7 @@ public final class ReplicaSource {
                   catalog.replica(target).map(p -> p.disks().keySet()).orElse(Set.of())) {
                 if (!present.contains(volume) && catalog.disks().containsKey(volume)) {
                   progress.warn(
-                      "node '%s' no longer has an intact replica of '%s': it is sent in full"
+                      "node '%s' no longer has an intact replica of '%s': running a full sync"
                           .formatted(target, volume));
                 }
               }

@@ -195,7 +195,7 @@ public final class Replication {
             why ->
                 "VM "
                     + vmid
-                    + " cannot migrate now, and loses its snapshots in a failover: "
+                    + " cannot be migrated now, and a failover would lose its snapshots: "
                     + why);
   }
 

@@ -80,7 +80,7 @@ class MigrationToDisksTest extends TwoNodes {
     } else {
       destination.offlineMigration().handOver(LOST, NODE1, false, progress);
     }
-    assertThat(log).anyMatch(line -> line.contains("is on node 'node1' and not on this one"));
+    assertThat(log).anyMatch(line -> line.contains("exists only on target node 'node1'"));
     assertThat(destination.driver().volumes(LOST)).isEmpty();
     assertStartsOnNode1();
   }
@@ -138,7 +138,7 @@ class MigrationToDisksTest extends TwoNodes {
     destination.driver().migrateOffline(LOST, NODE1, TERMS, false, progress);
     assertThat(log)
         .anyMatch(line -> line.matches("virtio0: 'own:306/.*last change 2020-01-02T03:04:05Z.*"))
-        .anyMatch(line -> line.startsWith("WARN: storage 'own' has no 'is_mountpoint'"));
+        .anyMatch(line -> line.startsWith("WARN: storage 'own' does not set 'is_mountpoint'"));
   }
 
   @Test
