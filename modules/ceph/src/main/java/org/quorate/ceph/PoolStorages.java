@@ -89,7 +89,10 @@ public final class PoolStorages {
   public void requireFree(String storage) throws IOException {
     new StorageId(storage);
     if (storages.read().section(storage).isPresent()) {
-      throw new InvalidInput("storage '" + storage + "' already exists: omit this option");
+      throw new InvalidInput(
+          "storage '"
+              + storage
+              + "' already exists: choose another name, or omit the option that adds the storage");
     }
   }
 

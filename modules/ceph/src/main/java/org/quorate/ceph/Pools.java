@@ -116,10 +116,16 @@ public final class Pools {
       progress.line(
           size == SiteRule.COPIES
               ? "each site stores two replicas"
-              : "all its replicas may be stored on one site: use '--size 4 --min_size 2' for two on each site");
+              : "all replicas of the pool may end up on one site: use '--size 4 --min_size 2' for"
+                  + " two on each site");
     }
     if (hosts < size) {
-      progress.line("hosts with OSDs: " + hosts + "; the pool is degraded until there are " + size);
+      progress.line(
+          "only "
+              + hosts
+              + " of the "
+              + size
+              + " hosts that the pool needs have OSDs: the pool is degraded until you add OSDs on more hosts");
     }
   }
 

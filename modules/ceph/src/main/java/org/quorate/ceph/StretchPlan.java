@@ -142,8 +142,8 @@ public record StretchPlan(
         obstacles.add(
             "pool '"
                 + pool.name()
-                + "' has one replica, and would block writes until it has the two that stretch mode"
-                + " requires: run 'pveceph pool set "
+                + "' has only one replica and would block writes in stretch mode, which requires two:"
+                + " run 'pveceph pool set "
                 + pool.name()
                 + " --size 2' first, and wait until 'pveceph health' is clean");
       }

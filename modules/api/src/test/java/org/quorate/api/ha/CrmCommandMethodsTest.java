@@ -96,7 +96,7 @@ class CrmCommandMethodsTest extends HaStory {
     assertThat(commands.steered(vm)).isFalse();
     assertThat(commands.managed(vm)).isTrue();
     assertThat(commands.obstacle(vm))
-        .hasValueSatisfying(why -> assertThat(why).contains("has not yet reported to the cluster"));
+        .hasValueSatisfying(why -> assertThat(why).contains("has not yet told the other nodes"));
     write(
         "nodes/node1/lrm_status",
         "{\"state\":\"wait_for_agent_lock\",\"mode\":\"disarm\",\"timestamp\":1,\"results\":{},\"unguarded\":1}");

@@ -184,7 +184,8 @@ class FencingMethodsTest extends HaStory {
           published.put("node2 " + PublishedStatus.GUESTS, "{\"101\":{\"status\":\"running\"}}");
           return Map.of("watchdog", "softdog", "reset-within-ms", 0);
         };
-    refused(Verb.POST, OF_NODE2 + "drill", Map.of("watchdog", "1"), "the drill has no result");
+    refused(
+        Verb.POST, OF_NODE2 + "drill", Map.of("watchdog", "1"), "the watchdog drill has no result");
   }
 
   @Test

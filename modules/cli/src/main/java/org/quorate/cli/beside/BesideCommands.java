@@ -173,9 +173,9 @@ public final class BesideCommands implements Program {
     CommandSpec spec =
         Commands.command(
             "without",
-            "Confirm that a node that this node waits for is powered off. A host that rejoins"
-                + " and has quorum only through the QDevice starts no guests until then, because they"
-                + " may be running on the other host. Check its power state first.",
+            "Confirm that a missing node is powered off, so that this node can start guests."
+                + " After a host rejoins with quorum only through the QDevice, it starts no guests,"
+                + " because they may be running on the missing node. Check that node's power state first.",
             parsed -> {
               host.withoutNode(parsed.matchedPositionalValue(0, ""));
               return 0;

@@ -38,7 +38,9 @@ final class Offline {
       command.addAll(argv);
       return new ProcessBuilder(command).inheritIO().start().waitFor();
     } catch (IOException cannotStart) {
-      return Client.cannotRun(program, "could not start: " + cannotStart.getMessage());
+      return Client.cannotRun(
+          program,
+          "could not start the Java process for this command: " + cannotStart.getMessage());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return Client.cannotRun(program, "interrupted");

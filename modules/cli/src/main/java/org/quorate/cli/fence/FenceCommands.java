@@ -107,7 +107,8 @@ public final class FenceCommands {
             .type(String.class)
             .paramLabel("<name>")
             .description(
-                "Test this device and the others of its priority instead of the first priority.")
+                "Test this fence device, and the others with the same priority, instead of the"
+                    + " devices with the first priority.")
             .build());
   }
 

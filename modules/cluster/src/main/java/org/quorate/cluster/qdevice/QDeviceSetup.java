@@ -142,7 +142,7 @@ public final class QDeviceSetup {
     log.line("fetching the CA certificate from " + host.address());
     byte[] authority = host.run(QnetdHost.printCaCommand());
     keys.begin(authority);
-    log.line("requesting the signature of the cluster's QDevice certificate");
+    log.line("asking the QDevice host to sign the cluster's certificate");
     byte[] certificate = host.run(QnetdHost.sign(keys.request(cluster), cluster));
     finish(host, new SharedQDeviceKeys(authority, keys.complete(certificate)));
     log.line("the nodes now use the QDevice " + host.address() + ": see 'pvecm qdevice status'");

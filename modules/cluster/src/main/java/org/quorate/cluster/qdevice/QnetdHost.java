@@ -75,13 +75,15 @@ public record QnetdHost(String address, Optional<String> from) {
     String text = printed.replaceAll("\\s", "");
     if (text.isEmpty() || text.length() > MAX_BYTES) {
       throw new InvalidInput(
-          "this is not the output of the command on the QDevice host: copy its entire last line");
+          "the pasted text is not the output of the command on the QDevice host: copy its"
+              + " entire last line");
     }
     try {
       return Base64.getDecoder().decode(text);
     } catch (IllegalArgumentException cut) {
       throw new InvalidInput(
-          "this is not the output of the command on the QDevice host: copy its entire last line");
+          "the pasted text is not the output of the command on the QDevice host: copy its"
+              + " entire last line");
     }
   }
 }

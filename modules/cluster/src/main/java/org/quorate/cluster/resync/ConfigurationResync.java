@@ -133,8 +133,8 @@ public final class ConfigurationResync {
     }
     Path kept = files.replaceLocal(own.configVersion(), CorosyncText.of(newer.bytes()));
     LOG.warn(
-        "corosync.conf changed while this node was offline: adopted version {} from {}, the"
-            + " old one is {}; starting Corosync with it",
+        "corosync.conf changed while this node was offline: starting Corosync with version"
+            + " {} from {}; the old file is kept as {}",
         version(newer.configVersion()),
         from,
         kept);

@@ -272,7 +272,7 @@ final class ActiveDatabase implements AutoCloseable {
 
     @Override
     public void fatal(String reason) {
-      LOG.error("{}: changes fail", reason);
+      LOG.error("{}: changes to /etc/pve fail on this node", reason);
     }
 
     @Override

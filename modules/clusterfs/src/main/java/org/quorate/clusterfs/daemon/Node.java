@@ -61,7 +61,8 @@ final class Node implements Recovery.Work, AutoCloseable {
 
   @Override
   public void stopped(String reason) {
-    String sentence = reason + ": this node is read-only until its disk is writable again";
+    String sentence =
+        reason + ": /etc/pve is read-only on this node until its disk is writable again";
     LOG.error(sentence);
     warnCluster(sentence);
   }

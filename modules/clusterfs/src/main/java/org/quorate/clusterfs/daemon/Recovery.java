@@ -86,10 +86,12 @@ final class Recovery implements AutoCloseable {
       work.again();
       return true;
     } catch (StartupFailure | IOException still) {
-      LOG.warn("cannot recover, this node stays read-only: {}", still.getMessage());
+      LOG.warn(
+          "cannot reopen the database, so /etc/pve stays read-only on this node: {}",
+          still.getMessage());
       return false;
     } catch (RuntimeException bug) {
-      LOG.error("cannot recover, this node stays read-only", bug);
+      LOG.error("cannot reopen the database, so /etc/pve stays read-only on this node", bug);
       return false;
     }
   }

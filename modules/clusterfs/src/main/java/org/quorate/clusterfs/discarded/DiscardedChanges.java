@@ -98,7 +98,11 @@ public final class DiscardedChanges {
       announce.accept(sentence);
       removeOld(now);
     } catch (IOException failed) {
-      LOG.error("{} discarded by a merge cannot be saved in {}", many, directory, failed);
+      LOG.error(
+          "{} discarded when this node synchronised with the cluster cannot be saved in {}",
+          many,
+          directory,
+          failed);
       announce.accept(
           "%s of this node discarded by a merge could not be saved in %s: %s"
               .formatted(many, directory, failed.getMessage()));
@@ -121,7 +125,11 @@ public final class DiscardedChanges {
     try {
       write(root, file);
     } catch (IOException failed) {
-      LOG.error("'{}', discarded by a merge, cannot be saved", file.path(), failed);
+      LOG.error(
+          "cannot save this node's version of '{}', which was discarded when the node"
+              + " synchronised with the cluster",
+          file.path(),
+          failed);
     }
   }
 

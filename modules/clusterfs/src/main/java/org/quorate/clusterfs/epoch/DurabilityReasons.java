@@ -51,8 +51,8 @@ final class DurabilityReasons {
         ? FINDING
         : "nodes "
             + missing
-            + " may have changes that this partition lacks, because it has quorum only through the"
-            + " QDevice: start one of them; or, to discard their changes, stop corosync-qdevice"
+            + " may have newer changes, and this partition has quorum only through the QDevice:"
+            + " start one of those nodes. To discard their changes instead, stop corosync-qdevice"
             + " here, remove 'device' from /etc/corosync/corosync.conf and run 'corosync-cfgtool"
             + " -R' and 'pvecm expected "
             + votes.get().of(here)

@@ -137,14 +137,14 @@ public record EpochRecord(long promised, boolean fresh, List<Era> eras) {
     boolean fresh = in.u8() != 0;
     int count = in.u8();
     if (count > ERAS_MAX) {
-      throw new InvalidInput("an epoch record has " + count + " eras");
+      throw new InvalidInput("an epoch record has an invalid number of entries (" + count + ")");
     }
     List<Era> eras = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       Era era = Era.read(in);
       boolean ascends = eras.isEmpty() || eras.getLast().number() < era.number();
       if (!ascends || era.number() > promised) {
-        throw new InvalidInput("an epoch record has eras out of order");
+        throw new InvalidInput("an epoch record has entries out of order");
       }
       eras.add(era);
     }

@@ -193,7 +193,9 @@ public final class Epochs implements RequestOutcomes {
    */
   public void left() {
     progress = RoundProgress.NONE;
-    giveUp("this node left the group before a majority had it on disk");
+    giveUp(
+        "this node left the cluster file system's group before a majority of nodes had"
+            + " stored the change");
   }
 
   /** Some members are not Quorate's: changes belong to no epoch. */
@@ -273,13 +275,17 @@ public final class Epochs implements RequestOutcomes {
     owed = true;
     unbroken = quorate;
     return unordered.decide(
-        round, id -> unanswered.unknown(id, "other nodes had continued without this node"));
+        round,
+        id ->
+            unanswered.unknown(
+                id,
+                "the other nodes formed a quorum without this node before the change was confirmed"));
   }
 
   /** Handles the leader's CLOSED. */
   public void closed() {
     progress = progress.closed();
-    giveUp("quorum was lost before a majority had it on disk");
+    giveUp("quorum was lost before a majority of nodes had stored the change");
   }
 
   /** A change is about to be applied in the open epoch. */
@@ -325,7 +331,8 @@ public final class Epochs implements RequestOutcomes {
   @Override
   public void unknown(long id) {
     if (rules.speaks()) {
-      unanswered.unknown(id, "the membership changed before it was applied here");
+      unanswered.unknown(
+          id, "the cluster membership changed before the change was applied on this node");
     } else {
       out.accept(new Command.Complete(id, new Outcome.Failed(Errno.EBUSY)));
     }
@@ -379,7 +386,7 @@ public final class Epochs implements RequestOutcomes {
     if (!nowQuorate) {
       unbroken = false;
       lostQuorum = true;
-      giveUp("quorum was lost before a majority had it on disk");
+      giveUp("quorum was lost before a majority of nodes had stored the change");
     }
     if (membersChanged) {
       votes = Optional.empty();

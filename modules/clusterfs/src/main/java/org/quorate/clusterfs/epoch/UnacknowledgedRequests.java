@@ -60,7 +60,7 @@ final class UnacknowledgedRequests {
     for (PendingRequest request : take()) {
       Optional<Boolean> there = round.past().holds(round.start(), request.era(), request.version());
       if (there.isEmpty()) {
-        unknown(request.id(), "the cluster's epoch history no longer covers it");
+        unknown(request.id(), "the change is older than the cluster's record of past quorums");
       } else if (there.get()) {
         waiting.add(request.inherited());
       } else {

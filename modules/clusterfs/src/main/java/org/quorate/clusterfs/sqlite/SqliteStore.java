@@ -348,7 +348,8 @@ public final class SqliteStore implements AutoCloseable {
         });
     connection.restartLog();
     if (freePageBytes(Long.MAX_VALUE) == 0) {
-      throw new IOException("it keeps no free pages; disable its auto_vacuum");
+      throw new IOException(
+          "the database keeps no free pages; disable SQLite's auto_vacuum for it");
     }
   }
 

@@ -317,7 +317,7 @@ class EpochsTest extends EpochsStage {
     round(SELF);
     assertThat(announced()).last().isEqualTo(EpochMessage.Kind.CLOSED);
     assertThat(epochs.durability(true).because())
-        .contains("nodes [2] may have changes", "remove 'device' from", "pvecm expected 1");
+        .contains("nodes [2] may have newer changes", "remove 'device' from", "pvecm expected 1");
     count(Votes.oneEach(1, List.of(1)));
     assertThat(announced()).last().isEqualTo(EpochMessage.Kind.OPEN);
   }
@@ -340,7 +340,7 @@ class EpochsTest extends EpochsStage {
     RoundId two = round(epochs.record(), twoHearsLate, SELF, TWO);
     says(TWO, two, epochs.record().promised(), Ack.NOTHING);
     assertThat(announced()).last().isEqualTo(EpochMessage.Kind.CLOSED);
-    assertThat(epochs.durability(true).because()).contains("nodes [3] may have changes");
+    assertThat(epochs.durability(true).because()).contains("nodes [3] may have newer changes");
   }
 
   @Test

@@ -175,7 +175,7 @@ class FullDiskTest {
     start();
     assertThat(pve.resolve("third")).hasBinaryContent(third);
     assertThat(pve.resolve("fourth")).hasBinaryContent(fourth);
-    assertThat(dir.resolve("log")).content().doesNotContain("this node is read-only");
+    assertThat(dir.resolve("log")).content().doesNotContain("read-only on this node until");
   }
 
   @Test

@@ -133,7 +133,7 @@ class QuorumDeviceTest {
         .untilAsserted(
             () ->
                 assertThat(Files.readString(at(2, ".quorate")))
-                    .contains("\"writable\": 0", "nodes [1] may have changes"));
+                    .contains("\"writable\": 0", "nodes [1] may have newer changes"));
   }
 
   private void awaitWhole() {

@@ -165,7 +165,7 @@ class StandaloneDaemonTest {
     assertThat(daemon.isAlive()).isTrue();
     assertThat(Priorities.of(daemon.toHandle())).contains("engine 2 99");
     String log = Files.readString(dir.resolve("log"));
-    assertThat(log).contains("this node is read-only").contains("is writable again");
+    assertThat(log).contains("read-only on this node until").contains("is writable again");
     daemon.destroyForcibly().waitFor();
 
     start();

@@ -87,8 +87,8 @@ record SwitchTarget(String controller, Map<String, String> selectors) {
     if (plug != null
         && (plug.contains(",") || (!separator.isEmpty() && plug.contains(separator)))) {
       return Optional.of(
-          "'plug' lists several outlets, of which an agent may switch only the first: write one"
-              + " 'connect' line for each outlet");
+          "'plug' lists several outlets, but a fence agent may power off only the first: write"
+              + " one 'connect' line for each outlet");
     }
     if (plug != null && plug.isBlank()) {
       return Optional.of("'plug' is empty: specify the outlet's number or name");

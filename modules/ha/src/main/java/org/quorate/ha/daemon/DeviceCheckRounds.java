@@ -89,7 +89,8 @@ final class DeviceCheckRounds implements Rounds.Round {
     absent.forEach(node -> absences.merge(node, 1L, Long::sum));
     Duration next =
         info.quorate() && info.synced()
-            ? new Reader(once).read("the fence devices' checks", () -> look(info, absent))
+            ? new Reader(once)
+                .read("the check results of the fence devices", () -> look(info, absent))
             : null;
     return next == null ? IDLE : next;
   }

@@ -178,7 +178,7 @@ final class FencerRounds implements Rounds.Round {
       } catch (IOException | InvalidInput problem) {
         once.warn(
             "storages",
-            "storage fencing is not available on all storages: " + problem.getMessage());
+            "storage fencing is unavailable on at least one storage: " + problem.getMessage());
       }
     }
     return Duration.ofSeconds(10);

@@ -177,7 +177,7 @@ final class LrmRounds implements Rounds.Round {
       boolean known = node.watchdog().terms().isPresent();
       return unknown && known ? AT_ONCE : node.period(settings.period());
     } catch (IOException failed) {
-      once.warn("round", "the round was aborted and will be retried: " + failed.getMessage());
+      once.warn("round", "the LRM round was aborted and will be retried: " + failed.getMessage());
       return REPEAT;
     }
   }
@@ -189,7 +189,10 @@ final class LrmRounds implements Rounds.Round {
       try {
         told = node.files().lrmStatus(node.self()).map(LrmStatus::results).orElse(Map.of());
       } catch (InvalidInput broken) {
-        once.warn("results", "cannot read earlier results: " + broken.getMessage());
+        once.warn(
+            "results",
+            "cannot read the results of earlier HA jobs from this node's lrm_status: "
+                + broken.getMessage());
       }
       memory = memory.takingOver(jobs.takeOver(), told);
       tookOver = true;

@@ -139,7 +139,8 @@ final class NodeShutdown {
       boolean stalled = progress.stalledMs(jobs, nowMs()) > settings.shutdownMax().toMillis();
       if (request.noTakeover()) {
         if (stalled) {
-          LOG.warn("the HA managers of this node did not stop: continuing without them");
+          LOG.warn(
+              "the CRM and LRM of this node did not stop: continuing the shutdown without them");
           return;
         }
         jobs.stream()
@@ -182,7 +183,7 @@ final class NodeShutdown {
       return Optional.of("the remaining nodes will have no quorum");
     }
     if (nowMs() - quorateMs >= QUORUM_LOST_MS || hasLostItsGuests()) {
-      return Optional.of("this node has lost its quorum or its lock");
+      return Optional.of("this node has lost quorum or its HA agent lock");
     }
     return stalled
         ? Optional.of("no guest has been migrated for " + settings.shutdownMax().toSeconds() + " s")
@@ -308,7 +309,9 @@ final class NodeShutdown {
         mark.set(node.self(), "poweroff");
       }
     } catch (IOException failed) {
-      LOG.debug("cannot record the poweroff yet: {}", failed.getMessage());
+      LOG.debug(
+          "cannot yet record that this node is being powered off on purpose: {}",
+          failed.getMessage());
     }
   }
 

@@ -64,7 +64,9 @@ final class OwnLease {
       now = profiles.look(info.get());
       once.over("profile");
     } catch (IOException away) {
-      once.warn("profile", "keeping the current profile: " + away.getMessage());
+      once.warn(
+          "profile",
+          "cannot update the HA timing profile, so the current one is kept: " + away.getMessage());
       return;
     }
     leasesCount = now.leasesCount();

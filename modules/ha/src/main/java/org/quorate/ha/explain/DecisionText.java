@@ -44,7 +44,7 @@ public final class DecisionText {
               + f.get("to")
               + (Objects.equals(f.get("origin"), "command")
                   ? ", by a manual command"
-                  : ", by the scheduler or by a manual command");
+                  : ", either automatically by the scheduler or by a manual command");
       case "start_rebalance" ->
           Objects.equals(f.get("moved"), true)
               ? "started on " + f.getOrDefault("to", "no node") + ", which had the best score"

@@ -266,7 +266,7 @@ public final class Explainer {
         };
     if (waits && GuestLock.isOfAnOperation(facts.lock())) {
       waitsFor.add(
-          "the operation that has it locked ("
+          "the operation that holds its lock ("
               + facts.lock()
               + "); if no task is running for it, run 'qm unlock "
               + sid.name()
@@ -315,7 +315,7 @@ public final class Explainer {
     }
     if (record.isMarked(ServiceRecord.RECOVERED)) {
       because.add(
-          "its previous node was fenced, so stale image locks of that node do not prevent its start");
+          "its previous node was fenced, so disk image locks left by that node do not prevent the start");
     }
     impaired(node);
     if (!facts.waits().isEmpty()) {
@@ -349,8 +349,8 @@ public final class Explainer {
               + "; no start is attempted or counted until then");
       if (pin().isPresent() && namesVolume(starts.awaited(sid, node).get())) {
         next.add(
-            ("if another node has the disk: 'ha-manager set %s --state ignored', 'qm migrate %s"
-                    + " NODE' on %s, then '--state started'")
+            ("if another node has the disk, run 'ha-manager set %s --state ignored', then 'qm"
+                    + " migrate %s NODE' on %s, then set '--state started' again")
                 .formatted(sid, sid.name(), node));
       }
     } else if (downtime.state().equals("waiting")) {
@@ -358,9 +358,9 @@ public final class Explainer {
       next.add(
           "it is then started on "
               + node
-              + ", or recovered on another node if the lease of "
+              + ", or recovered on another node if "
               + node
-              + " ever covered it");
+              + " ever held an HA lease for it");
     } else {
       impaired(node);
     }

@@ -34,7 +34,8 @@ public final class ProbeText {
     facts.seen().ifPresent(seen -> looks(sentences, check, seen, nowSeconds));
     if (facts.actions() > 0) {
       sentences.add(
-          "restarted or relocated %s within the last hour; automatic recovery is suspended at %d"
+          ("restarted or relocated %s within the last hour; automatic recovery is suspended"
+                  + " after %d times")
               .formatted(
                   facts.actions() == 1 ? "once" : facts.actions() + " times",
                   RemedyInhibitor.GUEST_ACTIONS_MAX));

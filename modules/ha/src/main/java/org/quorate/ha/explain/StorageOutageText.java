@@ -12,7 +12,7 @@ final class StorageOutageText {
   static String next(StorageConstraints.Guest guest, ServiceId sid, NodeName node) {
     return switch (guest.policy()) {
       case TELL ->
-          "it waits for the storage, which is reported in the cluster log; 'ha-manager set "
+          "it waits for the storage, and the outage is reported in the cluster log; 'ha-manager set "
               + sid
               + " --impaired-storage relocate' would restart it on another node";
       case WAIT -> "it waits for the storage, because impaired-storage is set to 'wait'";

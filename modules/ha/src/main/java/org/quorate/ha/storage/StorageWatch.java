@@ -163,7 +163,10 @@ public final class StorageWatch {
       case WAIT -> {}
       case TELL -> {
         if (tells) {
-          tell(sid, how, "it waits for the storage, because its policy is 'tell'");
+          tell(
+              sid,
+              how,
+              "it waits for the storage, because impaired-storage is set to 'tell' (report only)");
         }
       }
       case RELOCATE -> {

@@ -63,7 +63,7 @@ public final class Handover {
       say.accept("starting Quorate's HA manager");
       units.start(QUORATE);
     } catch (IOException failed) {
-      say.accept("that failed: restarting Proxmox VE's HA services");
+      say.accept("the takeover failed: restarting Proxmox VE's HA services");
       restore();
       throw failed;
     }

@@ -51,8 +51,8 @@ public final class Preconditions {
     List<String> against = new ArrayList<>();
     if (seen.status().disarm() != null) {
       against.add(
-          "HA is disarmed, so the change would not be registered: run 'ha-manager crm-command"
-              + " arm-ha' first");
+          "HA is disarmed, so the cluster would not register the change of HA manager: run"
+              + " 'ha-manager crm-command arm-ha' first");
     }
     new TreeMap<>(seen.status().services())
         .forEach(
@@ -113,9 +113,9 @@ public final class Preconditions {
     }
     if (seen.loneReturn() && !others.isEmpty()) {
       notes.add(
-          "until then, one of these nodes that rejoins and reaches only the QDevice may start"
-              + " guests that are still running on another node: power it on only while the other"
-              + " nodes are online");
+          "until all nodes are taken over, power on a node with Proxmox VE's HA manager only"
+              + " while the other nodes are online: if it reaches only the QDevice, it may start"
+              + " guests that are still running on another node");
     }
     return notes;
   }

@@ -219,7 +219,7 @@ public final class WatchdogKeeper implements AutoCloseable {
     }
     WatchdogUse next = use.renewed(holder, beganMs);
     if (look(next).duty() == Duty.OVER) {
-      throw new IOException("the lock was not renewed in time");
+      throw new IOException("this node's HA lock was not renewed in time");
     }
     if (held) {
       setKiller(next);

@@ -287,7 +287,7 @@ class ExplainerTest {
             "3 failed probes, 3 trigger recovery, next probe in 18 s",
             "recovery suspended: the network is broken",
             "last failure 2 s ago: connection refused",
-            "restarted or relocated 2 times within the last hour; automatic recovery is suspended at 6");
+            "restarted or relocated 2 times within the last hour; automatic recovery is suspended after 6 times");
     assertThat(probe(new ProbeText.Facts(check, Optional.empty(), 0)))
         .singleElement()
         .asString()
@@ -299,7 +299,7 @@ class ExplainerTest {
     ServiceRecord starting = ServiceRecord.of(ServiceState.STARTED, node(1), "u");
     Cluster cluster = Cluster.of(2, 16).guest(100, 1, 1).record(100, starting);
     String sentence =
-        "the operation that has it locked (backup); if no task is running for it, run 'qm unlock 100'";
+        "the operation that holds its lock (backup); if no task is running for it, run 'qm unlock 100'";
     assertThat(locked(cluster, "backup").waitsFor()).contains(sentence);
     assertThat(locked(cluster, "suspended").waitsFor()).noneMatch(why -> why.contains("locked"));
     cluster.record(100, starting.withRunning(true));

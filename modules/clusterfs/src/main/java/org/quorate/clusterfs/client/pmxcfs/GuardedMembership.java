@@ -67,17 +67,21 @@ final class GuardedMembership {
     acting = missing.isEmpty() ? present : Set.of();
     if (!missing.equals(said)) {
       said = missing;
-      say.accept(missing.isEmpty() ? "no longer waiting for any node" : sentence(missing));
+      say.accept(
+          missing.isEmpty()
+              ? "this node no longer waits for a missing node before it starts guests"
+              : sentence(missing));
     }
     return missing.isEmpty() ? now : now.withoutQuorum();
   }
 
   private static String sentence(Set<NodeName> missing) {
     String names = missing.stream().map(NodeName::value).collect(Collectors.joining(" and "));
-    return "this node has quorum only through the QDevice, and "
+    return "no guest is started on this node: it has quorum only through the QDevice, and the"
+        + " guests may still be running on "
         + names
-        + " may have kept running without it: no guest is started here until that node"
-        + " rejoins, or 'quorate ha without NODE' confirms that it is powered off";
+        + ". Wait until that node rejoins, or confirm that it is powered off with 'quorate ha"
+        + " without NODE'";
   }
 
   /** Records the active nodes if they changed; a failed write is retried at the next poll. */

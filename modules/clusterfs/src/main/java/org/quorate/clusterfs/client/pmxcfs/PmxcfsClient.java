@@ -57,7 +57,7 @@ public final class PmxcfsClient implements ClusterDaemon {
     try {
       locks.prepare();
     } catch (IOException later) {
-      LOG.debug("the database of the cluster file system: {}", later.getMessage());
+      LOG.debug("cannot open the database of the cluster file system yet: {}", later.getMessage());
     }
   }
 

@@ -123,14 +123,14 @@ public final class History implements AutoCloseable {
     }
     try {
       if (!queue.offer(new Asked<>(question, answer), ANSWER_LIMIT_MILLIS, TimeUnit.MILLISECONDS)) {
-        throw new IOException("the history is busy: try again");
+        throw new IOException("the configuration history is busy: try again");
       }
       return answer.get(ANSWER_LIMIT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (ExecutionException failed) {
       throw new IOException(
           failed.getCause() == null ? "" : failed.getCause().getMessage(), failed);
     } catch (TimeoutException slow) {
-      throw new IOException("the history did not respond in time: try again", slow);
+      throw new IOException("the configuration history did not respond in time: try again", slow);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", stop);
@@ -186,7 +186,9 @@ public final class History implements AutoCloseable {
       }
       Path aside = file.resolveSibling(file.getFileName() + ".damaged");
       LOG.error(
-          "cannot read the history: starting a new one; the old one is kept as {}", aside, damaged);
+          "cannot read the configuration history: starting a new one; the old one is kept as {}",
+          aside,
+          damaged);
       Files.move(file, aside, StandardCopyOption.REPLACE_EXISTING);
       for (String part : List.of("-wal", "-shm")) {
         Files.deleteIfExists(file.resolveSibling(file.getFileName() + part));

@@ -69,7 +69,7 @@ class GuardedMembershipTest {
     assertThat(pve.resolve(LastActiveNodes.PATH)).hasContent("pve1 pve2");
     ClusterInfo alone = look(1);
     assertThat(alone.quorate()).isFalse();
-    assertThat(said).singleElement().asString().contains("pve2 may have kept running without it");
+    assertThat(said).singleElement().asString().contains("may still be running on pve2");
 
     PmxcfsClient client = new PmxcfsClient(pve, pve, List.of(), false, said::add);
     assertThatThrownBy(() -> client.withoutNode(new NodeName("pve1"), alone))

@@ -120,7 +120,7 @@ final class DeviceLock {
         boolean abandoned = System.nanoTime() - seenNs > ABANDONED.toNanos();
         if (abandoned || isLost(info, holder.get())) {
           if (!store.breakLock(path, holder.get().digest()) && store.owner(path).equals(holder)) {
-            throw new IOException("its holder is gone, but the lock cannot be broken now");
+            throw new IOException("the lock's holder is gone, but the lock cannot be broken now");
           }
           continue;
         }

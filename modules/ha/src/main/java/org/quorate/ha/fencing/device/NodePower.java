@@ -149,8 +149,8 @@ public final class NodePower {
     }
     boolean restored = allOn(on(level, () -> false));
     return new IOException(
-        ("%s reported 'off' but %s kept running, so it controls another machine or a power"
-                + " supply is missing in ha/fence.cfg; it is no longer used, and %s")
+        ("%s reported 'off' but %s kept running: the fence device controls another machine,"
+                + " or a power supply is missing in ha/fence.cfg. The device is no longer used, and %s")
             .formatted(
                 names(level),
                 node,

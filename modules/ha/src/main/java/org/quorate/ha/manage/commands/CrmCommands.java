@@ -76,8 +76,8 @@ public final class CrmCommands implements HaRequests {
         : Optional.of(
             "HA is disarmed, and quorate-ha on node '"
                 + self
-                + "' has not yet reported to the cluster that guests may be running there: see"
-                + " 'systemctl status quorate-ha', and try again");
+                + "' has not yet told the other nodes that guests may run on that node: see 'systemctl"
+                + " status quorate-ha', and try again");
   }
 
   @Override

@@ -108,9 +108,9 @@ public final class HaGroups {
                         + id
                         + "' is used by "
                         + String.join(", ", users)
-                        + ": remove it from them with 'ha-manager set "
+                        + ": first remove each resource from the group, as with 'ha-manager set "
                         + users.getFirst()
-                        + " --delete group' first");
+                        + " --delete group'");
               }
               return config.without(id);
             });

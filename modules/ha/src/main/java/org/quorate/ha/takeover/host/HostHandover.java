@@ -86,8 +86,8 @@ public final class HostHandover {
       throw stop;
     } catch (Exception failed) {
       say.accept(
-          ("cannot restore the states in /etc/pve/ha/quorate-held.cfg (%s): set them with"
-                  + " 'ha-manager set'")
+          ("cannot restore the guests' requested states from /etc/pve/ha/quorate-held.cfg (%s):"
+                  + " set them with 'ha-manager set'")
               .formatted(failed.getMessage()));
     }
   }
