@@ -87,7 +87,8 @@ public final class OpenIdLogin {
     }
     boolean isNew = users.file().user(user).isEmpty() && !users.file().isDamaged(user);
     if (isNew ? !realm.section().flag("autocreate", false) : !users.active(user)) {
-      throw refused(client, user.toString(), "the user does not exist, is disabled or has expired");
+      throw refused(
+          client, user.toString(), "no such user, or the user is disabled or has expired");
     }
     if (realms.requiresSecondFactor(realm.name())) {
       throw refused(

@@ -8,7 +8,6 @@ import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterFsView;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.FileLock;
-import org.quorate.model.tree.FileReserve;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.journal.Journal;
@@ -52,7 +51,7 @@ record NodeContext(
             settings.taskLogs(),
             clock,
             tasksChanged,
-            (user, body) -> FileReserve.inherited(() -> clusterFs.onBehalf(user, body)));
+            (user, body) -> () -> clusterFs.onBehalf(user, body));
     Tree tree = new Tree(settings.etcPve(), Tree.LIMIT);
     FileLocks locks = new FileLocks(tree, settings.run().resolve("quorate"), clusterFs, cluster);
     return new NodeContext(

@@ -54,7 +54,7 @@ final class PowerMethods {
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/start-check",
-            "List the reasons why a VM on any node cannot start on this node now.",
+            "List what prevents a VM from starting on this node. The VM may be on another node.",
             Parameters.none(),
             Permission.on(GuestRights.VM, "VM.Audit"),
             this::startCheck),

@@ -35,7 +35,9 @@ final class Schema {
     if (!columns.equals(COLUMNS)) {
       throw damaged(
           file,
-          "its table 'tree' was created by another or a newer program, with " + quoted(columns));
+          "its table 'tree' has unexpected columns ("
+              + quoted(columns)
+              + "), so it was created by a newer version or another program");
     }
   }
 

@@ -123,8 +123,8 @@ class DamagedDatabaseTest {
         "UPDATE tree SET name = 'a/b' WHERE inode = 4 | a slash in its name",
         "UPDATE tree SET name = '..' WHERE inode = 4 | is not a valid entry name",
         "INSERT INTO tree VALUES (20,9,20,1,1,8,'100.conf',NULL) | guest 100 has two",
-        "ALTER TABLE tree ADD COLUMN owner INTEGER | another or a newer program",
-        "ALTER TABLE tree RENAME COLUMN mtime TO changed | another or a newer program",
+        "ALTER TABLE tree ADD COLUMN owner INTEGER | has unexpected columns",
+        "ALTER TABLE tree RENAME COLUMN mtime TO changed | has unexpected columns",
         "ALTER TABLE tree RENAME TO trees | no table 'tree'",
       })
   void whatIsNoTreeIsRefused(String damage, String why) throws SQLException {

@@ -22,6 +22,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.FileReserve;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,7 +100,9 @@ public final class TaskList implements Tasks {
           Thread.ofPlatform()
               .daemon()
               .name(upid.toString())
-              .unstarted(scope.around(user, () -> CurrentTask.run(upid, () -> run(task, body))));
+              .unstarted(
+                  FileReserve.inherited(
+                      scope.around(user, () -> CurrentTask.run(upid, () -> run(task, body)))));
       running.put(upid, new Entry(task, thread));
       saveActive();
       thread.start();
