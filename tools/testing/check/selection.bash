@@ -1,7 +1,7 @@
 # Which suites exist, and which of them a change calls for. Reads suites.tsv.
 # shellcheck shell=bash
 
-mapfile -t test_roots < <(compgen -G "*/src/test/java"; compgen -G "*/*/src/test/java")
+mapfile -t test_roots < <(compgen -G "*/src/test/java" || true; compgen -G "*/*/src/test/java")
 
 suite_rows() { grep -v '^#' tools/testing/check/suites.tsv; }
 suite_names() { suite_rows | cut -f 1 | grep -vxF '*'; }

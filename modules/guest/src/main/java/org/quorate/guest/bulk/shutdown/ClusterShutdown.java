@@ -163,6 +163,10 @@ public final class ClusterShutdown {
       try (ExecutorService each = Executors.newVirtualThreadPerTaskExecutor()) {
         var unused = each.invokeAll(works);
       }
+      // invokeAll ignores an interrupt if the work has already completed.
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
     }
   }
 
