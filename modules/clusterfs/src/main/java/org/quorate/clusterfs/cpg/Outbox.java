@@ -74,9 +74,8 @@ final class Outbox {
     try {
       underWay = Math.max(0, underWay - 1);
       if (underWay == WINDOW / 2 && !bulk.isEmpty()) {
-        changed
-            .signalAll(); // refill half a window at a time: waking the thread for each message
-                          // costs more than sending it
+        // Refill half a window at a time: waking the thread costs more than sending a message.
+        changed.signalAll();
       }
     } finally {
       lock.unlock();
