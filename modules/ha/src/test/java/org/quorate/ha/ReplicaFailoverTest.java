@@ -209,7 +209,7 @@ class ReplicaFailoverTest {
     cluster.settle();
     String gap = "node2 has an incomplete replica: virtio1 is not in the replica";
     String remedy =
-        "to start without virtio1, delete that line from /etc/pve/nodes/node3/qemu-server/100.conf";
+        "to start the guest without virtio1, delete that line from /etc/pve/nodes/node3/qemu-server/100.conf";
     assertThat(List.of(cluster.why(100), cluster.forecast("node3")))
         .allSatisfy(text -> assertThat(text).contains(gap, "'pvesr schedule-now 100-0'", remedy));
     waitsAfterFailure(100, "node3");

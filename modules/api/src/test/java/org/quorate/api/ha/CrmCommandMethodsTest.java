@@ -96,7 +96,7 @@ class CrmCommandMethodsTest extends HaStory {
     assertThat(commands.steered(vm)).isFalse();
     assertThat(commands.managed(vm)).isTrue();
     assertThat(commands.obstacle(vm))
-        .hasValueSatisfying(why -> assertThat(why).contains("has not yet told the other nodes"));
+        .hasValueSatisfying(why -> assertThat(why).contains("has not yet notified the cluster"));
     write(
         "nodes/node1/lrm_status",
         "{\"state\":\"wait_for_agent_lock\",\"mode\":\"disarm\",\"timestamp\":1,\"results\":{},\"unguarded\":1}");
@@ -179,7 +179,7 @@ class CrmCommandMethodsTest extends HaStory {
     String move = RESOURCES + "/vm:100/migrate";
     refused(Verb.POST, move, Map.of("node", "node2"), "set its state to disabled");
     call(Verb.PUT, RESOURCES + "/vm:100", Map.of("state", "disabled"));
-    refused(Verb.POST, move, Map.of("node", "node2"), "clears the error in its next round");
+    refused(Verb.POST, move, Map.of("node", "node2"), "clears the error at its next check");
   }
 
   @Test

@@ -90,7 +90,9 @@ class HaInsightMethodsTest extends HaStory {
             "vm:101 to be ready \\(guest agent ping, waiting for 6\\d s\\), without a timeout, .*'web'");
     assertThat((List<?>) why.get("probe"))
         .asString()
-        .contains("agent: suspect", "2 failed probes, 3 trigger recovery, next probe in")
+        .contains(
+            "agent: suspect",
+            "2 failed probes, 3 failures in a row trigger recovery, next probe in")
         .contains("no answer", "restarted or relocated once");
     List<Map<String, Object>> rows =
         ((List<?>) call(Verb.GET, "/cluster/ha/status/current", Map.of()))

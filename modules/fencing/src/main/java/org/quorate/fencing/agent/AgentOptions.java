@@ -123,7 +123,7 @@ final class AgentOptions {
               + Quoted.of(file)
               + "': the file does not exist in "
               + secrets
-              + ", or is too large");
+              + ", or exceeds the size limit");
     }
     return FileText.of(ReadLimit.DEFAULT.readBytes(path)).text().lines().findFirst().orElse("");
   }

@@ -268,7 +268,8 @@ public final class AgentRunner {
     try {
       if (!asked.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new IOException(
-            "'%s' did not return its metadata within %d ms".formatted(agent, limit.toMillis()));
+            "fence agent '%s' did not return its metadata within %d ms"
+                .formatted(agent, limit.toMillis()));
       }
       return output.text();
     } finally {

@@ -93,7 +93,8 @@ public record FenceConfig(
     if (text.length() > MAX_CHARS) {
       return new FenceConfig(
           Map.of(),
-          List.of(new Problem(1, "the file is longer than " + MAX_CHARS + " characters")));
+          List.of(
+              new Problem(1, "the file is longer than the limit of " + MAX_CHARS + " characters")));
     }
     return new FenceFile(text).read().result(known);
   }

@@ -284,7 +284,7 @@ final class FenceReader {
               other ->
                   refuse(
                       one,
-                      "'%s' is the same outlet or BMC as '%s' of '%s': correct the address or the plug"
+                      "'%s' is the same outlet or BMC as '%s' of node '%s': correct the address or the plug"
                           .formatted(
                               Quoted.of(switchName(one)),
                               Quoted.of(switchName(other)),

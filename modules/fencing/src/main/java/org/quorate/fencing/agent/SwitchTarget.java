@@ -94,7 +94,9 @@ record SwitchTarget(String controller, Map<String, String> selectors) {
       return Optional.of("'plug' is empty: specify the outlet's number or name");
     }
     if (Flag.parse(options.getOrDefault("missing_as_off", "0")).orElse(true)) {
-      return Optional.of("'missing_as_off' reports a wrong outlet as switched off: remove it");
+      return Optional.of(
+          "'missing_as_off' makes the fence agent report a nonexistent outlet as off: remove"
+              + " this option");
     }
     return Optional.empty();
   }

@@ -43,7 +43,8 @@ public final class KillTimer {
    */
   public static KillTimer create() throws IOException {
     if (ProcessHandle.current().pid() == 1) {
-      throw new IOException("the kill timer has no effect on PID 1 of a container");
+      throw new IOException(
+          "the kernel kill timer cannot kill a daemon that runs as PID 1 of a container");
     }
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());

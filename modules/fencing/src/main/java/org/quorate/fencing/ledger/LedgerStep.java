@@ -198,7 +198,7 @@ final class LedgerStep {
           failed(
               run,
               run.device().storage()
-                  ? "the node may still have write access"
+                  ? "the node may still have write access to the storage"
                   : "the device reports that the power is on");
       case UNKNOWN -> failed(run, answer.detail());
     };

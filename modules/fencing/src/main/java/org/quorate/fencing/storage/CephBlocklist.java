@@ -99,7 +99,7 @@ public final class CephBlocklist implements StorageFence {
       if (!users.isEmpty()) {
         throw new IOException(
             volume
-                + " is opened by a client at "
+                + " is in use by a Ceph client at "
                 + String.join(", ", users)
                 + ", which is not the address of any node");
       }

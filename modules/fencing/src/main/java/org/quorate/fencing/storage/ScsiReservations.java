@@ -97,7 +97,7 @@ public final class ScsiReservations implements StorageFence {
       }
       throw failed.exitCode() == ILLEGAL
           ? new IOException(
-              "the target of "
+              "the SCSI target of "
                   + disk
                   + " does not keep reservations across a power loss (APTPL): use a fence device",
               failed)

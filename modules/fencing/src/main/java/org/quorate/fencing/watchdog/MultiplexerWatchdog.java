@@ -72,7 +72,7 @@ public final class MultiplexerWatchdog implements Watchdog {
   private void write(char letter) throws IOException {
     SocketChannel open = channel;
     if (open == null) {
-      throw new IOException("the watchdog multiplexer is not connected");
+      throw new IOException("there is no connection to the watchdog multiplexer");
     }
     if (open.write(ByteBuffer.wrap(new byte[] {(byte) letter})) != 1) {
       throw new IOException("the watchdog multiplexer does not read from " + socket);

@@ -175,7 +175,7 @@ public final class WatchdogDevice implements Watchdog {
     if (plainFile || !shown.isActive(identity)) {
       return true;
     }
-    LOG.warn("{} did not stop: continuing to feed it", driver());
+    LOG.warn("watchdog {} could not be stopped: continuing to feed it", driver());
     fd = checked("open", kernel.open(device.toString()));
     stoppable = false;
     feed();

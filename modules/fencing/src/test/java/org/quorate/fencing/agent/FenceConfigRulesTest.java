@@ -117,7 +117,7 @@ class FenceConfigRulesTest {
             .entries()
             .getFirst();
     assertThatThrownBy(() -> new FenceFile(GOOD).with(entry))
-        .hasMessageContaining("same outlet or BMC as 'a/1' of 'node1'");
+        .hasMessageContaining("same outlet or BMC as 'a/1' of node 'node1'");
   }
 
   @Test

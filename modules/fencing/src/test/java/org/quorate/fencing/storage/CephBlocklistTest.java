@@ -81,7 +81,7 @@ class CephBlocklistTest {
   void aHostThatSpeaksFromAnotherAddressIsNotRefused() {
     client = "10.70.9.2:0/77";
     assertThatThrownBy(() -> ceph.refuse("node2", Set.of("vm-pool/vm-200-disk-0")))
-        .hasMessageContaining("is opened by a client at 10.70.9.2, which");
+        .hasMessageContaining("is in use by a Ceph client at 10.70.9.2, which");
     assertThatThrownBy(() -> ceph.refuse("node9", Set.of()))
         .hasMessageContaining("no OSD or monitor reports the address of node9");
     assertThat(changed).isEmpty();

@@ -42,7 +42,8 @@ class MultiplexerWatchdogTest {
   void withoutAMultiplexerNothingIsArmed() {
     MultiplexerWatchdog watchdog = new MultiplexerWatchdog(directory.resolve("none.sock"));
     assertThatThrownBy(watchdog::open).hasMessageContaining("is not listening");
-    assertThatThrownBy(watchdog::feed).hasMessageContaining("not connected");
+    assertThatThrownBy(watchdog::feed)
+        .hasMessageContaining("no connection to the watchdog multiplexer");
   }
 
   @Test

@@ -149,7 +149,8 @@ final class CrmRounds implements Rounds.Round {
       }
       return node.period(settings.period());
     } catch (IOException failed) {
-      once.warn("round", "the CRM round was aborted and will be retried: " + failed.getMessage());
+      once.warn(
+          "round", "the CRM aborted its current work cycle and will retry: " + failed.getMessage());
       if (locks.failed(memory.state(), node.monotonicMs().getAsLong())) {
         node.locks().release(LockName.MANAGER, node.id());
       }

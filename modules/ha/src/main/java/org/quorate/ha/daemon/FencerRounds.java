@@ -309,7 +309,9 @@ final class FencerRounds implements Rounds.Round {
           .filter(owner -> owner.nodeid() == other.nodeid())
           .map(LockStore.Owner::digest);
     } catch (IOException unknown) {
-      once.warn(lock.directory(), "cannot determine the holder of a lock: " + unknown.getMessage());
+      once.warn(
+          lock.directory(),
+          "cannot determine which node holds an HA lock: " + unknown.getMessage());
       return Optional.of(Loss.UNKNOWN_DIGEST);
     }
   }

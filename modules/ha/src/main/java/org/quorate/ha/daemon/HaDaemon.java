@@ -70,7 +70,7 @@ public final class HaDaemon {
       try {
         var unused = Program.of(List.of("sync")).inheritOomScore().run(SYNC_LIMIT);
       } catch (IOException failed) {
-        LOG.warn("cannot flush the disks before the drill: {}", failed.getMessage());
+        LOG.warn("cannot flush the disks before the watchdog drill: {}", failed.getMessage());
       }
     }
 

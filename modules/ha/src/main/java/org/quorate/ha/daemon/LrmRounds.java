@@ -177,7 +177,8 @@ final class LrmRounds implements Rounds.Round {
       boolean known = node.watchdog().terms().isPresent();
       return unknown && known ? AT_ONCE : node.period(settings.period());
     } catch (IOException failed) {
-      once.warn("round", "the LRM round was aborted and will be retried: " + failed.getMessage());
+      once.warn(
+          "round", "the LRM aborted its current work cycle and will retry: " + failed.getMessage());
       return REPEAT;
     }
   }

@@ -92,8 +92,9 @@ final class ProbeRunner {
       }
       return silent(check, no);
     } catch (UnknownHostException nameless) {
-      LOG.warn("{}: cannot resolve {}", check.service(), check.probe().shown());
-      failed(check, "cannot resolve its host name");
+      LOG.warn(
+          "{}: cannot resolve the probe's host name {}", check.service(), check.probe().shown());
+      failed(check, "cannot resolve the probe's host name");
       return Answer.UNKNOWN;
     } catch (IOException broken) {
       return switch (check.probe()) {

@@ -97,13 +97,14 @@ final class WatchdogDrill implements Rounds.Round {
     Optional<String> driver = node.watchdog().terms().map(WatchdogSettings::driver);
     Optional<ShutdownView> view = peers.view().filter(ShutdownView::quorate);
     if (failedAtMs.isPresent()) {
-      return Optional.of("a drill is already running on " + self);
+      return Optional.of("a watchdog drill is already running on " + self);
     }
     if (view.isEmpty() || driver.isEmpty()) {
       return Optional.of(self + " is not in a quorate cluster. See 'pvecm status'");
     }
     if (driver.get().equals(ProfileSettings.WATCHDOG_NONE)) {
-      return Optional.of("watchdog=none is set in /etc/pve/quorate.cfg");
+      return Optional.of(
+          "HA uses no watchdog, because watchdog=none is set in /etc/pve/quorate.cfg");
     }
     if (processes.anyGuest()
         || guests.anyStartUnderWay()
@@ -137,7 +138,10 @@ final class WatchdogDrill implements Rounds.Round {
     }
     failedAtMs =
         OptionalLong.of(node.monotonicMs().getAsLong() + armed.resetWithinMs() + MARGIN_MS);
-    LOG.warn("{} is no longer fed: reset within {} ms", armed.watchdog(), armed.resetWithinMs());
+    LOG.warn(
+        "watchdog {} is no longer fed: this node will be reset within {} ms",
+        armed.watchdog(),
+        armed.resetWithinMs());
     requests.confirm(id, armed);
   }
 

@@ -106,7 +106,7 @@ final class WatchedNodes implements Rounds.Round {
       once.over("locks");
     } catch (IOException | InvalidInput unknown) {
       attendance = null;
-      once.warn("locks", "cannot monitor the locks of the other nodes: " + unknown.getMessage());
+      once.warn("locks", "cannot monitor the HA locks of the other nodes: " + unknown.getMessage());
     }
     return PERIOD;
   }

@@ -26,7 +26,7 @@ import org.quorate.model.ServiceId;
 
 /** Explains a service: where it is and why, what it waits for, what comes next and when. */
 public final class Explainer {
-  private static final String NEXT_ROUND = "in the master's next round, within 10 s";
+  private static final String NEXT_ROUND = "at the HA master's next check, within 10 s";
 
   /** A lock may be acquired this long after its holder's last refresh. */
   private static final int LOCK_SECONDS = 120;
@@ -196,7 +196,7 @@ public final class Explainer {
         if (config.requested() == RequestedState.STARTED) {
           next.add("its start is requested " + NEXT_ROUND);
         } else {
-          next.add("nothing until 'ha-manager set " + sid + " --state started'");
+          next.add("HA takes no action until you run 'ha-manager set " + sid + " --state started'");
         }
       }
       case FENCE -> {
@@ -358,9 +358,9 @@ public final class Explainer {
       next.add(
           "it is then started on "
               + node
-              + ", or recovered on another node if "
+              + "; if the lease expires, it is recovered on another node, provided that "
               + node
-              + " ever held an HA lease for it");
+              + " has held an HA lease for this guest");
     } else {
       impaired(node);
     }
@@ -390,7 +390,10 @@ public final class Explainer {
     for (ServiceId other : after) {
       waitsFor.add(OrderText.progress(situation, other));
     }
-    next.add("the LRM of " + node + " starts it when they are ready or the timeout expires");
+    next.add(
+        "the LRM of "
+            + node
+            + " starts it when the guests that it waits for are ready, or when the timeout expires");
   }
 
   private String placed(Ranking ranking, NodeName node) {
@@ -470,7 +473,9 @@ public final class Explainer {
         "it fails over as soon as "
             + node
             + " is fenced, "
-            + (left == 0 ? "which is due now" : "at the latest in about " + left + " s"));
+            + (left == 0
+                ? "which is expected at any moment"
+                : "at the latest in about " + left + " s"));
   }
 
   /** No timeout proves anything for an unguarded node, because no watchdog resets it. */

@@ -26,7 +26,7 @@ public final class FailoverLimits {
     if (pin.isPresent()) {
       return Optional.of(
           pin.get()
-              + "; use shared storage, replication ('pvesr') or a mapping that other nodes have");
+              + "; use shared storage, replication ('pvesr') or a resource mapping that other nodes have");
     }
     List<String> refusals = new ArrayList<>();
     for (NodeName node : situation.members().keySet()) {

@@ -58,7 +58,7 @@ public final class ProbeText {
                 : (seen.strikes()
                         + (seen.strikes() == 1 ? " failed probe, " : " failed probes, ")
                         + check.strikes())
-                    + " trigger recovery")
+                    + " failures in a row trigger recovery")
             + ", "
             + next(check, seen, nowSeconds));
     long graceLeft = seen.sinceSeconds() + check.graceSeconds() - nowSeconds;

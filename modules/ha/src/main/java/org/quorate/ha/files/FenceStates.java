@@ -52,7 +52,8 @@ public record FenceStates(
                     .formatted(subject, test));
         case INEFFECTIVE ->
             Optional.of(
-                "%swas switched off and the node kept running, so it is not used: correct ha/fence.cfg or the cabling, then run 'quorate fence drill %s'"
+                ("%swas powered off, but the node kept running, so the device is not used: correct"
+                        + " ha/fence.cfg or the cabling, then run 'quorate fence drill %s'")
                     .formatted(subject, node));
       };
     }

@@ -77,7 +77,7 @@ public final class ForecastText {
                 + (restarts == 1 ? " fails over" : " fail over")
                 + " within "
                 + seconds(forecast, "seconds");
-    String lacking = down == 0 ? "" : ", " + count(down, "HA guest") + " cannot";
+    String lacking = down == 0 ? "" : ", " + count(down, "HA guest") + " cannot be recovered";
     return recovered
         + lacking
         + (isSet(forecast, "settled") ? "." : "; the guest placement does not stabilize.");

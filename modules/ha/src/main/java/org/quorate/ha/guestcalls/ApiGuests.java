@@ -258,7 +258,7 @@ public final class ApiGuests implements Guests {
     try {
       while (System.nanoTime() < deadline) {
         if (Files.exists(there) && !processes.runs(sid)) {
-          LOG.info("{}{}: it is on {}", sid, MIGRATE, target);
+          LOG.info("{}{}: the guest is on {}", sid, MIGRATE, target);
           return true;
         }
         if (stays(sid)) {
@@ -266,9 +266,9 @@ public final class ApiGuests implements Guests {
         }
         Thread.sleep(POLL);
       }
-      LOG.warn("{}{}: it was not found on {}", sid, MIGRATE, target);
+      LOG.warn("{}{}: the guest was not found on {}", sid, MIGRATE, target);
     } catch (IOException unknown) {
-      LOG.warn("{}{}: cannot determine its node: {}", sid, MIGRATE, unknown.getMessage());
+      LOG.warn("{}{}: cannot determine the guest's node: {}", sid, MIGRATE, unknown.getMessage());
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }
@@ -309,7 +309,7 @@ public final class ApiGuests implements Guests {
       LOG.info("{}{}: cancellation requested", sid, action);
       var unused = api.call("DELETE", node + "/tasks/" + Upid.pathSegment(upid), Map.of());
     } catch (IOException failed) {
-      LOG.warn("{}{}: cannot cancel it: {}", sid, action, failed.getMessage());
+      LOG.warn("{}{}: cannot cancel the task: {}", sid, action, failed.getMessage());
     }
   }
 
@@ -371,7 +371,7 @@ public final class ApiGuests implements Guests {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (Exception unknown) {
-      LOG.warn("{}{}: cannot determine its result: {}", sid, action, unknown.getMessage());
+      LOG.warn("{}{}: cannot determine the task's result: {}", sid, action, unknown.getMessage());
     }
     return false;
   }

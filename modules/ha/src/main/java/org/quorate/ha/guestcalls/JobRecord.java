@@ -73,7 +73,9 @@ final class JobRecord {
           new Entry(
               job, words[5].equals(NONE) ? Optional.empty() : Optional.of(words[5].equals(OK))));
     } catch (InvalidInput broken) {
-      LOG.warn("cannot read a job record from before the daemon restart: {}", broken.getMessage());
+      LOG.warn(
+          "cannot read the record of an HA job from before the daemon restart: {}",
+          broken.getMessage());
       return Optional.empty();
     }
   }

@@ -189,7 +189,7 @@ public final class ClusterLocks {
           "lock {} of fenced node {} {}",
           lock.directory(),
           owner.nodeid(),
-          broken ? "was broken" : "changed in the meantime");
+          broken ? "was broken" : "was not broken, because it changed in the meantime");
       return broken;
     }
     Long asked = askedNs.get(lock);

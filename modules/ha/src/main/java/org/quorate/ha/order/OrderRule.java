@@ -41,7 +41,7 @@ public record OrderRule(
     after = Collections.unmodifiableSortedSet(new TreeSet<>(after));
     if (timeoutSeconds < 0 || timeoutSeconds > TIMEOUT_MAX_SECONDS) {
       throw new InvalidInput(
-          "the timeout of '"
+          "the timeout of start order rule '"
               + id
               + "' must be 0 (no timeout) to "
               + TIMEOUT_MAX_SECONDS
@@ -50,7 +50,11 @@ public record OrderRule(
     for (ServiceId sid : resources) {
       if (after.contains(sid)) {
         throw new InvalidInput(
-            "'" + id + "' makes " + sid + " wait for itself: specify another resource");
+            "start order rule '"
+                + id
+                + "' makes "
+                + sid
+                + " wait for itself: specify another resource");
       }
     }
   }

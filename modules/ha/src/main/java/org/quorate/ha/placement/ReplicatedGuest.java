@@ -159,7 +159,7 @@ public record ReplicatedGuest(
         .map(replica -> replica.gaps().stream().map(ReplicaState.Gap::key).toList())
         .map(
             keys ->
-                ", or, to start without %s, delete %s from /etc/pve/nodes/%s/qemu-server/%s.conf"
+                ", or, to start the guest without %s, delete %s from /etc/pve/nodes/%s/qemu-server/%s.conf"
                     .formatted(
                         String.join(", ", keys),
                         keys.size() == 1 ? "that line" : "those lines",

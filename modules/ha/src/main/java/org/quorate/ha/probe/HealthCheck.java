@@ -83,7 +83,8 @@ public record HealthCheck(
 
   private static void within(String key, int number, int min, int max) {
     if (number < min || number > max) {
-      throw new InvalidInput("'%s' is %d: use %d to %d".formatted(key, number, min, max));
+      throw new InvalidInput(
+          "'%s' is %d: use a value from %d to %d".formatted(key, number, min, max));
     }
   }
 }

@@ -51,7 +51,9 @@ final class ProbeSection {
   private static int number(Section section, String key, int fallback) {
     String text = section.get(key).orElse(Integer.toString(fallback));
     if (!text.matches("[0-9]{1,5}")) {
-      throw new InvalidInput("'%s' is '%s': use a number".formatted(key, Quoted.of(text)));
+      throw new InvalidInput(
+          "option '%s' has the invalid value '%s': use a whole number"
+              .formatted(key, Quoted.of(text)));
     }
     return Integer.parseInt(text);
   }

@@ -55,7 +55,7 @@ public record ProfileChoice(
                         : Optional.of(
                             lease.feedMs() > settings.leaseSeconds() * 1_000L
                                 ? "Corosync's token timeout is too long for a shorter lease"
-                                : "the sum of lease and watchdog-timeout is too large"));
+                                : "the sum of the options 'lease' and 'watchdog-timeout' is too large"));
     if (obstacle.isPresent() && isBesideProxmoxVe(settings, facts)) {
       return besideProxmoxVe(settings, facts.ring());
     }

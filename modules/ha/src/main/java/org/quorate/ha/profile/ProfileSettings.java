@@ -84,7 +84,7 @@ public record ProfileSettings(
   private static Set<String> reservations(String text) {
     List<String> names = text.isEmpty() ? List.of() : List.of(text.split(";", -1));
     if (!names.stream().allMatch(name -> name.matches("[A-Za-z][A-Za-z0-9_.-]*"))) {
-      throw wrong("reservations", text, "storages, separated by semicolons");
+      throw wrong("reservations", text, "storage IDs, separated by semicolons");
     }
     return Set.copyOf(names);
   }

@@ -81,7 +81,7 @@ public final class Lists {
     List<String> parts =
         SEPARATOR.splitAsStream(text.strip()).filter(part -> !part.isEmpty()).toList();
     if (parts.size() > LENGTH_MAX) {
-      throw new InvalidInput("the list has more than " + LENGTH_MAX + " entries");
+      throw new InvalidInput("the list exceeds the limit of " + LENGTH_MAX + " nodes or resources");
     }
     return parts;
   }

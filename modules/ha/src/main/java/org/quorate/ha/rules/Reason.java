@@ -14,16 +14,19 @@ public enum Reason {
   CONFLICTS_WITH_NEGATIVE_RULE(
       "it keeps resources together that another rule separates; change one of the rules"),
   RESOURCE_AFFINITY_WITH_MULTI_PRIORITY_NODE_AFFINITY(
-      "its resources have a node affinity rule with several priorities; use one priority"),
+      "its resources are in a node affinity rule whose nodes have different priorities;"
+          + " give these nodes the same priority"),
   MULTI_PRIORITY_NODE_AFFINITY_WITH_RESOURCE_AFFINITY(
-      "its resources have a resource affinity rule and nodes of several priorities;"
-          + " use one priority"),
+      "its nodes have different priorities, but its resources are also in a resource"
+          + " affinity rule; give all nodes the same priority"),
   POSITIVE_RULE_SPANS_NODE_AFFINITY_RULES(
-      "its resources are in more than one node affinity rule; put them into one"),
+      "its resources are in more than one node affinity rule; put the resources into a"
+          + " single node affinity rule"),
   NODE_AFFINITY_SPLITS_POSITIVE_RULE(
-      "resources that are kept together are in different node affinity rules; put them into one"),
+      "resources that are kept together are in different node affinity rules; put these"
+          + " resources into a single node affinity rule"),
   NEGATIVE_RULE_LACKS_NODES(
-      "the node affinity rules of its resources allow fewer nodes than it has resources to"
+      "the node affinity rules of its resources allow too few nodes to keep the resources"
           + " separate; allow more nodes"),
   NODE_AFFINITY_STARVES_NEGATIVE_RULE(
       "it allows too few nodes for resources with negative affinity; allow more nodes");

@@ -109,13 +109,13 @@ public final class Preconditions {
       notes.add(
           "Proxmox VE's HA manager still manages "
               + String.join(", ", others.stream().map(NodeName::value).toList())
-              + ": take these nodes over next, one at a time");
+              + ": run 'quorate ha takeover' on these nodes next, one at a time");
     }
     if (seen.loneReturn() && !others.isEmpty()) {
       notes.add(
-          "until all nodes are taken over, power on a node with Proxmox VE's HA manager only"
-              + " while the other nodes are online: if it reaches only the QDevice, it may start"
-              + " guests that are still running on another node");
+          "until all nodes are taken over, do not power on a node that still runs Proxmox VE's"
+              + " HA manager unless the other nodes are online: if that node reaches only the"
+              + " QDevice, it may start guests that are still running on another node");
     }
     return notes;
   }

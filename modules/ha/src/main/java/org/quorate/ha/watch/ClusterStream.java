@@ -72,7 +72,7 @@ public final class ClusterStream implements Cluster, AutoCloseable {
       client.statusSet(key, value);
       return true;
     } catch (IOException away) {
-      LOG.debug("cannot publish {}: {}", key, away.getMessage());
+      LOG.debug("cannot publish status '{}' to the other nodes: {}", key, away.getMessage());
       return false;
     }
   }
@@ -96,7 +96,7 @@ public final class ClusterStream implements Cluster, AutoCloseable {
     try {
       return client.statusGet(node, key);
     } catch (IOException away) {
-      LOG.debug("cannot read {} of {}: {}", key, node, away.getMessage());
+      LOG.debug("cannot read status '{}' of node {}: {}", key, node, away.getMessage());
       return Optional.empty();
     }
   }

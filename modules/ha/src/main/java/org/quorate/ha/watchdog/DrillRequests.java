@@ -79,7 +79,8 @@ public final class DrillRequests {
     } catch (InterruptedException stop) {
       Files.deleteIfExists(request);
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted: the node may still be reset");
+      throw new InterruptedIOException(
+          "interrupted while waiting for the watchdog drill to start: the node may still be reset");
     }
   }
 

@@ -310,7 +310,9 @@ public final class WatchdogKeeper implements AutoCloseable {
     armed = false;
     disarm(device);
     if (fedOn) {
-      LOG.info("cannot stop {}: it is still fed, although HA no longer needs it", device.driver());
+      LOG.info(
+          "cannot stop watchdog {}: it is still fed, although HA no longer needs it",
+          device.driver());
     }
   }
 
@@ -433,8 +435,8 @@ public final class WatchdogKeeper implements AutoCloseable {
     WatchdogSettings now = terms;
     if (use.over() && !was && now != null) {
       LOG.error(
-          "a lock could not be refreshed for {} s: the watchdog is no longer fed, this node"
-              + " will be reset{}",
+          "an HA lock could not be refreshed for {} s: the watchdog is no longer fed, this"
+              + " node will be reset{}",
           now.lease().feedMs() / 1_000,
           mayBeSaved(now) ? " unless all its HA guests are confirmed stopped first" : "");
     }
@@ -458,8 +460,8 @@ public final class WatchdogKeeper implements AutoCloseable {
     if (stop != null && !stopping) {
       stopping = true;
       LOG.warn(
-          "this node's lock could not be refreshed: stopping its HA guests before the watchdog"
-              + " resets the host");
+          "this node's HA lock could not be refreshed: stopping its HA guests before the"
+              + " watchdog resets the host");
       Thread.ofPlatform().daemon().name("guest-stop").start(() -> stopGuests(stop));
     }
   }

@@ -52,7 +52,7 @@ class ExplainerTest {
     assertThat(why.rules()).containsExactly("rule 'fast': preferably on node1,node3:2");
     assertThat(why.because()).containsExactly("the rules allow only node3");
     assertThat(why.next())
-        .containsExactly("it migrates to node3 in the master's next round, within 10 s");
+        .containsExactly("it migrates to node3 at the HA master's next check, within 10 s");
     assertThat(why.nodes().getFirst().sentence()).isEqualTo("has a lower priority in rule 'fast'");
   }
 
@@ -81,7 +81,7 @@ class ExplainerTest {
     assertThat(why.next()).singleElement().asString().contains("at the latest in about 110 s");
     Explanation bare = why(cluster.withoutFenceDevices(), Map.of(node(2), 500L));
     assertThat(bare.waitsFor()).singleElement().asString().contains("has no verified fence device");
-    assertThat(bare.next()).singleElement().asString().contains("which is due now");
+    assertThat(bare.next()).singleElement().asString().contains("which is expected at any moment");
   }
 
   @Test
@@ -284,7 +284,7 @@ class ExplainerTest {
     assertThat(probe(new ProbeText.Facts(check, Optional.of(silent), 2)))
         .containsExactly(
             "tcp:10.0.0.7:80: braked",
-            "3 failed probes, 3 trigger recovery, next probe in 18 s",
+            "3 failed probes, 3 failures in a row trigger recovery, next probe in 18 s",
             "recovery suspended: the network is broken",
             "last failure 2 s ago: connection refused",
             "restarted or relocated 2 times within the last hour; automatic recovery is suspended after 6 times");

@@ -81,7 +81,7 @@ class ProbesFileTest {
             """);
     assertThat(file.checks()).containsOnlyKeys(ServiceId.parse("vm:6"));
     assertThat(file.problem("vm:1")).contains("option 'check' is missing; add it");
-    assertThat(file.problem("vm:3")).contains("'strikes' is 1: use 2 to 20");
+    assertThat(file.problem("vm:3")).contains("'strikes' is 1: use a value from 2 to 20");
     assertThat(file.problem("vm:5")).contains("unknown type 'watch': use probe");
     assertThat(file.problems())
         .hasSize(6)
@@ -118,7 +118,7 @@ class ProbesFileTest {
                 new HealthCheck(
                     VM, new Probe.Agent(), 1, 3, 3, 120, OptionalInt.empty(), true, null))
         .isInstanceOf(InvalidInput.class)
-        .hasMessage("'interval' is 1: use 2 to 3600");
+        .hasMessage("'interval' is 1: use a value from 2 to 3600");
   }
 
   @Property(tries = 500)

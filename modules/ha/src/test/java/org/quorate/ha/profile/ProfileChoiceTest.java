@@ -116,7 +116,8 @@ class ProfileChoiceTest {
     ProfileChoice choice =
         ProfileChoice.of(settings("lease=60,watchdog-timeout=28"), ordinary(false));
     assertThat(choice.profile()).isEqualTo(Profile.COMPATIBLE);
-    assertThat(choice.reason()).isEqualTo("the sum of lease and watchdog-timeout is too large");
+    assertThat(choice.reason())
+        .isEqualTo("the sum of the options 'lease' and 'watchdog-timeout' is too large");
     assertThat(choice.lease().fitsTheLock()).isTrue();
   }
 

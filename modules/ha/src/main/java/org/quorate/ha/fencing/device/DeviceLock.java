@@ -63,12 +63,18 @@ final class DeviceLock {
     try {
       acquireLocally(cancelled, deadline);
     } catch (IOException failed) {
-      LOG.warn("cannot lock {}, continuing without the lock: {}", file, failed.getMessage());
+      LOG.warn(
+          "cannot lock {}, using the fence device without this lock: {}",
+          file,
+          failed.getMessage());
     }
     try {
       acquireInCluster(cancelled, deadline);
     } catch (IOException failed) {
-      LOG.warn("cannot acquire {}, continuing without the lock: {}", path, failed.getMessage());
+      LOG.warn(
+          "cannot acquire the cluster lock {}, using the fence device without it: {}",
+          path,
+          failed.getMessage());
     }
   }
 
@@ -80,7 +86,7 @@ final class DeviceLock {
     local = channel;
     while (!tryLock(channel) && !cancelled.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {
-        throw new IOException("another process on this node still holds it");
+        throw new IOException("another process on this node still holds the lock");
       }
       Thread.sleep(Membership.POLL);
     }
@@ -104,7 +110,7 @@ final class DeviceLock {
         return;
       }
       if (seen != null && System.nanoTime() - deadline > 0) {
-        throw new IOException("the node with ID " + seen.nodeid() + " still holds it");
+        throw new IOException("the node with ID " + seen.nodeid() + " still holds the lock");
       }
       Optional<LockStore.Owner> holder = store.owner(path);
       if (holder.isEmpty()) {
@@ -142,7 +148,7 @@ final class DeviceLock {
         store.refresh(path);
       }
     } catch (IOException failed) {
-      LOG.debug("cannot refresh {}: {}", path, failed.getMessage());
+      LOG.debug("cannot refresh the fence device lock {}: {}", path, failed.getMessage());
     }
   }
 
@@ -154,7 +160,7 @@ final class DeviceLock {
         store.remove(path);
       }
     } catch (IOException failed) {
-      LOG.debug("cannot release {}: {}", path, failed.getMessage());
+      LOG.debug("cannot release the fence device lock {}: {}", path, failed.getMessage());
     } finally {
       local = null;
       inCluster = false;

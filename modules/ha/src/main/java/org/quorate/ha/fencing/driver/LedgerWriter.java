@@ -124,7 +124,7 @@ final class LedgerWriter implements AutoCloseable {
     try {
       return files.ledger(node);
     } catch (InvalidInput broken) {
-      LOG.warn("{}; recreating it", broken.getMessage());
+      LOG.warn("{}; recreating the node's fencing ledger", broken.getMessage());
       return LedgerFile.empty(node);
     }
   }

@@ -105,7 +105,8 @@ public final class StorageAgent {
           fence.refuse(node, disks);
           said = AgentOutcome.OFF;
         }
-        case ON -> detail = "a storage cannot power a node on";
+        case ON ->
+            detail = "storage fencing cannot power a node on: that requires a power fence device";
         case STATUS -> said = fence.refuses(node) ? AgentOutcome.OFF : AgentOutcome.ON;
       }
     } catch (IOException | RuntimeException failed) {
@@ -137,7 +138,8 @@ public final class StorageAgent {
   private StorageFence fence(String name) throws IOException {
     StorageFence fence = fences.get(name);
     if (fence == null) {
-      throw new IOException("this host has no storage that supports fencing by '" + name + "'");
+      throw new IOException(
+          "this host has no storage that supports the fencing method '" + name + "'");
     }
     return fence;
   }

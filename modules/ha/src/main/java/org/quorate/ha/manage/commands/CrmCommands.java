@@ -76,7 +76,7 @@ public final class CrmCommands implements HaRequests {
         : Optional.of(
             "HA is disarmed, and quorate-ha on node '"
                 + self
-                + "' has not yet told the other nodes that guests may run on that node: see 'systemctl"
+                + "' has not yet notified the cluster that this node may run guests: see 'systemctl"
                 + " status quorate-ha', and try again");
   }
 

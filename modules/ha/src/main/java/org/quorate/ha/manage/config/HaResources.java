@@ -348,8 +348,8 @@ public final class HaResources {
           throw new Refused(
               "'"
                   + sid
-                  + "' is in state error and already disabled: the HA manager clears the error in its"
-                  + " next round or, if HA is disarmed, after 'ha-manager crm-command arm-ha'");
+                  + "' is in state error and already disabled: the HA manager clears the error at its"
+                  + " next check or, if HA is disarmed, after 'ha-manager crm-command arm-ha'");
         }
         throw new Refused(
             "'"

@@ -177,7 +177,8 @@ public final class FenceDeviceReports {
                 row.put(CIPHER, Integer.valueOf(cipher));
                 row.put(
                     "hint",
-                    "the BMC answers with 'lanplus=1 cipher=%s': set that for '%s' in ha/fence.cfg"
+                    ("the BMC answers with 'lanplus=1 cipher=%s': set these options for device '%s' in"
+                            + " ha/fence.cfg")
                         .formatted(cipher, one.deviceName()));
               });
     }

@@ -241,7 +241,7 @@ public final class PowerCommands {
     String what = "drill " + node;
 
     if (watchdog && device.isPresent()) {
-      throw Refused.parameter("device", "specify either a device or 'watchdog'");
+      throw Refused.parameter("device", "specify either 'device' or 'watchdog', not both");
     }
     if (control.membership().isAbsent(node)) {
       throw new Refused("cannot " + what + ": it is offline");
