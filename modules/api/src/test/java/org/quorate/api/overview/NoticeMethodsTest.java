@@ -42,7 +42,7 @@ class NoticeMethodsTest {
               text ->
                   assertThat(text)
                       .isEqualTo(
-                          "nodes/n1/qemu-server/100.conf line 1: this is not UTF-8 and was read as"
+                          "nodes/n1/qemu-server/100.conf line 1: this line is not UTF-8 and was read as"
                               + " Windows-1252: save the file as UTF-8"));
     }
   }

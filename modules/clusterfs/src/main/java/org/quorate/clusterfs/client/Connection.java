@@ -62,7 +62,7 @@ final class Connection implements AutoCloseable {
     byte[] bytes = Lines.bytes(line);
     if (bytes.length > Lines.MAX_LINE) {
       throw new InvalidInput(
-          "a request of " + bytes.length + " bytes exceeds the limit of " + Lines.MAX_LINE);
+          "a request of " + bytes.length + " bytes to quorate-clusterfs exceeds the limit of " + Lines.MAX_LINE + " bytes");
     }
     ByteBuffer out = ByteBuffer.wrap(bytes);
     long deadline = System.nanoTime() + limit.toNanos();
@@ -133,7 +133,7 @@ final class Connection implements AutoCloseable {
   private void await(int operation, long deadline) throws IOException {
     SelectionKey key = channel.keyFor(selector);
     if (key == null) {
-      throw new IOException("the connection was closed");
+      throw new IOException("the connection to quorate-clusterfs was closed");
     }
     key.interestOps(operation);
     if (deadline == Long.MAX_VALUE) {
@@ -146,7 +146,7 @@ final class Connection implements AutoCloseable {
     }
     selector.selectedKeys().clear();
     if (!channel.isOpen() || !selector.isOpen()) {
-      throw new IOException("the connection was closed");
+      throw new IOException("the connection to quorate-clusterfs was closed");
     }
   }
 

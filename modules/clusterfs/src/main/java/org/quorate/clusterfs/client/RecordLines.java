@@ -69,7 +69,7 @@ public final class RecordLines {
 
   static WriteMetrics metrics(JsonNode line) {
     if (!line.path("transactions").isNumber()) {
-      throw new InvalidInput("the response has no 'transactions'");
+      throw new InvalidInput("the response of quorate-clusterfs has no field 'transactions'");
     }
     return new WriteMetrics(
         Lines.number(line, "seconds"),

@@ -71,7 +71,7 @@ final class NodeListReader implements AutoCloseable {
         events.nodes(now.cluster(), now.configVersion(), now.nodes());
       }
     } catch (CorosyncUnavailable unavailable) {
-      LOG.debug("cannot read the node list: {}", unavailable.getMessage());
+      LOG.debug("cannot read the node list from Corosync: {}", unavailable.getMessage());
     }
   }
 

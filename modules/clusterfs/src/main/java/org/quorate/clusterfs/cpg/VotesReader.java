@@ -135,7 +135,7 @@ final class VotesReader implements AutoCloseable {
       }
       return true;
     } catch (CorosyncUnavailable unavailable) {
-      LOG.debug("cannot read the votes: {}", unavailable.getMessage());
+      LOG.debug("cannot read the quorum votes from Corosync: {}", unavailable.getMessage());
       return false;
     }
   }

@@ -125,8 +125,7 @@ final class CorosyncConfFile implements AutoCloseable {
       long ours = local.map(CorosyncConfRule::version).orElse(0L);
       if (ours > command.configVersion()) {
         LOG.warn(
-            "{} stays at version {}: the cluster's corosync.conf has the lower version {}; give it"
-                + " a higher config_version",
+            "{} stays at version {}, because /etc/pve/corosync.conf has the lower version {}:" + " raise config_version in /etc/pve/corosync.conf",
             file,
             ours,
             command.configVersion());

@@ -30,7 +30,7 @@ final class DatabaseCopies implements AutoCloseable {
   static final int COPIES_MAX = 5;
 
   private static final String PREFIX = "config.db.before-sync-";
-  private static final String FAILED = "cannot back up the database before this synchronisation";
+  private static final String FAILED = "cannot back up the /etc/pve database before synchronizing with the cluster";
   private static final String UNFINISHED = ".unfinished";
 
   private static final DateTimeFormatter NAME =
@@ -88,7 +88,7 @@ final class DatabaseCopies implements AutoCloseable {
     Path unfinished = copy.resolveSibling(copy.getFileName() + UNFINISHED);
     snapshot.copyTo(unfinished);
     Files.move(unfinished, copy);
-    LOG.info("backed up the database to {} before this synchronisation", copy);
+    LOG.info("backed up the /etc/pve database to {} before synchronizing with the cluster", copy);
     removeOld();
   }
 

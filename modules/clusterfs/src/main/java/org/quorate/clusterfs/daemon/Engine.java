@@ -207,8 +207,8 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
     } catch (InterruptedException stop) {
       LOG.debug("the engine was stopped");
     } catch (RuntimeException | Error bug) {
-      LOG.error("the engine failed", bug);
-      hands.listener.failed("the engine failed: " + bug);
+      LOG.error("the main loop of quorate-clusterfs failed", bug);
+      hands.listener.failed("the main loop of quorate-clusterfs failed: " + bug);
     } finally {
       stopping = true;
       storePostponed();

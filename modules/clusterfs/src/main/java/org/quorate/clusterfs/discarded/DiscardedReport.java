@@ -19,7 +19,7 @@ final class DiscardedReport {
         .append(files.size() == 1 ? " change" : " changes")
         .append(" of this node discarded at ")
         .append(now)
-        .append(", when it synchronised with the cluster's configuration.\n")
+        .append(", when it synchronized with the cluster's configuration.\n")
         .append("This node's versions of the files are in files/. Each diff below leads from\n")
         .append("the cluster's version (-) to this node's version (+).\n");
     for (DiscardedFile file : files) {

@@ -201,7 +201,7 @@ public final class Epochs implements RequestOutcomes {
   /** Some members are not Quorate's: changes belong to no epoch. */
   public void foreignRound(Set<Member> strangers) {
     progress = RoundProgress.beside(new TreeSet<>(Round.nodeids(strangers)));
-    giveUp("a member without epoch support joined");
+    giveUp("a node that runs pmxcfs joined the cluster");
     if (rules.speaks()) {
       out.accept(new Command.LogLine(Level.WARN, DurabilityReasons.foreign(progress.foreign())));
       if (record.comparable()) {

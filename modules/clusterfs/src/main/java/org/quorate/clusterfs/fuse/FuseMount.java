@@ -105,11 +105,7 @@ public final class FuseMount implements AutoCloseable {
     Files.createDirectories(target);
     if (isMountPoint(target)) {
       throw new IOException(
-          target
-              + " is already mounted: stop the service that holds it (pve-cluster?) or"
-              + " 'umount "
-              + target
-              + "'");
+          target + " is already mounted: stop the service that mounted it (probably pve-cluster), or" + " run 'umount " + target + "'");
     }
   }
 
@@ -214,7 +210,7 @@ public final class FuseMount implements AutoCloseable {
     try {
       request = Request.parse(message);
     } catch (FsException broken) {
-      LOG.error("the kernel sent {}", broken.getMessage());
+      LOG.error("ignoring an invalid FUSE request: the kernel sent {}", broken.getMessage());
       return true;
     }
     if (!request.opcode().mayBlock()) {
@@ -240,7 +236,7 @@ public final class FuseMount implements AutoCloseable {
     try {
       operations.answer(request).ifPresent(reply -> Kernel.write(fd, reply.finish(), buffers));
     } catch (RuntimeException bug) {
-      LOG.error("a {} failed unexpectedly", request.opcode(), bug);
+      LOG.error("the FUSE request {} on /etc/pve failed unexpectedly", request.opcode(), bug);
       Kernel.write(fd, Reply.error(request, Errno.EIO).finish(), buffers);
     }
   }

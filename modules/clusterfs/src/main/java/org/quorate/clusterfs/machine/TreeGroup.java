@@ -197,7 +197,7 @@ final class TreeGroup implements Application {
   @Override
   public void update(byte[] payload) {
     if (updates.size() > View.Usage.ENTRIES_MAX) {
-      throw new InvalidInput("the leader sends more than " + View.Usage.ENTRIES_MAX + " entries");
+      throw new InvalidInput("the leader node sent more files and directories than the limit of " + View.Usage.ENTRIES_MAX + " for /etc/pve");
     }
     updates.add(UpdateEntry.parse(payload));
   }
@@ -206,7 +206,7 @@ final class TreeGroup implements Application {
   public void commit(Now now) {
     Index wanted =
         leader.orElseThrow(
-            () -> new InvalidInput("received the end of an update that never started"));
+            () -> new InvalidInput("the leader node ended a transfer of /etc/pve files that it never started"));
     TreeSync.Committed committed = TreeSync.commit(tree, wanted, updates);
     Tree before = tree;
     Optional<Long> common = epochs.commonVersion();
@@ -261,7 +261,7 @@ final class TreeGroup implements Application {
     } else if (!quorate) {
       return new Delivery(
           new Outcome.Failed(Errno.EPERM),
-          Optional.of("a change was delivered without quorum: synchronising again"));
+          Optional.of("a change to /etc/pve arrived while this node had no quorum: synchronizing again"));
     }
     TreeMessage change = TreeMessage.parse(message.subtype(), message.payload());
     return Delivery.of(apply(change, sender.nodeid(), message.time(), sender.equals(self), now));
@@ -270,7 +270,7 @@ final class TreeGroup implements Application {
   @Override
   public Message.Normal atCurrentEnd(Message.Normal append) {
     if (!(TreeMessage.parse(append.subtype(), append.payload()) instanceof TreeMessage.Write old)) {
-      throw new InvalidInput("a message that is listed as an append is not a WRITE");
+      throw new InvalidInput("a request to append to a file in /etc/pve is not a WRITE message");
     }
     byte[] payload = Appends.write(old.path(), old.data(), tree).encode();
     return new Message.Normal(
@@ -387,7 +387,7 @@ final class TreeGroup implements Application {
     if (version == 0) {
       out.accept(
           new Command.LogLine(
-              Level.ERROR, "corosync.conf has no config_version: the local file is not updated"));
+              Level.ERROR, "/etc/pve/corosync.conf has no config_version, so /etc/corosync/corosync.conf is not updated"));
       return;
     }
     out.accept(new Command.WriteCorosyncConf(entry.data(), version, reload));

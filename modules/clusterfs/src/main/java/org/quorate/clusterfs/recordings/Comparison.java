@@ -124,8 +124,7 @@ public final class Comparison {
           .ifPresent(
               tree ->
                   tally.note(
-                      file.getFileName()
-                          + " is readable, but no .json file describes its expected content"));
+                      file.getFileName() + " is readable, but cannot be compared: there is no .json file with its expected content"));
     }
   }
 

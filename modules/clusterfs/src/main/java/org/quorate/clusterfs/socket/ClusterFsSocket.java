@@ -106,11 +106,11 @@ public final class ClusterFsSocket implements AutoCloseable {
   private boolean mayEnter(SocketChannel peer) throws IOException {
     UserPrincipal user = peer.getOption(ExtendedSocketOptions.SO_PEERCRED).user();
     if (!user.equals(owner)) {
-      LOG.warn("a connection of user {} was refused", user.getName());
+      LOG.warn("refused a connection from user {} to the quorate-clusterfs socket", user.getName());
       return false;
     }
     if (!connections.tryAcquire()) {
-      LOG.warn("more than {} connections: refusing a new one", CONNECTIONS_MAX);
+      LOG.warn("refusing a new connection to the quorate-clusterfs socket: the limit of {}" + " connections is reached", CONNECTIONS_MAX);
       return false;
     }
     return true;

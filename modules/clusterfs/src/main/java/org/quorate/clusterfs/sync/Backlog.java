@@ -42,7 +42,7 @@ final class Backlog {
   void add(Queued change) {
     if (changes.size() >= MessageQueue.MAX) {
       throw new InvalidInput(
-          "more than " + MessageQueue.MAX + " messages are queued until the end of an update");
+          "the limit of " + MessageQueue.MAX + " queued messages was exceeded while this node was receiving /etc/pve from the leader node");
     }
     last = last.then(change);
     changes.add(new Placed(change, last));
@@ -50,7 +50,7 @@ final class Backlog {
 
   void add(LeaderDecision decision) {
     if (decisions.size() >= MessageQueue.MAX) {
-      throw new InvalidInput("the leader sent too many messages");
+      throw new InvalidInput("the leader node sent more messages than this node can queue");
     }
     decisions.add(decision);
   }

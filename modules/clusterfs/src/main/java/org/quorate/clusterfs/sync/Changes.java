@@ -207,10 +207,10 @@ final class Changes {
   private void pass(LeaderDecision.Pass pass, Now now) {
     gate = pass.gate();
     if (gate == Gate.OPEN) {
-      machine.log(Level.INFO, "changes are accepted");
+      machine.log(Level.INFO, "changes to /etc/pve are accepted");
       application.opened(pass.payload()).forEach(again -> machine.sendAgain(again, now));
     } else {
-      machine.log(Level.INFO, "changes are not accepted");
+      machine.log(Level.INFO, "changes to /etc/pve are not accepted");
       application.closed();
       requests.abandon();
     }
@@ -220,7 +220,7 @@ final class Changes {
     if (application.awaitsOrder() && !backlog.order(upTo) && strayedMillis.isEmpty()) {
       machine.log(
           Level.WARN,
-          "a message from a departed member is missing on this node: later messages are not applied");
+          "this node missed a change from a node that has left the cluster, so it does not" + " apply later changes to /etc/pve for now");
       strayedMillis = Optional.of(now.monotonicMillis());
     }
   }

@@ -229,7 +229,7 @@ public final class GroupMachine implements Participant {
       out.accept(new Command.Join(group));
     }
     if (changes.haveStrayed(now)) {
-      leave(Mode.LEAVE, "this node received different messages than the leader");
+      leave(Mode.LEAVE, "this node received different changes to /etc/pve than the leader node");
     }
     if (mode == Mode.SYNCED && members.areSettled() && members.size() > 1 && isLowest()) {
       verification
@@ -277,14 +277,14 @@ public final class GroupMachine implements Participant {
   @Override
   public void multicastFailed(byte[] bytes) {
     if (epochMessage(bytes).isPresent()) {
-      leave(Mode.LEAVE, "an epoch message could not be sent");
+      leave(Mode.LEAVE, "this node could not send a message that confirms changes to /etc/pve");
       return;
     }
     Message message = Message.parse(bytes);
     switch (message) {
       case Message.Normal normal -> requests.failed(normal.count());
-      case Message.Update update -> log(Level.WARN, "an update could not be sent");
-      case Message.Sync sync -> leave(Mode.LEAVE, "a synchronisation message could not be sent");
+      case Message.Update update -> log(Level.WARN, "this node could not send its /etc/pve files to the other nodes");
+      case Message.Sync sync -> leave(Mode.LEAVE, "this node could not send a synchronization message to the other nodes");
     }
   }
 
@@ -306,7 +306,7 @@ public final class GroupMachine implements Participant {
     members.become(memberList);
     if (!members.include(self)) {
       if (mode != Mode.START) {
-        leave(Mode.LEAVE, "this node is no longer a member of the group");
+        leave(Mode.LEAVE, "this node is no longer a member of the Corosync process group");
       }
       return;
     }
@@ -423,7 +423,7 @@ public final class GroupMachine implements Participant {
     if (mode != Mode.SYNCED && !members.include(queued.sender())) {
       leave(
           Mode.LEAVE,
-          "a message from node " + queued.sender().nodeid() + ", which is not a member");
+          "received a message from node " + queued.sender().nodeid() + ", which is not a member of the Corosync process group");
     } else if (mode == Mode.START_SYNC) {
       deferred.add(queued);
     } else {
@@ -436,9 +436,7 @@ public final class GroupMachine implements Participant {
     if (!members.hasLowestNode(sender)) {
       log(
           Level.WARN,
-          "node "
-              + sender.nodeid()
-              + " started a synchronisation round although it does not have the lowest node ID");
+          "node " + sender.nodeid() + " started a synchronization, but only the node with the lowest node ID may start one");
     }
     round = start.round();
     members.ask();
@@ -483,7 +481,7 @@ public final class GroupMachine implements Participant {
   }
 
   private static String unexpected(Member sender, Message.Sync sync) {
-    return "an unexpected " + sync.getClass().getSimpleName() + " from node " + sender.nodeid();
+    return "received an unexpected " + sync.getClass().getSimpleName() + " message from node " + sender.nodeid();
   }
 
   private void collect(Member sender, Message.State state, Now now) {
@@ -582,7 +580,7 @@ public final class GroupMachine implements Participant {
     if (mode.failed() && mode.compareTo(failure) >= 0) {
       return;
     }
-    log(Level.ERROR, "leaving the group: " + reason);
+    log(Level.ERROR, "leaving the Corosync process group: " + reason);
     mode = failure;
     if (attached) {
       out.accept(new Command.Leave(group));

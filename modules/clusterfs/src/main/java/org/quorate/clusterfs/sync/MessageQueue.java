@@ -23,7 +23,7 @@ final class MessageQueue {
   void add(Queued added) {
     if (queue.size() >= MAX) {
       throw new InvalidInput(
-          "more than " + MAX + " messages are queued until the end of the synchronisation");
+          "the limit of " + MAX + " queued messages was exceeded during the synchronization with the cluster");
     }
     int at = queue.size();
     while (at > 0 && isBefore(added.message(), queue.get(at - 1).message())) {

@@ -96,7 +96,7 @@ public final class TreeLoader {
       Entry directory = open.pop();
       for (Entry entry : children.getOrDefault(directory.inode(), List.of())) {
         if (!directory.isDirectory()) {
-          throw refused("'" + Quoted.of(directory.name()) + "' is a file with entries in it");
+          throw refused("'" + Quoted.of(directory.name()) + "' is a file, but contains other files or directories");
         }
         if (tree.get(entry.inode()) != null) {
           throw twice(entry);
@@ -109,7 +109,7 @@ public final class TreeLoader {
       }
     }
     if (tree.size() != size) {
-      throw refused((size - tree.size()) + " entries have no parent directory");
+      throw refused((size - tree.size()) + " files or directories have no parent directory");
     }
     return tree;
   }
@@ -121,7 +121,7 @@ public final class TreeLoader {
   private static void check(Entry entry) {
     boolean root = entry.inode() == Entry.ROOT;
     if (root ? !entry.name().isEmpty() || !entry.isDirectory() : Path.forbiddenName(entry.name())) {
-      throw refused("'" + Quoted.of(entry.name()) + "' is not a valid entry name");
+      throw refused("'" + Quoted.of(entry.name()) + "' is not a valid file or directory name");
     }
     if (entry.name().indexOf('/') >= 0) {
       throw refused("'" + Quoted.of(entry.name()) + "' has a slash in its name");

@@ -61,7 +61,7 @@ public final class TreeSync {
     Tree next = TreeLoader.of(entries.values());
     if (!next.index().equals(leader)) {
       throw new InvalidInput(
-          "after the synchronisation this node's tree differs from the leader's");
+          "after the synchronization, /etc/pve on this node still differs from the leader node's copy");
     }
     return new Committed(next, rows, changedPaths(tree, next));
   }

@@ -37,7 +37,7 @@ public record Index(
    * @throws InvalidInput when lengths disagree or inodes do not ascend from 0
    */
   public static Index parse(byte[] payload) {
-    WireReader in = new WireReader(payload, "an index");
+    WireReader in = new WireReader(payload, "a file list");
     long version = in.u64();
     long lastInode = in.u64();
     int writer = in.bits32();
@@ -45,7 +45,7 @@ public record Index(
     long size = in.u32();
     long bytes = in.u32();
     if (bytes != payload.length || bytes != FIXED + IndexEntry.BYTES * size) {
-      throw new InvalidInput("an index of " + size + " entries declares " + bytes + " bytes");
+      throw new InvalidInput("a file list of " + size + " files declares " + bytes + " bytes");
     }
     List<IndexEntry> entries = new ArrayList<>((int) size);
     for (long i = 0; i < size; i++) {
@@ -53,7 +53,7 @@ public record Index(
       boolean ascends =
           i == 0 ? inode == 0 : Long.compareUnsigned(inode, entries.getLast().inode()) > 0;
       if (!ascends) {
-        throw new InvalidInput("an index has inodes out of order");
+        throw new InvalidInput("a file list has inodes out of order");
       }
       entries.add(new IndexEntry(inode, new Digest(in.bytes(Digest.BYTES))));
     }

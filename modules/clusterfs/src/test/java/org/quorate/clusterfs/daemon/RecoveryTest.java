@@ -69,7 +69,7 @@ class RecoveryTest {
     full[0] = true;
     assertThat(fails(store)).isEqualTo("full");
     full[0] = false;
-    assertThat(fails(store)).contains("after a failure");
+    assertThat(fails(store)).contains("after an earlier failure");
     assertThat(stored).hasSize(1);
     assertThat(told).containsExactly("full");
   }

@@ -101,7 +101,7 @@ class QuorumDeviceTest {
         .until(
             () ->
                 cluster.client(1).logGet(50).stream()
-                    .anyMatch(e -> e.message().contains("discarded by a merge")));
+                    .anyMatch(e -> e.message().contains("discarded during synchronization")));
   }
 
   @Test

@@ -34,9 +34,9 @@ class TreeLoaderTest {
     refused("occurs twice", ROOT, file(2, 0, "a"), file(2, 0, "b"));
     refused("no parent", ROOT, file(2, 7, "a"));
     refused("no parent", ROOT, directory(2, 3, "a"), directory(3, 2, "b"));
-    refused("neither 4 nor 8", ROOT, new Row(2, 0, 2, 1, 1, 5, "a", null));
+    refused("neither 4 (directory) nor 8", ROOT, new Row(2, 0, 2, 1, 1, 5, "a", null));
     refused("has data", ROOT, new Row(2, 0, 2, 1, 1, 4, "a", new byte[] {1}));
-    refused("file with entries", ROOT, file(2, 0, "a"), file(3, 2, "b"));
+    refused("but contains other files", ROOT, file(2, 0, "a"), file(3, 2, "b"));
     refused("slash", ROOT, file(2, 0, "a/b"));
   }
 

@@ -70,7 +70,7 @@ final class ConfParser {
 
   private ConfItem.Section read(String[] lines) {
     if (lines.length > LINES_MAX) {
-      throw new InvalidInput("corosync.conf has more than " + LINES_MAX + " lines");
+      throw new InvalidInput("corosync.conf exceeds the limit of " + LINES_MAX + " lines");
     }
     open.push(new Open("", "", "", 0, new ArrayList<>()));
     for (int i = 0; i < lines.length; i++) {

@@ -51,7 +51,7 @@ public final class CorosyncConf {
   /** As {@link #parse(String)}, from the bytes of a file that a user may have edited. */
   public static CorosyncConf parse(byte[] file) {
     if (file.length > BYTES_MAX) {
-      throw new InvalidInput("corosync.conf is larger than " + BYTES_MAX + " bytes");
+      throw new InvalidInput("corosync.conf is larger than the limit of " + BYTES_MAX + " bytes");
     }
     CorosyncText.requireLines(file);
     return new CorosyncConf(FileText.of(file));

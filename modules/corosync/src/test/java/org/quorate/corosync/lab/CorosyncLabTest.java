@@ -29,7 +29,7 @@ class CorosyncLabTest {
         .contains("CmapNode[nodeId=1, name=alone, named=true, votes=1, links={0=127.0.0.1}]")
         .contains("nodeState=MEMBER, nodeVotes=1, nodeExpected=1")
         .contains("votes of a stranger Optional.empty")
-        .contains("refused: Corosync refuses 9 expected votes")
+        .contains("refused: Corosync refuses to set the expected votes to 9")
         .contains("cfg 1 Optional[NodeStatus[nodeId=1, reachable=true")
         .contains("reloaded")
         .contains("reads like the tool")

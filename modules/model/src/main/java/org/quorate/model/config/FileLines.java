@@ -88,9 +88,7 @@ final class FileLines {
       notices.add(
           new LineNotice(
               firstForeign,
-              "this is not UTF-8 and was read as Windows-1252"
-                  + others
-                  + ": save the file as UTF-8"));
+              "this line is not UTF-8 and was read as Windows-1252" + others + ": save the file as UTF-8"));
       notices.sort(Comparator.comparingInt(LineNotice::line));
     }
   }

@@ -89,7 +89,7 @@ public final class Tree implements AutoCloseable {
     ByteBuffer buffer = ByteBuffer.allocate(FILE_MAX + 1);
     while (file.read(buffer) >= REQUEST_MAX) {
       if (!buffer.hasRemaining()) {
-        throw new InvalidInput(path + " is larger than " + FILE_MAX + " bytes");
+        throw new InvalidInput(path + " is larger than the limit of " + FILE_MAX + " bytes");
       }
     }
     return Arrays.copyOf(buffer.array(), buffer.position());

@@ -57,7 +57,7 @@ class FileTextTest {
     assertThat(read.text()).isEqualTo("#Büro €\n#ü\n\u0081 \u009d\n");
     assertThat(read.notices())
         .hasToString(
-            "[line 1: this is not UTF-8 and was read as Windows-1252, as were 1 more lines"
+            "[line 1: this line is not UTF-8 and was read as Windows-1252, as were 1 more lines"
                 + " below: save the file as UTF-8]");
     assertThat(read.bytes("new\n" + read.text())).isEqualTo(bytes("new\n" + latin1(file)));
   }

@@ -227,7 +227,7 @@ public final class History implements AutoCloseable {
     long gap = missed.getAndSet(0);
     if (gap > 0) {
       LOG.error(
-          "{} changes were not recorded: they arrived faster than the history could store them",
+          "{} changes are missing from the configuration history: they arrived faster than" + " they could be stored",
           gap);
     }
   }
