@@ -182,12 +182,12 @@ public final class ErasurePools {
     }
     for (JsonNode other : place.json("osd", "pool", "ls", "detail")) {
       if (other.path("erasure_code_profile").asString("").equals(profile)) {
-        progress.line("keeping profile '" + profile + "': another pool uses it");
+        progress.line("keeping erasure-code profile '" + profile + "': another pool uses it");
         return;
       }
     }
     place.ceph("osd", "crush", "rule", "rm", pool.path("pool_name").asString(""));
     place.ceph("osd", "erasure-code-profile", "rm", profile);
-    progress.line("removed profile '" + profile + "'");
+    progress.line("removed erasure-code profile '" + profile + "'");
   }
 }

@@ -96,7 +96,8 @@ public record Health(String code, boolean severe, String summary, String remedy)
               "A site is back online and recovering: do not restart any node until recovery is complete."),
           Map.entry(
               "UNEVEN_WEIGHTS_STRETCH_MODE",
-              "Both sites store the same data, so Ceph cannot use capacity that only one site has."),
+              "The two sites have different OSD capacities. Both store the same data, so the extra"
+                  + " capacity of the larger site cannot be used."),
           Map.entry("MDS_ALL_DOWN", "Create a metadata server with 'pveceph mds create'."),
           Map.entry(
               "RECENT_CRASH",

@@ -281,10 +281,10 @@ public final class Monitors {
     }
     if (hosts(place.config()).size() < 2) {
       throw new InvalidInput(
-          "cannot remove '"
+          "cannot remove monitor '"
               + id
-              + "': it is the last monitor, and all data would be lost. To remove Ceph permanently,"
-              + " use 'pveceph purge'");
+              + "': it is the last monitor, and all Ceph data would be lost. To remove Ceph"
+              + " permanently, use 'pveceph purge'");
     }
     new DaemonSafetyCheck(place).require(DaemonType.MONITOR, id, DaemonSafetyCheck.Action.DESTROY);
     place.ceph("mon", "remove", id);

@@ -83,7 +83,8 @@ public final class Services {
       }
     }
     if (units.isEmpty()) {
-      throw new InvalidInput("node '" + place.node() + "' has no '" + Quoted.of(service) + "'");
+      throw new InvalidInput(
+          "node '" + place.node() + "' has no Ceph service '" + Quoted.of(service) + "'");
     }
     return units;
   }

@@ -79,9 +79,10 @@ public record StretchPlan(
               + " with 'pveceph stretch tiebreaker ADDRESS'");
     } else if (away.size() > 1) {
       obstacles.add(
-          "only one monitor can be the tiebreaker, but '"
+          "monitors '"
               + String.join("', '", away)
-              + "' belong to no site: assign their nodes with 'ha-manager site set'");
+              + "' belong to no site, but only one monitor, the tiebreaker, may be outside the"
+              + " sites: assign the nodes of the others with 'ha-manager site set'");
     }
     int all = facts.monitors().size();
     for (String site : sites.all().keySet()) {
@@ -94,13 +95,13 @@ public record StretchPlan(
             "site '" + site + "' has no monitor: run 'pveceph mon create' on two of its nodes");
       } else if ((all - here) * 2 <= all) {
         obstacles.add(
-            "without site '"
+            "if site '"
                 + site
-                + "', "
+                + "' failed, "
                 + (all - here)
                 + " of "
                 + all
-                + " monitors would remain, which is not a quorum: use the same number on each site");
+                + " monitors would remain, which is not a quorum: run the same number of monitors on each site");
       }
     }
   }
@@ -190,9 +191,9 @@ public record StretchPlan(
               + "', two on each site"
               + (pool.size() == SiteRule.COPIES
                   ? ""
-                  : " (now "
+                  : " (currently "
                       + pool.size()
-                      + "; Ceph creates the others while guests keep running)"));
+                      + "; Ceph creates the missing replicas while guests keep running)"));
     }
     steps.add("make monitor '" + tiebreaker + "' the tiebreaker between the sites");
     steps.add("enable stretch mode, which most Ceph releases cannot disable again");

@@ -149,7 +149,7 @@ class FirstNodeStoryTest {
     new Services(place).act(Services.Verb.STOP, "osd", true, SILENT);
     assertThat(called).contains("systemctl stop ceph-osd@3");
     assertThatThrownBy(() -> new Services(place).act(Services.Verb.START, "mds", false, SILENT))
-        .hasMessage("node 'node1' has no 'mds'");
+        .hasMessage("node 'node1' has no Ceph service 'mds'");
   }
 
   @Test

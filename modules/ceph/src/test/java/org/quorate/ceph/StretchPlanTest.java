@@ -48,8 +48,8 @@ class StretchPlanTest {
     assertThat(plan().steps())
         .containsExactly(
             "set the location of monitor 'tiebreaker' to 'tiebreaker'",
-            "keep four replicas of pool 'vm-pool', two on each site (now 3; Ceph creates the"
-                + " others while guests keep running)",
+            "keep four replicas of pool 'vm-pool', two on each site (currently 3; Ceph creates the"
+                + " missing replicas while guests keep running)",
             "make monitor 'tiebreaker' the tiebreaker between the sites",
             "enable stretch mode, which most Ceph releases cannot disable again");
   }
@@ -60,7 +60,8 @@ class StretchPlanTest {
     osds.removeLast();
     assertThat(plan().obstacles())
         .satisfiesExactly(
-            one -> assertThat(one).startsWith("without site 'east', 3 of 6 monitors would remain"),
+            one ->
+                assertThat(one).startsWith("if site 'east' failed, 3 of 6 monitors would remain"),
             one -> assertThat(one).startsWith("site 'west' has OSDs on 1 hosts"));
     assertThat(plan().steps()).isEmpty();
     monitors.removeLast();

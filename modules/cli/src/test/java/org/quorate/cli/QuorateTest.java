@@ -99,7 +99,7 @@ class QuorateTest {
         .containsExactly(
             "VMID NAME node1 node2 node3",
             "100 web here yes no",
-            "100 cannot migrate to node3: bridge 'vmbr1' does not exist");
+            "VM 100 cannot migrate to node3: bridge 'vmbr1' does not exist");
     assertThat(terminal.run("quorate", "migratable", "999")).isNotZero();
   }
 
@@ -122,10 +122,10 @@ class QuorateTest {
     assertThat(terminal.run("quorate", "migratable", "100")).isZero();
     assertThat(terminal.shown().lines().skip(2))
         .containsExactly(
-            "100 has a memory dirty rate of 200 MiB/s",
-            "100 at 1 Gbit/s: needs CPU throttling to migrate, which is applied automatically"
+            "VM 100 has a memory dirty rate of 200 MiB/s",
+            "VM 100 at 1 Gbit/s: needs CPU throttling to migrate, which is applied automatically"
                 + " (auto-converge)",
-            "100 at 10 Gbit/s: migrates within 4 s");
+            "VM 100 at 10 Gbit/s: migrates within 4 s");
   }
 
   @Test
@@ -258,7 +258,7 @@ class QuorateTest {
             """
             Node            node1 of demo, quorate, in sync
             Tree            version 42
-            Database        210 transactions with 1200.0 kB of rows in the last 60 min
+            Database        210 transactions with 1200.0 kB of data in the last 60 min
             Commit latency  1.2 ms (median), 8.0 ms (99th percentile)
             Disk            45.6 MB written by the daemon in the last 60 min
             Discarded       3 at 2023-11-14 22:13:20, see /var/d/1

@@ -22,7 +22,8 @@ public record DiskSize(long bytes) implements Comparable<DiskSize> {
 
   public DiskSize {
     if (bytes < 0 || bytes > MAX_BYTES) {
-      throw new InvalidInput("disk size " + bytes + " bytes is outside 0 to 128T");
+      throw new InvalidInput(
+          "a disk size of " + bytes + " bytes is outside the supported range of 0 to 128 TiB");
     }
   }
 
@@ -30,7 +31,10 @@ public record DiskSize(long bytes) implements Comparable<DiskSize> {
   public static DiskSize parse(String text) {
     Matcher m = FORM.matcher(text);
     if (!m.matches()) {
-      throw new InvalidInput("'" + Quoted.of(text) + "' is not a disk size: use 8G, 512M, 64K");
+      throw new InvalidInput(
+          "'"
+              + Quoted.of(text)
+              + "' is not a disk size: use a number with a unit, such as 8G, 512M or 64K");
     }
     int power = m.group(2).isEmpty() ? 0 : UNITS.indexOf(m.group(2)) + 1;
     return of(new BigDecimal(m.group(1)).multiply(BigDecimal.valueOf(1L << (10 * power))), 1);
@@ -39,7 +43,8 @@ public record DiskSize(long bytes) implements Comparable<DiskSize> {
   /** Reads the size in {@code store:SIZE}: GiB, decimals allowed, rounded up to whole MiB. */
   public static DiskSize gibibytes(String text) {
     if (!text.matches("[0-9]{1,6}(\\.[0-9]{1,9})?") || new BigDecimal(text).signum() == 0) {
-      throw new InvalidInput("'" + Quoted.of(text) + "' is not a disk size in GiB: use 8 or 0.5");
+      throw new InvalidInput(
+          "'" + Quoted.of(text) + "' is not a disk size in GiB: use a number such as 8 or 0.5");
     }
     return of(new BigDecimal(text).multiply(BigDecimal.valueOf(1L << 30)), MEBI);
   }
@@ -48,7 +53,8 @@ public record DiskSize(long bytes) implements Comparable<DiskSize> {
     BigDecimal units = bytes.divide(BigDecimal.valueOf(step), 0, RoundingMode.CEILING);
     BigDecimal rounded = units.multiply(BigDecimal.valueOf(step));
     if (rounded.compareTo(BigDecimal.valueOf(MAX_BYTES)) > 0) {
-      throw new InvalidInput("disk size " + rounded + " bytes is outside 0 to 128T");
+      throw new InvalidInput(
+          "a disk size of " + rounded + " bytes is outside the supported range of 0 to 128 TiB");
     }
     return new DiskSize(rounded.longValueExact());
   }

@@ -60,7 +60,8 @@ class WitnessChangesLabTest {
     awaitStatus("Total votes:      2");
     assertThat(LAB.run(NODE1, "sh", "-c", "! pvecm qdevice remove 2>&1"))
         .contains("1 of the 2 votes", "pvecm delnode node2");
-    assertThat(LAB.run(NODE1, "sh", "-c", "! pvecm expected 9 2>&1")).contains("cannot expect 9");
+    assertThat(LAB.run(NODE1, "sh", "-c", "! pvecm expected 9 2>&1"))
+        .contains("cannot set the expected votes to 9");
 
     LAB.run(NODE1, "pvecm", "delnode", "node2");
     LAB.run(NODE1, "pvecm", "qdevice", "remove");

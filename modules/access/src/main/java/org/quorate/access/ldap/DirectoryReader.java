@@ -171,13 +171,13 @@ public final class DirectoryReader {
     String entryName = entry.getNameInNamespace();
     List<String> own = values(entry.getAttributes().get(attribute));
     if (own.isEmpty()) {
-      all.skipped().add(Quoted.of(entryName) + " has no attribute " + attribute);
+      all.skipped().add("LDAP entry " + Quoted.of(entryName) + " has no attribute " + attribute);
       return;
     }
     String name = own.getFirst();
     try {
       if (!new UserId(name, realm.id()).fitsInList()) {
-        throw new InvalidInput("the name contains a comma");
+        throw new InvalidInput("the user name contains a comma");
       }
       names.put(new LdapName(entryName), name);
     } catch (InvalidInput | InvalidNameException refused) {

@@ -80,7 +80,7 @@ public final class DirectoryRealm implements ConnectionCheck {
       }
       List<String> found = search.find(realm.get("base_dn").orElse(""), attribute, user);
       if (found.size() != 1) {
-        return found.isEmpty() ? "no such user" : "the user name matches several entries";
+        return found.isEmpty() ? "no such user" : "the user name matches several LDAP entries";
       }
       entry = found.getFirst();
     }

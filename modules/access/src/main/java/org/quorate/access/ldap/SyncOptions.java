@@ -43,7 +43,11 @@ public record SyncOptions(boolean users, boolean groups, boolean enableNew, Set<
     }
     String removed = all.getOrDefault(REMOVE_VANISHED, older(all));
     if (!REMOVED.matcher(removed).matches()) {
-      throw Refused.parameter(REMOVE_VANISHED, "unknown value '" + Quoted.of(removed) + "'");
+      throw Refused.parameter(
+          REMOVE_VANISHED,
+          "unknown value '"
+              + Quoted.of(removed)
+              + "': use 'none', or any of 'acl', 'entry' and 'properties' separated by ';'");
     }
     return new SyncOptions(
         !scope.equals("groups"),

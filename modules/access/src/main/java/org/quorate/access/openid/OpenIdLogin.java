@@ -94,7 +94,8 @@ public final class OpenIdLogin {
       throw refused(
           client,
           user.toString(),
-          "an OpenID login cannot satisfy the 'tfa' option in domains.cfg");
+          "an OpenID login cannot provide the second factor that the 'tfa' option in"
+              + " domains.cfg requires");
     }
     users.edit(file -> known(file, user, realm, claims));
 

@@ -186,7 +186,8 @@ public final class ProviderClient {
     JsonNode document = answer(realm, request(realm.address(where)).GET());
     String issuer = document.path("issuer").asString("");
     if (!issuer.equals(realm.issuer())) {
-      throw failed(realm, "it reports the issuer '" + issuer + "': use that as issuer-url");
+      throw failed(
+          realm, "the provider reports the issuer '" + issuer + "': set issuer-url to that value");
     }
     kept.put(realm.issuer(), new Cached(document, now));
     return document;
@@ -211,7 +212,7 @@ public final class ProviderClient {
     } catch (JacksonException noJson) {
       throw failed(realm, asked.uri().getPath() + " did not return JSON");
     } catch (IOException away) {
-      throw failed(realm, "it is unreachable: " + away);
+      throw failed(realm, "the provider is unreachable: " + away);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       throw failed(realm, "interrupted");

@@ -127,7 +127,10 @@ public final class PoolEditor {
               file.all(UserEntry.Pool.class).stream()
                   .anyMatch(other -> other.name().startsWith(name + "/"));
           if (parent || !pool.guests().isEmpty() || !pool.storages().isEmpty()) {
-            throw new Refused("pool '" + name + "' is not empty");
+            throw new Refused(
+                "pool '"
+                    + name
+                    + "' is not empty: remove its guests, storages and nested pools first");
           }
           return file.without(pool).withoutObject("/pool/" + name);
         });

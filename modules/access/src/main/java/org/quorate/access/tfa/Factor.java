@@ -84,7 +84,7 @@ public sealed interface Factor {
   record Elsewhere(String id, String type) implements Factor {
     @Override
     public String description() {
-      return "created by Proxmox VE: add a new one";
+      return "created by Proxmox VE and not usable here: add a new second factor";
     }
 
     @Override

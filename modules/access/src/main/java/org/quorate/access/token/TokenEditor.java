@@ -80,7 +80,8 @@ public final class TokenEditor {
 
   private static UserId id(UserId owner, String name) {
     if (!name.matches("[A-Za-z][A-Za-z0-9._-]{1,31}")) {
-      throw Refused.parameter("tokenid", "use 2 to 32 letters, digits and . _ -");
+      throw Refused.parameter(
+          "tokenid", "a token name must have 2 to 32 characters: letters, digits and . _ -");
     }
     return owner.withToken(name);
   }

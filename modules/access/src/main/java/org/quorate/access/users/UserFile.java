@@ -89,7 +89,8 @@ public final class UserFile {
                 new LineNotice(
                     number, "unknown entry type '" + Quoted.of(line.split(":", 2)[0]) + "'"));
           } else if (!seen.add(entry.key())) {
-            notices.add(new LineNotice(number, "duplicate entry: the last one applies"));
+            notices.add(
+                new LineNotice(number, "duplicate entry: only the last one in the file is used"));
           }
         } catch (InvalidInput refused) {
           notices.add(new LineNotice(number, String.valueOf(refused.getMessage())));

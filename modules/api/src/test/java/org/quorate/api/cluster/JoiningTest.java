@@ -307,7 +307,7 @@ class JoiningTest {
   void aNetworkOnWhichNobodyAnswersIsNamedBeforeAnythingChanges() throws Exception {
     network.silent.add("10.0.1.1");
     assertThatThrownBy(() -> join(NODE2, fingerprint(), TestNode.PASSWORD))
-        .hasMessageContaining("nobody responds to 10.0.1.2 on link 0 (10.0.1.1)");
+        .hasMessageContaining("no node responds to 10.0.1.2 on link 0 (no response from 10.0.1.1)");
     assertNothingChanged();
   }
 

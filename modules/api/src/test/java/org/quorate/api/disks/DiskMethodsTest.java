@@ -165,7 +165,7 @@ class DiskMethodsTest {
         Map.of(
             "/dev/sda", "'/dev/sda1' is in use: mounted at '/'",
             "/dev/nvme0n1",
-                "'/dev/mapper/ceph--a-b' is in use: it is a device on top of '/dev/nvme0n1'",
+                "'/dev/mapper/ceph--a-b' is in use: it is a virtual device on top of '/dev/nvme0n1'",
             "/dev/sdc", "'/dev/sdc' is in use: it belongs to a ZFS pool",
             "/dev/sdd", "'/dev/sdd' is in use: it belongs to volume group 'data'",
             "/dev/nosuch", "is not a disk of this node",

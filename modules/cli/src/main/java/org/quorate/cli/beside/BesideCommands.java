@@ -111,7 +111,7 @@ public final class BesideCommands implements Program {
             },
             "quorate ha takeover",
             "quorate ha takeover pve2");
-    return spec.addPositional(node("whose HA manager is switched (default: this node)"));
+    return spec.addPositional(node("The node whose HA manager is switched (default: this node)"));
   }
 
   private CommandSpec giveback(CommandSession session) {
@@ -134,7 +134,7 @@ public final class BesideCommands implements Program {
         OptionSpec.builder(FORCE)
             .description("Switch even without quorum, or while guests are being migrated.")
             .build());
-    return spec.addPositional(node("whose HA manager is switched (default: this node)"));
+    return spec.addPositional(node("The node whose HA manager is switched (default: this node)"));
   }
 
   private static PositionalParamSpec node(String description) {
@@ -173,9 +173,10 @@ public final class BesideCommands implements Program {
     CommandSpec spec =
         Commands.command(
             "without",
-            "Confirm that a missing node is powered off, so that this node can start guests."
-                + " After a host rejoins with quorum only through the QDevice, it starts no guests,"
-                + " because they may be running on the missing node. Check that node's power state first.",
+            "Confirm that a missing node is powered off, so that this node can start guests. A"
+                + " node that rejoins with quorum only through the QDevice starts no guests,"
+                + " because they may be running on the missing node. Check the missing node's power"
+                + " state first.",
             parsed -> {
               host.withoutNode(parsed.matchedPositionalValue(0, ""));
               return 0;
@@ -187,7 +188,7 @@ public final class BesideCommands implements Program {
             .arity("1")
             .type(String.class)
             .paramLabel("NODE")
-            .description("that is powered off")
+            .description("The node that is powered off")
             .build());
   }
 

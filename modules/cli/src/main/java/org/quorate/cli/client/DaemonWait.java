@@ -48,8 +48,8 @@ final class DaemonWait {
         argv.getFirst(),
         "cannot connect to quorate-api at "
             + socket
-            + ": start it with 'systemctl start quorate-api' (as root), and check its log for why"
-            + " it stopped");
+            + ": start the service with 'systemctl start quorate-api' (as root), and check its log"
+            + " to see why it stopped");
   }
 
   private static void pause() {

@@ -91,15 +91,16 @@ public final class FenceCommands {
         flag("--force", FORCE));
     add(
         "confirm",
-        "Confirm that a failed node is powered off, so that its guests are recovered. If it"
-            + " is still running, they run twice and corrupt their disks.",
+        "Confirm that a failed node is powered off, so that its guests are recovered. If the"
+            + " node is still running, its guests run twice and corrupt their disks.",
         Verb.POST,
         FenceText::confirmed,
         flag("--yes", "Do not ask for confirmation."));
     add(
         "drill",
-        "Test fencing on a node without guests: power it off with its fence device, report"
-            + " how long that took, and power it on again. Without a fence device, its watchdog resets it.",
+        "Test fencing on a node without guests: power the node off with its fence device,"
+            + " report how long that took, and power it on again. A node without a fence device is"
+            + " reset by its watchdog.",
         Verb.POST,
         FenceText::switched,
         flag("--watchdog", "Test the watchdog instead of a fence device."),
@@ -107,8 +108,8 @@ public final class FenceCommands {
             .type(String.class)
             .paramLabel("<name>")
             .description(
-                "Test this fence device, and the others with the same priority, instead of the"
-                    + " devices with the first priority.")
+                "Test this fence device and all others with the same priority (default: the devices"
+                    + " that fencing tries first).")
             .build());
   }
 

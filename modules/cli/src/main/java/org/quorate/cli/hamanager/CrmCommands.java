@@ -21,7 +21,7 @@ final class CrmCommands {
     CommandSpec crm =
         Commands.group(
             "crm-command",
-            "Queue a command for the HA manager, which executes it in its next round.",
+            "Queue a command for the HA manager to execute.",
             "ha-manager crm-command migrate vm:100 node2",
             "ha-manager crm-command stop vm:100 60",
             "ha-manager crm-command node-maintenance enable node1",
@@ -55,7 +55,8 @@ final class CrmCommands {
         arguments,
         maintenance(
             "enable",
-            "Enable maintenance mode: migrate the node's HA guests to other nodes, running guests live."),
+            "Enable maintenance mode: migrate the node's HA guests to other nodes. Running"
+                + " guests are migrated live."),
         maintenance("disable", "Disable maintenance mode: the node's HA guests migrate back."));
     crm.addSubcommand("node-maintenance", maintenance);
     return crm;

@@ -38,7 +38,7 @@ final class CreateCommand {
     CommandSpec spec =
         Commands.command(
             "create",
-            "Create it on this node.",
+            "Create the daemon on this node.",
             parsed -> {
               String node = session.node().value();
               Map<String, String> given = new LinkedHashMap<>();

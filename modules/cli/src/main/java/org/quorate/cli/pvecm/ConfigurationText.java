@@ -120,11 +120,11 @@ public final class ConfigurationText {
       return "refused: " + because;
     }
     if (!isTrue(status, "majority")) {
-      return "acknowledged when on the local disk, as with pmxcfs: " + because;
+      return "acknowledged once written to the local disk, as with pmxcfs: " + because;
     }
     return status.get("epoch") instanceof Number epoch && epoch.longValue() > 0
-        ? "acknowledged when a majority has them on disk (epoch " + epoch + ")"
-        : "acknowledged when they are on disk";
+        ? "acknowledged once a majority of the nodes has written them to disk (epoch " + epoch + ")"
+        : "acknowledged once written to disk";
   }
 
   private static boolean isTrue(Map<?, ?> status, String key) {

@@ -80,9 +80,9 @@ public final class QuorumCommands {
                 throw new InvalidInput(
                     "Corosync still expects "
                         + now
-                        + " votes: with a QDevice in corosync.conf it never expects fewer than the votes of"
-                        + " one node plus the QDevice. Remove the device from /etc/corosync/corosync.conf on"
-                        + " this node and run 'corosync-cfgtool -R' first");
+                        + " votes: with a QDevice in corosync.conf, the minimum is the votes of one node plus"
+                        + " those of the QDevice. Remove the QDevice from /etc/corosync/corosync.conf on this"
+                        + " node and run 'corosync-cfgtool -R' first");
               }
               if (votes < before.votes().highestExpected()) {
                 out.println(
@@ -105,8 +105,8 @@ public final class QuorumCommands {
     int present = status.votes().totalVotes();
     if (status.quorum().quorate() && expected / 2 + 1 > present) {
       throw new InvalidInput(
-          ("cannot expect %d votes: quorum would need %d, and the nodes that are online have %d."
-                  + " Give at most %d")
+          ("cannot set the expected votes to %d: quorum would need %d votes, and the nodes that"
+                  + " are online have %d. Specify at most %d")
               .formatted(expected, expected / 2 + 1, present, 2 * present - 1));
     }
   }

@@ -75,7 +75,10 @@ final class WitnessCommands {
         .out()
         .println("Run this as root on the QDevice host (it needs the package corosync-qnetd):\n");
     session.out().println("    " + step.get("paste") + "\n");
-    session.out().println("Then run this here, with the line that it printed:\n");
+    session
+        .out()
+        .println(
+            "Then run this on this node, replacing LINE with the line that the command above printed:\n");
     session
         .out()
         .println(

@@ -68,7 +68,7 @@ final class CopyCommands {
                     parsed.matchedPositionalValue(2, "")),
             example);
     spec.addPositional(Options.argument(0, "volume", "STORAGE:NAME"));
-    spec.addPositional(Options.argument(1, "format", "raw+size or qcow2+size"));
+    spec.addPositional(Options.argument(1, "format", "The export format: raw+size or qcow2+size"));
     spec.addPositional(
         Options.argument(2, "filename", "A file, or - for standard input or output"));
     return spec;

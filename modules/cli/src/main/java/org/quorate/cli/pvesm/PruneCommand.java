@@ -40,7 +40,7 @@ final class PruneCommand {
     for (String keep : KEEP) {
       spec.addOption(option(keep, "1", "Retention: the number of backups to keep"));
     }
-    spec.addOption(option("type", "1", "qemu or lxc"));
+    spec.addOption(option("type", "1", "Prune only the backups of this guest type: qemu or lxc"));
     spec.addOption(option("vmid", "1", "Prune only the backups of this guest"));
     spec.addOption(option("dry-run", "0..1", "Only show what would be pruned"));
     return spec;

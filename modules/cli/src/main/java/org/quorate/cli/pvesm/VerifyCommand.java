@@ -54,7 +54,9 @@ final class VerifyCommand {
             parsed -> run(session, parsed),
             "pvesm verify-backup local:backup/vzdump-qemu-100-2026_12_19-18_00_00.tar",
             "pvesm verify-backup /mnt/usb/vzdump-qemu-100-2026_12_19-18_00_00.tar --output-format json");
-    spec.addPositional(Options.argument(0, "archive", "STORAGE:backup/NAME, or a file"));
+    spec.addPositional(
+        Options.argument(
+            0, "archive", "The backup: a volume ID (STORAGE:backup/NAME) or a file path"));
     spec.addOption(Options.outputFormat());
     return spec;
   }

@@ -39,7 +39,8 @@ final class ConsoleCommands {
         OptionSpec.builder(PORT)
             .type(String.class)
             .paramLabel("<port>")
-            .description("serial0 to serial3 (default: the first configured port).")
+            .description(
+                "The serial port: serial0 to serial3 (default: the first configured port).")
             .build());
     qm.addSubcommand("terminal", terminal);
     qm.addSubcommand(

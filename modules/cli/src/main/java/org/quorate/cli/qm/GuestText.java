@@ -119,7 +119,8 @@ final class GuestText {
       if ("unknown".equals(status.get("qmpstatus"))) {
         session
             .err()
-            .println("its QEMU process does not respond: if this persists, stop it with 'qm stop'");
+            .println(
+                "the VM's QEMU process does not respond: if this persists, stop the VM with 'qm stop'");
       }
       if (status.get("misplaced") != null) {
         session.out().println(text(status.get("misplaced")));

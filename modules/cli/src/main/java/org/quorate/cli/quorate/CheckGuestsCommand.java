@@ -32,7 +32,8 @@ public final class CheckGuestsCommand {
     CommandSpec command =
         Commands.command(
             NAME,
-            "Show which guests of a copy of /etc/pve could not start, and why; exits with 1 if any.",
+            "Check the guest configurations in /etc/pve, or in a copy of it, and show which"
+                + " guests cannot start and why. Exits with 1 if a guest cannot start.",
             parsed -> run(parsed, out.get(), cwd.get()),
             "quorate check-guests",
             "quorate check-guests /root/pve-copy --release 13",

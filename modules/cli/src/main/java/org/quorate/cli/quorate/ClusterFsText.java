@@ -25,7 +25,7 @@ final class ClusterFsText {
           status.get("transactions")
               + " transactions with "
               + bytes(number(status, "row-bytes"))
-              + " of rows"
+              + " of data"
               + time);
       line(
           session,

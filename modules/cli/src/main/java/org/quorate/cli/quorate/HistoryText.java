@@ -83,7 +83,7 @@ final class HistoryText {
       out.append(", ").append(number(row, "size")).append(" bytes");
     }
     if (number(row, "synced") == 1) {
-      out.append(", received by synchronisation");
+      out.append(", received by synchronization");
     }
     return out.toString();
   }

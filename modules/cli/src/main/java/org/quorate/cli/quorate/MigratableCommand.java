@@ -108,13 +108,18 @@ final class MigratableCommand {
       session
           .out()
           .println(
-              row.vmid() + " has a memory dirty rate of " + dirtied.longValue() / MIB + " MiB/s");
+              "VM "
+                  + row.vmid()
+                  + " has a memory dirty rate of "
+                  + dirtied.longValue() / MIB
+                  + " MiB/s");
       for (Object each : times) {
         if (each instanceof Map<?, ?> time) {
           session
               .out()
               .println(
-                  row.vmid()
+                  "VM "
+                      + row.vmid()
                       + " at "
                       + time.get("speed")
                       + ": "
@@ -151,7 +156,13 @@ final class MigratableCommand {
                       reason ->
                           session
                               .out()
-                              .println(row.vmid() + " cannot migrate to " + node + ": " + reason));
+                              .println(
+                                  "VM "
+                                      + row.vmid()
+                                      + " cannot migrate to "
+                                      + node
+                                      + ": "
+                                      + reason));
                 }
               });
     }

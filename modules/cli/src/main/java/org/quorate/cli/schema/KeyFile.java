@@ -27,7 +27,9 @@ public final class KeyFile {
     }
     if (file.startsWith("/dev") || file.startsWith("/proc")) {
       throw new InvalidInput(
-          "cannot read '" + Quoted.of(typed) + "' here: give a file, or - for standard input");
+          "cannot read keys from '"
+              + Quoted.of(typed)
+              + "', which is in /dev or /proc: give a regular file, or - for standard input");
     }
     if (!Files.isRegularFile(file)) {
       throw new InvalidInput(

@@ -25,7 +25,7 @@ public final class Options {
   /** Descriptions of path variables, which have no parameter declaration. */
   private static final Map<String, String> VARIABLES =
       Map.of(
-          "sid", "vm:ID or ct:ID",
+          "sid", "The HA resource ID: vm:ID or ct:ID",
           "vmid", "The guest ID",
           "node", "A node's name",
           "rule", "The rule's name",
@@ -142,7 +142,7 @@ public final class Options {
         .paramLabel("<format>")
         .completionCandidates(OutputFormat.names())
         .converters(OutputFormat::of)
-        .description("text, json, json-pretty or yaml (default: text).")
+        .description("Output format: text, json, json-pretty or yaml (default: text).")
         .build();
   }
 

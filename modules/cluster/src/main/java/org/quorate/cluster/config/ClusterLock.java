@@ -39,7 +39,7 @@ public final class ClusterLock implements AutoCloseable {
           throw new IOException(
               "lock "
                   + name
-                  + " is held by another operation and is released automatically: try again in a minute",
+                  + " is held by another operation: try again in a minute, the lock is released automatically",
               held);
         }
         askToExpire(directory);

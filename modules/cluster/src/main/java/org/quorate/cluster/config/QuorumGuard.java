@@ -83,12 +83,13 @@ public final class QuorumGuard {
       throw new Refused(
           "cannot change the cluster's votes: "
               + loss
-              + ", and would lose their HA guests. Run 'ha-manager crm-command disarm-ha freeze'"
-              + " first");
+              + ". Without quorum, their HA guests would be stopped. Run 'ha-manager crm-command"
+              + " disarm-ha freeze' first");
     }
     return Optional.of(
         overridden
-            ? "the change resets the expected votes: run 'pvecm expected %d' again to keep quorum"
+            ? ("this change resets the expected votes that were set manually: run 'pvecm expected"
+                    + " %d' again to keep quorum")
                 .formatted(votes.count(online, false).votes())
             : "the cluster has no quorum until the new node has joined");
   }

@@ -142,9 +142,9 @@ public record JoinCheck(
     if (!theirs.keySet().equals(newcomer.links().keySet())) {
       refuse(
           found,
-          "the cluster uses the links "
+          "the cluster uses the Corosync links "
               + text(theirs.keySet())
-              + ": specify this host's address for exactly these links");
+              + ": specify an address of this host for each of these links, and for no other link");
       return;
     }
     newcomer
@@ -157,12 +157,12 @@ public record JoinCheck(
                 found.add(
                     new Finding(
                         all,
-                        (all ? "nobody" : "not every node")
+                        (all ? "no node" : "not every node")
                             + " responds to "
                             + own
                             + " on link "
                             + link
-                            + " ("
+                            + " (no response from "
                             + String.join(", ", new TreeSet<>(away))
                             + (all
                                 ? "): check the cable, the addresses and the firewall"

@@ -224,7 +224,7 @@ public final class LinkChange {
     for (ConfNode node : conf.nodes()) {
       LinkAddress address = node.links().get(link);
       if (address == null) {
-        throw new Refused("link " + link + " does not exist: the cluster has " + links());
+        throw new Refused("link " + link + " does not exist: the cluster's links are " + links());
       }
       addresses.put(node.name(), address);
     }

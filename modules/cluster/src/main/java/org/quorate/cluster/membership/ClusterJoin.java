@@ -98,7 +98,8 @@ public final class ClusterJoin {
     }
     if (!membership.undo(before, log)) {
       throw new IOException(
-          "the earlier attempt must be rolled back first; see the instructions above");
+          "the interrupted 'pvecm create' or 'pvecm add' must be rolled back first; see the"
+              + " instructions above");
     }
     return false;
   }

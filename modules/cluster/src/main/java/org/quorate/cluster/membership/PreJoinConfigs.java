@@ -78,11 +78,11 @@ final class PreJoinConfigs {
         } catch (FileAlreadyExistsException there) {
           if (!Files.exists(place)) {
             log.warn(
-                "the VMID of "
+                "cannot import "
                     + kind
                     + "/"
                     + file.getFileName()
-                    + " is now in use in the cluster: this node's configuration is kept as "
+                    + ": its VMID is now in use in the cluster. This node's configuration is kept as "
                     + file);
           }
         }

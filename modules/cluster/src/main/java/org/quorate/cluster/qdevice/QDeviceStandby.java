@@ -42,8 +42,8 @@ public final class QDeviceStandby {
       notes.add(
           "the QDevice "
               + votes.get()
-              + " is inactive while the number of nodes is odd: the cluster tolerates as many node"
-              + " failures without it");
+              + " is inactive while the number of nodes is odd: it would not let the cluster"
+              + " tolerate more node failures");
       return conf.withoutWitness();
     }
     if (votes.isEmpty() && even && rests.isPresent()) {

@@ -77,7 +77,7 @@ class JoinCheckTest {
                 new JoinCheck(fits, CLUSTER, EXACT, Map.of(0, Set.of("10.0.1.1", "10.0.1.2")))))
         .singleElement()
         .asString()
-        .startsWith("nobody responds to 10.0.1.3 on link 0");
+        .startsWith("no node responds to 10.0.1.3 on link 0");
   }
 
   @Test

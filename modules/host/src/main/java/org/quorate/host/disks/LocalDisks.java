@@ -75,7 +75,7 @@ public final class LocalDisks {
       if (one.isMounted()) {
         use = one.mountpoint().startsWith("/") ? "mounted at '" + one.mountpoint() + "'" : "swap";
       } else if (!TAKEN.contains(one.type())) {
-        use = "it is a device on top of '" + one.parent() + "'";
+        use = "it is a virtual device on top of '" + one.parent() + "'";
       } else if (groups.containsKey(one.name())) {
         use = "it belongs to volume group '" + groups.get(one.name()) + "'";
       } else if (pools.contains(one.name())) {

@@ -207,7 +207,10 @@ public final class VolumeGroups {
     List<String> members = members(group);
     if (cleanup.disks() && all.size() > 1) {
       throw Refused.parameter(
-          "cleanup-disks", "The disks of '" + group + "' also contain other volumes.");
+          "cleanup-disks",
+          "Cannot wipe the disks of volume group '"
+              + group
+              + "': they also contain other volumes.");
     }
     return new DiskOperation(
         "lvmthinremove",

@@ -108,7 +108,7 @@ public final class NetworkReload {
         files.keep();
         return;
       }
-      throw new IOException("this node lost contact with " + lost);
+      throw new IOException("after the network change, this node lost contact with " + lost);
     } catch (IOException | InterruptedException failed) {
       rollBack();
       Uninterruptible.run(() -> reconnect(log));

@@ -79,7 +79,7 @@ final class ArchiveReader implements Closeable {
         throw damaged("it is truncated in the middle of " + quoted(entry));
       }
       if (entries.size() == MAX_ENTRIES) {
-        throw damaged("it has more than " + MAX_ENTRIES + " entries");
+        throw damaged("it exceeds the limit of " + MAX_ENTRIES + " files");
       }
       if (entries.stream().anyMatch(other -> other.name().equals(entry.name()))) {
         throw damaged("it contains " + quoted(entry) + " twice");
@@ -160,7 +160,7 @@ final class ArchiveReader implements Closeable {
 
   private byte[] text(Entry entry) throws IOException {
     if (entry.bytes() > MAX_TEXT_BYTES) {
-      throw damaged(quoted(entry) + " is larger than " + MAX_TEXT_BYTES + " bytes");
+      throw damaged(quoted(entry) + " exceeds the limit of " + MAX_TEXT_BYTES + " bytes");
     }
     return read(entry.offset(), entry.bytes());
   }

@@ -47,7 +47,7 @@ record WipeRate(long stepBytes, long bytesPerSecond) {
   private static InvalidInput invalid(
       StorageDefinition storage, String key, String value, String expected) {
     return new InvalidInput(
-        "storage '%s': '%s' is not a valid %s. Set it in %s"
+        "storage '%s': '%s' is not a valid %s. Specify the value in %s"
             .formatted(storage.id(), Quoted.of(value), key, expected));
   }
 

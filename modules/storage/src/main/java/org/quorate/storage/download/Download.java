@@ -96,7 +96,7 @@ public final class Download {
     throw new InvalidInput(
         "'"
             + Quoted.of(masked(text))
-            + "' is not an http:// or https:// URL without user and password");
+            + "' is not a valid URL: use http:// or https://, without a user name or password");
   }
 
   /** A checked URL for logs: without its query, which may hold a credential. */

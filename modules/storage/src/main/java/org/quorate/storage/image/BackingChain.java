@@ -43,7 +43,7 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
     }
     if (depth == MAX_LENGTH) {
       throw new InvalidInput(
-          "'" + disk + "' has a backing chain of more than " + MAX_LENGTH + " files");
+          "the backing chain of '" + disk + "' exceeds the limit of " + MAX_LENGTH + " files");
     }
     if (!Files.exists(next.get())) {
       throw new IOException(

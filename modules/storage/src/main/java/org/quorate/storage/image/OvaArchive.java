@@ -55,7 +55,7 @@ public final class OvaArchive {
         throw invalid("it is not an uncompressed tar archive");
       }
       if (entries == MAX_ENTRIES) {
-        throw invalid("it has more than " + MAX_ENTRIES + " entries");
+        throw invalid("it exceeds the limit of " + MAX_ENTRIES + " files");
       }
       position += BLOCK;
       long size = extended.containsKey("size") ? number(extended.get("size"), 10) : size(header);
@@ -105,7 +105,7 @@ public final class OvaArchive {
           || end <= equals + 1
           || end > records.length
           || records[(int) end - 1] != '\n') {
-        throw invalid("an extended header is damaged");
+        throw invalid("an extended tar header is damaged");
       }
       String key = bytes.substring(blank + 1, equals);
       if (key.startsWith("GNU.sparse")) {
@@ -132,7 +132,10 @@ public final class OvaArchive {
 
   private byte[] extension(long position, long size) throws IOException {
     if (size > MAX_EXTENDED_HEADER_BYTES) {
-      throw invalid("an extended header exceeds " + (MAX_EXTENDED_HEADER_BYTES >> 10) + " KiB");
+      throw invalid(
+          "an extended tar header exceeds the limit of "
+              + (MAX_EXTENDED_HEADER_BYTES >> 10)
+              + " KiB");
     }
     return file.read(position, (int) size);
   }

@@ -76,7 +76,10 @@ final class HostInitiator implements Initiator {
     try {
       programs.run(List.of("udevadm", "settle", "--timeout", "30"));
     } catch (IOException busy) { // unrelated events must not keep a guest from starting
-      LOG.warn("new LUNs of '{}' may be missing: {}", target.name(), busy.getMessage());
+      LOG.warn(
+          "udev did not settle, so new LUNs of iSCSI target '{}' may be missing: {}",
+          target.name(),
+          busy.getMessage());
     }
   }
 

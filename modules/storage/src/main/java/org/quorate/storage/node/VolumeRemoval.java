@@ -39,8 +39,8 @@ public final class VolumeRemoval {
     }
     if (user.isPresent() && !force) {
       throw new Refused(
-          ("'%s' is a disk of VM %s on another node. If this is its replica, use 'pvesr delete'."
-                  + " If it is a stale copy, and the nodes do not share this storage, add --force 1")
+          ("'%s' is a disk of VM %s on another node. If this volume is a replica, use 'pvesr"
+                  + " delete'. If it is a stale copy, and the nodes do not share this storage, add --force 1")
               .formatted(volume, user.get()));
     }
     if (file) {

@@ -518,6 +518,7 @@ class DownloadTest {
   @ParameterizedTest
   @ValueSource(strings = {"file:///etc/shadow", "ftp://a/b", "http://u:p@a/b", "http:///x", "a b"})
   void otherUrlsAreRefused(String url) {
-    assertThatThrownBy(() -> Download.uri(url)).hasMessageContaining("http:// or https:// URL");
+    assertThatThrownBy(() -> Download.uri(url))
+        .hasMessageContaining("is not a valid URL: use http:// or https://");
   }
 }

@@ -57,7 +57,8 @@ class OvaArchiveTest {
             "5 ab\n",
             "a=b\n",
             "6 a=b\n9223372036854775807 a=b\n")) {
-      assertThatThrownBy(() -> members(records)).hasMessageContaining("extended header is damaged");
+      assertThatThrownBy(() -> members(records))
+          .hasMessageContaining("extended tar header is damaged");
     }
   }
 }

@@ -186,7 +186,8 @@ class NetworkChangesTest {
     assertThat(log)
         .last()
         .asString()
-        .startsWith("TASK ERROR: this node lost contact with [node1, node2]");
+        .startsWith(
+            "TASK ERROR: after the network change, this node lost contact with [node1, node2]");
     assertThat(file).hasContent(KEEPING_TAPS);
     assertThat(file.resolveSibling("interfaces.new")).content().contains("198.51.100.1/24");
 
