@@ -21,7 +21,8 @@ public final class JsonParameters {
    */
   public static Map<String, String> of(Map<?, ?> object) {
     if (object.size() > MAX_PARAMETERS) {
-      throw new ApiException(400, "More than " + MAX_PARAMETERS + " parameters");
+      throw new ApiException(
+          400, "The request exceeds the limit of " + MAX_PARAMETERS + " parameters");
     }
     Map<String, String> out = new LinkedHashMap<>();
     object.forEach(

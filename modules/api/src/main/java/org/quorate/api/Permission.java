@@ -159,7 +159,10 @@ public sealed interface Permission {
    */
   static Permission rows(String path, String... privileges) {
     return new Filtered(
-        "entries with " + String.join(" or ", privileges) + " on " + path,
+        "only the objects for which the caller has "
+            + String.join(" or ", privileges)
+            + " on "
+            + path,
         (call, row) ->
             PathTemplate.fill(path, row).filter(own -> call.may(own, privileges)).isPresent());
   }

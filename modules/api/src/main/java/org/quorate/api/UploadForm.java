@@ -66,7 +66,7 @@ final class UploadForm {
         }
         byte[] value = part.readNBytes(MAX_FIELD + 1);
         if (value.length > MAX_FIELD || parts >= JsonParameters.MAX_PARAMETERS) {
-          throw refused("a field is too long, or there are too many");
+          throw refused("a field exceeds the size limit, or the form has too many fields");
         }
         headBytes = limited(headBytes + value.length);
         fields.put(name, new String(value, StandardCharsets.UTF_8));
@@ -74,7 +74,7 @@ final class UploadForm {
     } catch (IOException broken) {
       throw refused(String.valueOf(broken.getMessage()));
     }
-    throw refused("it contains no file");
+    throw refused("the form contains no file");
   }
 
   private static int limited(int headBytes) {
@@ -92,7 +92,7 @@ final class UploadForm {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int c = in.read(); c != '\n'; c = in.read()) {
       if (c < 0 || line.size() > MAX_LINE) {
-        throw new IOException(c < 0 ? "it is truncated" : "a line is too long");
+        throw new IOException(c < 0 ? "the form is truncated" : "a line exceeds the length limit");
       }
       line.write(c);
     }

@@ -39,7 +39,11 @@ final class AccessMethods implements MethodSet {
               "tfa-challenge",
               Type.text(Tickets.HALF_MAX),
               "Challenge ticket from the first login step; 'password' then carries the second factor")
-          .optional("path", Type.text(256), "Only verify the privileges on this path")
+          .optional(
+              "path",
+              Type.text(256),
+              "ACL path, such as /vms/100: only verify the user's privileges on it, without"
+                  + " creating a ticket")
           .optional("privs", Type.LIST, "Privileges to verify")
           .requires("path", "privs")
           .requires("privs", "path")

@@ -20,12 +20,13 @@ record AclRights(AccessStore users) {
 
   static final Permission LIST =
       Permission.filtered(
-          "the entries that the caller may change",
+          "the ACL entries that the caller may change",
           (call, row) -> mayChange(call, String.valueOf(row.get("path"))));
 
   static final Permission EFFECTIVE =
       Permission.guarded(
-          "the caller and the caller's tokens; others: Sys.Audit on /access",
+          "any user for their own privileges and those of their API tokens; Sys.Audit on"
+              + " /access for those of others",
           call -> {
             UserId who = call.optional("userid").map(UserId::parse).orElse(call.user());
             if (!call.owns(who.toString())) {
@@ -35,8 +36,9 @@ record AclRights(AccessStore users) {
 
   Permission change() {
     return Permission.guarded(
-        "Permissions.Modify on `path`, or VM.Allocate on a guest, Datastore.Allocate on a"
-            + " storage or Pool.Allocate on a pool, to delegate privileges that the caller has there",
+        "Permissions.Modify on `path`. To delegate privileges that the caller has on `path`,"
+            + " VM.Allocate is sufficient for a guest, Datastore.Allocate for a storage, and"
+            + " Pool.Allocate for a pool",
         this::requireChange);
   }
 

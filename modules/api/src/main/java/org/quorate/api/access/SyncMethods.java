@@ -44,7 +44,9 @@ final class SyncMethods implements MethodSet {
         .optional(
             SyncOptions.REMOVE_VANISHED,
             Type.matching(SyncOptions.REMOVED.pattern()),
-            "Items to remove when they vanish from the directory: entry;acl;properties");
+            "What to remove when it no longer exists in the directory, separated by semicolons:"
+                + " entry (users and groups), acl (their permissions), properties (a user's email,"
+                + " names and comment)");
   }
 
   private Object start(Call call) {

@@ -42,7 +42,7 @@ final class UserMethods implements MethodSet {
             USERS,
             "List the users that the caller manages, including the caller.",
             Parameters.builder()
-                .optional("enabled", Type.BOOLEAN, "Filter by enabled state")
+                .optional("enabled", Type.BOOLEAN, "Only list enabled (1) or disabled (0) users")
                 .optional("full", Type.BOOLEAN, "Include groups and API tokens")
                 .build(),
             rights.visibleUsers(),

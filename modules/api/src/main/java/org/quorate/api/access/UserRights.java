@@ -49,7 +49,7 @@ record UserRights(AccessStore users) {
   /** For lists whose rows have a {@code userid}. */
   private Permission visible(UnaryOperator<UserId> self) {
     return Permission.filtered(
-        "the caller, and users with " + MODIFY + " or " + AUDIT + WHERE,
+        "the caller, and other users if the caller has " + MODIFY + " or " + AUDIT + WHERE,
         (call, row) -> {
           UserId user = UserId.parse(String.valueOf(row.get("userid")));
           return user.equals(self.apply(call.user())) || may(call, user, MODIFY, AUDIT);
@@ -89,7 +89,7 @@ record UserRights(AccessStore users) {
   Permission create() {
     return REALM.and(
         Permission.guarded(
-            MODIFY + " on each of `groups`, or without them on /access/groups",
+            MODIFY + " on each group in `groups`, or on /access/groups if no group is given",
             call -> {
               if (call.list("groups").isEmpty()) {
                 call.require(GROUPS, MODIFY);

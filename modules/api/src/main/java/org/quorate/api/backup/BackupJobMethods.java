@@ -87,7 +87,7 @@ public final class BackupJobMethods implements MethodSet {
                 .optional(
                     "starttime",
                     Type.integer(0, Integer.MAX_VALUE),
-                    "Start time in seconds since the epoch")
+                    "List the run times after this time, in seconds since the epoch")
                 .build(),
             Permission.anyUser(),
             this::analyze));
@@ -96,11 +96,12 @@ public final class BackupJobMethods implements MethodSet {
   private static Parameters.Builder options(Parameters.Builder to) {
     return BackupParameters.declare(to)
         .optional("schedule", Type.text(128), "Schedule, such as 'mon..fri 02:00'")
-        .optional("dow", Type.text(64), "Days of the week (legacy; use with starttime)")
+        .optional(
+            "dow", Type.text(64), "Days of the week, such as mon,fri (legacy; use with starttime)")
         .optional(
             "starttime",
             Type.matching("[0-9]{1,2}:[0-9]{1,2}"),
-            "Start time (legacy; use with dow)")
+            "Start time as HH:MM (legacy; use with dow)")
         .optional("enabled", Type.BOOLEAN, "Enable the job")
         .optional("repeat-missed", Type.BOOLEAN, "No effect: missed runs are not repeated")
         .optional("comment", Type.text(512), "Comment");

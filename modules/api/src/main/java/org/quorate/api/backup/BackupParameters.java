@@ -12,7 +12,11 @@ final class BackupParameters {
     to.optional("vmid", Type.LIST, "IDs of the guests to back up")
         .optional("all", Type.BOOLEAN, "Back up all guests on the node")
         .optional("pool", Type.text(256), "Back up all guests in this pool")
-        .optional("exclude", Type.LIST, "Guests to exclude; on its own, selects all other guests")
+        .optional(
+            "exclude",
+            Type.LIST,
+            "IDs of the guests to exclude; if no guests are selected otherwise, all other guests"
+                + " are backed up")
         .optional("storage", Type.STORAGE, "Target storage (default: local)")
         .optional(
             "mode",

@@ -15,9 +15,9 @@ record BackupRights(BackupRunner backups) {
 
   Permission run() {
     return Permission.guarded(
-            "VM.Backup on each guest of `vmid` (`all` and `pool` skip the others);"
-                + " Datastore.AllocateSpace on the storage; with `prune-backups`:"
-                + " Datastore.Allocate there",
+            "VM.Backup on each guest in `vmid` (`all` and `pool` skip guests on which the caller"
+                + " lacks VM.Backup); Datastore.AllocateSpace on the storage; with `prune-backups`:"
+                + " Datastore.Allocate on the storage",
             this::requireRun)
         .and(
             Permission.on("/", "Sys.Modify").ifGiven("bwlimit", "ionice", "performance"),
@@ -35,7 +35,7 @@ record BackupRights(BackupRunner backups) {
                       : BackupRequest.of(Map.of("all", "1"), backups.defaults()).storage().value();
               call.require("/storage/" + storage, "Datastore.Audit", VolumeRights.SPACE);
             })
-        .and(Permission.partial("`bwlimit` with Sys.Audit on /nodes/{node}"));
+        .and(Permission.partial("`bwlimit` only if the caller has Sys.Audit on /nodes/{node}"));
   }
 
   private void requireRun(Call call) throws IOException {

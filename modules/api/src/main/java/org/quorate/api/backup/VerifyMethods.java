@@ -40,7 +40,10 @@ public final class VerifyMethods implements MethodSet {
             "/nodes/{node}/storage/{storage}/quorate/verify-backup",
             "Verify a backup's checksums.",
             Parameters.builder()
-                .required("volume", Type.text(512), "STORAGE:backup/NAME or backup/NAME")
+                .required(
+                    "volume",
+                    Type.text(512),
+                    "Volume ID of the backup: STORAGE:backup/NAME or backup/NAME")
                 .build(),
             new StorageRights(storages).backup(VerifyMethods::backup),
             this::volume),

@@ -110,7 +110,8 @@ public final class BesideProxmoxVe {
             path,
             parameters,
             (type, id, user, body) -> {
-              throw ApiException.failed("tasks are not available in this mode");
+              throw ApiException.failed(
+                  "tasks are not available when Quorate runs on a Proxmox VE host");
             });
   }
 
@@ -163,7 +164,7 @@ public final class BesideProxmoxVe {
 
   private static Object noWatchdogDrill(NodeName node, Call call) {
     throw ApiException.failed(
-        "cannot drill the watchdog of %s: on a Proxmox VE host, only fence devices can be drilled"
+        "cannot run a watchdog drill on %s: on a Proxmox VE host, drills can only test fence devices"
             .formatted(node));
   }
 }

@@ -98,7 +98,7 @@ public final class BatchMethods implements MethodSet {
     String path = String.valueOf(map.get("path"));
     String below = "/nodes/" + call.node() + "/";
     if (path.startsWith("/") && !path.startsWith(below)) {
-      throw ApiException.failed("'" + path + "' is not below " + below);
+      throw ApiException.failed("the API path '" + path + "' is not below " + below);
     }
     if (path.replaceFirst("/$", "").endsWith("execute")) {
       throw ApiException.failed("batches cannot be nested");

@@ -48,7 +48,8 @@ public final class BulkMethods implements MethodSet {
         .optional(
             "timeout",
             TIMEOUT,
-            "Shutdown timeout in seconds for guests without 'down' in 'startup' (default: 180)");
+            "Shutdown timeout in seconds for guests whose 'startup' option sets no 'down' value"
+                + " (default: 180)");
   }
 
   @Override

@@ -43,7 +43,7 @@ record BulkRights(Candidates all) {
             Permission.on("/storage/{statestorage}", "Datastore.AllocateSpace")
                 .ifGiven("statestorage"),
             Permission.guarded(
-                "to disk: also VM.Config.Disk",
+                "suspending to disk also requires VM.Config.Disk",
                 call -> {
                   if (call.flag("to-disk", toDisk)) {
                     require(call, "VM.Config.Disk");
@@ -54,7 +54,7 @@ record BulkRights(Candidates all) {
   /** For the node that suspends the guests, which knows where each one's memory goes. */
   static Permission stateStorages(Guests guests) {
     return Permission.guarded(
-        "to disk: Datastore.AllocateSpace on each state storage",
+        "suspending to disk requires Datastore.AllocateSpace on each storage that receives a VM state",
         call -> {
           if (call.flag("to-disk", true)) {
             GuestSelection selection = BulkMethods.selection(call, false);
@@ -71,7 +71,7 @@ record BulkRights(Candidates all) {
 
   private Permission each(String privilege) {
     return Permission.guarded(
-        privilege + " on each guest, and without `vms` also on /",
+        privilege + " on each guest, and also on / if `vms` is omitted",
         call -> require(call, privilege));
   }
 

@@ -66,7 +66,7 @@ public final class ClusterBulkMethods implements MethodSet {
                 .optional(
                     "timeout",
                     Type.integer(0, 86_400),
-                    "Has no effect: a start has its own timeout"),
+                    "Has no effect: each guest start uses its own timeout"),
             rights.power(),
             call -> task(call, "start", "startall", Map.of("force", "1"))),
         method(

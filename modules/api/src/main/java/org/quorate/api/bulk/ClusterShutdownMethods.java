@@ -102,7 +102,8 @@ public final class ClusterShutdownMethods implements MethodSet {
         .optional(
             "timeout",
             BulkMethods.TIMEOUT,
-            "Shutdown timeout in seconds for guests without 'down' in 'startup' (default: 180)")
+            "Shutdown timeout in seconds for guests whose 'startup' option sets no 'down' value"
+                + " (default: 180)")
         .optional(
             "max-workers",
             BulkMethods.WORKERS,

@@ -49,10 +49,16 @@ final class CephOsdMethods {
             Parameters.builder()
                 .required("dev", DEVICE, "Block device, such as /dev/sdb")
                 .optional("db_dev", DEVICE, "Faster disk or partition for the OSD's DB")
-                .optional("db_dev_size", Type.NUMBER, "Size to allocate on that device, in GiB")
+                .optional(
+                    "db_dev_size",
+                    Type.NUMBER,
+                    "Size to allocate on db_dev for the OSD's DB, in GiB")
                 .optional(
                     "wal_dev", DEVICE, "Disk or partition for the OSD's write-ahead log (WAL)")
-                .optional("wal_dev_size", Type.NUMBER, "Size to allocate on that device, in GiB")
+                .optional(
+                    "wal_dev_size",
+                    Type.NUMBER,
+                    "Size to allocate on wal_dev for the OSD's WAL, in GiB")
                 .optional(
                     "crush-device-class",
                     Type.matching("[A-Za-z0-9_-]{1,40}"),

@@ -56,7 +56,7 @@ final class CephPoolMethods {
         .optional(
             "target_size",
             Type.matching("[0-9]+[KMGT]?"),
-            "Expected size of the pool, for the autoscaler")
+            "Expected size of the pool for the autoscaler, in bytes or with the suffix K, M, G or T")
         .optional(
             "target_size_ratio",
             Type.NUMBER,
@@ -123,11 +123,12 @@ final class CephPoolMethods {
             "Remove a pool.",
             Parameters.builder()
                 .optional("force", Type.BOOLEAN, "Remove the pool even if it contains disk images")
-                .optional("remove_storages", Type.BOOLEAN, "Also remove the storages that use it")
+                .optional(
+                    "remove_storages", Type.BOOLEAN, "Also remove the storages that use the pool")
                 .optional(
                     "remove_ecprofile",
                     Type.BOOLEAN,
-                    "Also remove its erasure code profile (default: 1)")
+                    "Also remove the pool's erasure code profile (default: 1)")
                 .build(),
             MAY_CHANGE,
             call ->
@@ -175,8 +176,11 @@ final class CephPoolMethods {
             FILE_SYSTEM,
             "Remove a CephFS file system and its files.",
             Parameters.builder()
-                .optional("remove-pools", Type.BOOLEAN, "Also remove its pools")
-                .optional("remove-storages", Type.BOOLEAN, "Also remove the storages that use it")
+                .optional("remove-pools", Type.BOOLEAN, "Also remove the file system's pools")
+                .optional(
+                    "remove-storages",
+                    Type.BOOLEAN,
+                    "Also remove the storages that use the file system")
                 .build(),
             MAY_CHANGE,
             call ->

@@ -57,7 +57,7 @@ final class CephStretchMethods {
                 .optional(
                     "manual",
                     Type.BOOLEAN,
-                    "Do not use SSH; print the commands to run on that host")
+                    "Do not use SSH; print the commands to run on the tiebreaker host")
                 .build(),
             Permission.rootOnly(),
             this::tiebreaker));

@@ -59,7 +59,7 @@ public final class ClusterConfigMethods implements MethodSet {
                 .optional(
                     "token-coefficient",
                     Type.integer(0, 65535),
-                    "Milliseconds added to the token timeout per node above two (default: 125).")
+                    "Milliseconds added to the token timeout for each node beyond the first two (default: 125).")
                 .pattern(
                     LinkOptions.NAMES, Type.text(512), "Address of this node on a Corosync link.")
                 .build(),

@@ -69,8 +69,9 @@ public final class JoinMethods implements MethodSet {
                 .required(
                     "fingerprint",
                     Type.matching("[0-9A-Fa-f]{2}(:[0-9A-Fa-f]{2}){31}"),
-                    "SHA-256 fingerprint of that member's certificate.")
-                .optional("password", Type.text(128), "Root password of that member.")
+                    "SHA-256 fingerprint of the certificate of the existing cluster member.")
+                .optional(
+                    "password", Type.text(128), "Root password of the existing cluster member.")
                 .optional("token", SECRET, "Join token, as an alternative to the password.")
                 .build(),
             Permission.rootOnly(),

@@ -49,8 +49,14 @@ public final class QDeviceMethods implements MethodSet {
                     "manual",
                     Type.BOOLEAN,
                     "Do not use SSH; print the commands to run on the QDevice host")
-                .optional("authority", Type.text(64 << 10), "Output of the first command")
-                .optional("certificate", Type.text(64 << 10), "Output of the second command")
+                .optional(
+                    "authority",
+                    Type.text(64 << 10),
+                    "Manual setup: output of the first command that you ran on the QDevice host")
+                .optional(
+                    "certificate",
+                    Type.text(64 << 10),
+                    "Manual setup: output of the second command that you ran on the QDevice host")
                 .build(),
             Permission.rootOnly(),
             this::setUp),

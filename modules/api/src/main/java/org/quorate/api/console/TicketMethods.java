@@ -44,7 +44,10 @@ public final class TicketMethods implements MethodSet {
                 .required("vncticket", Type.text(512), "Console ticket")
                 .required(
                     "path", Type.text(256), "ACL path of the console: /vms/100 or /nodes/NODE")
-                .required("privs", Type.LIST, "Privileges that the user must have on that path")
+                .required(
+                    "privs",
+                    Type.LIST,
+                    "Privileges that the user must have on the console's ACL path")
                 .optional(
                     "port", Type.integer(1, 65_535), "Has no effect: the ticket is sufficient")
                 .build(),

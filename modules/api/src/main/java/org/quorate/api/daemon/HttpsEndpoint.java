@@ -170,7 +170,9 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
     try {
       return load() ? "" : trouble;
     } catch (IOException | InvalidInput missing) {
-      return trouble.isEmpty() ? "no certificate: " + missing.getMessage() : trouble;
+      return trouble.isEmpty()
+          ? "cannot load this node's certificate: " + missing.getMessage()
+          : trouble;
     }
   }
 

@@ -103,8 +103,8 @@ public final class ClusterFileView {
         new FileNotice(
             notice.file(),
             notice.line(),
-            "skipped or read with an assumed value; run 'pvesh get /cluster/quorate/notices' as"
-                + " root for the reason"));
+            "this line was skipped, or a value was assumed for it; run 'pvesh get"
+                + " /cluster/quorate/notices' as root for the reason"));
   }
 
   /** Whether the caller may see that a storage exists, and its definition. */

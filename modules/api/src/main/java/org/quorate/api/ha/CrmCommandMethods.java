@@ -90,7 +90,8 @@ public final class CrmCommandMethods implements MethodSet {
                 .required(
                     "resource-mode",
                     Type.oneOf("freeze", "ignore"),
-                    "freeze: guests keep their current state; ignore: guests can be managed manually")
+                    "How HA resources are treated while HA is disarmed: freeze (guests keep their"
+                        + " current state) or ignore (guests can be managed manually)")
                 .optional(
                     "minutes",
                     Type.integer(1, MINUTES_MAX),

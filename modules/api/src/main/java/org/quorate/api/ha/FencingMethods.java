@@ -124,7 +124,7 @@ public final class FencingMethods implements MethodSet {
                 .optional(
                     "device",
                     Type.text(64),
-                    "Test the priority level that contains this fence device")
+                    "Name of a fence device; the test uses all devices of its priority level")
                 .build(),
             Permission.rootOnly(),
             this::drill));
@@ -185,7 +185,8 @@ public final class FencingMethods implements MethodSet {
         throw ApiException.failed(String.valueOf(failed.getMessage()));
       } catch (InterruptedException stop) {
         Thread.currentThread().interrupt();
-        throw ApiException.failed("interrupted: see 'quorate fence status " + node + "'");
+        throw ApiException.failed(
+            "the fencing command was interrupted: see 'quorate fence status " + node + "'");
       }
     };
   }

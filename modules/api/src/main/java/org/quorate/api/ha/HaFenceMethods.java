@@ -83,15 +83,16 @@ public final class HaFenceMethods implements MethodSet {
         change(
             Verb.PUT,
             HaMethod.OWN + "/fence-options",
-            "Set the fencing delay and the power-on after fencing, and show the settings.",
+            "Set the fencing delay and whether fenced nodes are powered on again, and return the"
+                + " resulting settings.",
             Parameters.builder()
                 .optional(
                     "node", Type.text(64), "Apply only to this node (default: the whole cluster)")
                 .optional(
                     FenceOptions.DELAY,
                     Type.text(4),
-                    "Delay in seconds between a node failure and fencing, 0 to 120; auto is 4 with one"
-                        + " Corosync link, else 0")
+                    "Delay between a node failure and fencing: 0 to 120 seconds, or auto (4 seconds with"
+                        + " one Corosync link, otherwise 0)")
                 .optional(
                     FenceOptions.POWER_ON,
                     Type.BOOLEAN,
@@ -105,7 +106,7 @@ public final class HaFenceMethods implements MethodSet {
         HaMethod.write(
             Verb.POST,
             DEVICE + "/test",
-            "Query a fence device for the power state of its nodes, without changing it.",
+            "Query a fence device for the power state of its nodes, without powering any node on or off.",
             Parameters.none(),
             call -> devices.test(call.path("device"))));
   }

@@ -58,7 +58,8 @@ public final class HaInsightMethods implements MethodSet {
                 .optional(
                     "lose",
                     Type.LIST,
-                    "Nodes (NODE,NODE) or a site that fail together (default: each node in turn)")
+                    "Nodes whose simultaneous failure is simulated: a list (NODE,NODE) or a site name"
+                        + " (default: each node in turn)")
                 .build(),
             call -> insights.forecasts(call.list("lose"))),
         HaMethod.read(

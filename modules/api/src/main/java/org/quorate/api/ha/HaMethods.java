@@ -143,8 +143,9 @@ public final class HaMethods implements MethodSet {
         .optional(
             "impaired-storage",
             Type.oneOf("tell", "wait", "relocate"),
-            "Action when a storage of the guest's disks is unreachable from its node (default:"
-                + " tell, which only reports it)")
+            "Action when the guest's node cannot reach a storage that holds the guest's disks:"
+                + " 'tell' (wait and log the problem; the default), 'wait' (only wait) or 'relocate'"
+                + " (restart the guest on another node)")
         .optional("group", Type.text(1, 64), "HA group (deprecated; use rules)")
         .optional("comment", Type.text(4096), "Comment");
   }

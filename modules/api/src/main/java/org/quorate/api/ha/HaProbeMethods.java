@@ -56,7 +56,7 @@ public final class HaProbeMethods implements MethodSet {
   private static Parameters creation() {
     return properties(
             Parameters.builder()
-                .required("sid", Type.text(80), "vm:ID or ct:ID")
+                .required("sid", Type.text(80), "Resource ID: vm:ID or ct:ID")
                 .required("check", Type.text(500), CHECK))
         .build();
   }

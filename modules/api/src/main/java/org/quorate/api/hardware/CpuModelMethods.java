@@ -105,7 +105,10 @@ public final class CpuModelMethods implements MethodSet {
             "guest-phys-bits",
             Type.integer(32, 64),
             "Number of physical address bits that the guest may use")
-        .optional("level", Type.integer(0, Integer.MAX_VALUE), "The highest CPUID leaf");
+        .optional(
+            "level",
+            Type.integer(0, Integer.MAX_VALUE),
+            "Highest CPUID leaf that is reported to the guest");
   }
 
   private @Nullable Object create(Call call) {

@@ -60,8 +60,8 @@ public final class HistoryMethods implements MethodSet {
                 .build(),
             audit.and(
                 Permission.guarded(
-                    "the privilege to read the file's object; root@pam for keys and other files"
-                        + " ([details](../guide/config-history.md))",
+                    "the privilege to read the object that the file configures, such as the guest;"
+                        + " root@pam for keys and other files ([details](../guide/config-history.md))",
                     this::requireFile)),
             this::list),
         new Method(
@@ -93,7 +93,8 @@ public final class HistoryMethods implements MethodSet {
     String path = TreePath.of(call.string("path"), me);
     if (!ClusterFileView.mayAudit(call, path)) {
       throw ApiException.denied(
-          "the history of '%s' needs the privilege to read that object, or root@pam"
+          ("the history of '%s' is only available to root@pam and to users who may read the"
+                  + " object that the file configures")
               .formatted(Quoted.of(path)));
     }
     if (call.flag("diff", false) && ClusterFileView.content(call, path).isEmpty()) {

@@ -44,8 +44,10 @@ public final class LogMethods implements MethodSet {
                     "service",
                     Type.matching("[A-Za-z0-9@_.-]{1,128}"),
                     "Only show entries of this systemd unit")
-                .optional("since", MOMENT, "Show entries since this time, such as 2026-01-31 12:00")
-                .optional("until", MOMENT, "Show entries until this time")
+                .optional(
+                    "since", MOMENT, "Show log entries since this time, such as 2026-01-31 12:00")
+                .optional(
+                    "until", MOMENT, "Show log entries until this time, such as 2026-01-31 13:00")
                 .build(),
             this::syslog),
         get(
@@ -57,8 +59,13 @@ public final class LogMethods implements MethodSet {
                     Type.integer(1, LINES_MAX),
                     "Only show this many of the most recent entries")
                 .optional(
-                    "since", SECONDS, "Show entries since this time, in seconds since the epoch")
-                .optional("until", SECONDS, "Show entries until this time")
+                    "since",
+                    SECONDS,
+                    "Show log entries since this time, in seconds since the epoch")
+                .optional(
+                    "until",
+                    SECONDS,
+                    "Show log entries until this time, in seconds since the epoch")
                 .optional("startcursor", CURSOR, "Start after this journal cursor")
                 .optional("endcursor", CURSOR, "Show the last entries before this journal cursor")
                 .build(),

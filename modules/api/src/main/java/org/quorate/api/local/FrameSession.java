@@ -102,7 +102,7 @@ final class FrameSession implements CommandSession {
       }
       line.write(next);
       if (line.size() > MAX_SECRET_BYTES) {
-        throw new IOException("the line is longer than " + MAX_SECRET_BYTES + " bytes");
+        throw new IOException("the input line exceeds the limit of " + MAX_SECRET_BYTES + " bytes");
       }
     }
     return line.toString(StandardCharsets.UTF_8);

@@ -111,7 +111,7 @@ public final class LocalServer implements AutoCloseable {
         return;
       } catch (IOException e) {
         places.release();
-        LOG.warn("local socket error: {}", e.getMessage());
+        LOG.warn("cannot accept a connection on the local API socket: {}", e.getMessage());
       } catch (InterruptedException stop) {
         return;
       }
@@ -127,7 +127,7 @@ public final class LocalServer implements AutoCloseable {
       }
       new LocalConnection(channel, answers, commands, setting).serve();
     } catch (IOException gone) {
-      LOG.debug("local session: {}", gone.getMessage());
+      LOG.debug("a session on the local API socket ended with an error: {}", gone.getMessage());
     } finally {
       places.release();
     }

@@ -90,7 +90,8 @@ public final class MetricMethods implements MethodSet {
 
   private static Parameters.Builder options(Parameters.Builder to) {
     return to.optional("disable", Type.BOOLEAN, "Disable the metric server")
-        .optional("mtu", Type.integer(512, 65_536), "Maximum UDP packet size (default: 1500)")
+        .optional(
+            "mtu", Type.integer(512, 65_536), "Maximum UDP packet size in bytes (default: 1500)")
         .optional("timeout", Type.integer(0, 10), "Timeout in seconds (default: 1)")
         .optional("proto", Type.oneOf("udp", "tcp"), "Graphite transport protocol (default: udp)")
         .optional("path", Type.matching("[A-Za-z0-9._-]{1,128}"), "Graphite path prefix")
@@ -109,7 +110,8 @@ public final class MetricMethods implements MethodSet {
             Type.BOOLEAN,
             "Verify the InfluxDB server's TLS certificate (default: 1)")
         .notHere(
-            "OpenTelemetry is not supported: use influxdb or graphite, which its collector also accepts",
+            "OpenTelemetry is not supported: use influxdb or graphite, which the OpenTelemetry"
+                + " Collector also accepts",
             "otel-compression",
             "otel-headers",
             "otel-max-body-size",

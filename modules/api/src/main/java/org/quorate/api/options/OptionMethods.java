@@ -30,7 +30,7 @@ public final class OptionMethods implements MethodSet {
         new OptionParameters(OptionView.DATACENTER, store)
             .text(
                 "bwlimit",
-                "Bandwidth limits in KiB/s",
+                "Bandwidth limits in KiB/s per operation, such as default=100000,migration=50000",
                 "default",
                 "clone",
                 "migration",
@@ -52,7 +52,10 @@ public final class OptionMethods implements MethodSet {
             .plain("description", DESCRIPTION, "Notes about the cluster")
             .plain("email_from", LINE, "Sender address for email")
             .plain("fencing", Type.oneOf("watchdog", "hardware", "both"), "Fencing mode")
-            .parts("ha", "HA settings: the node shutdown policy", "shutdown_policy")
+            .parts(
+                "ha",
+                "HA settings: the node shutdown policy, such as shutdown_policy=migrate",
+                "shutdown_policy")
             .plain("http_proxy", LINE, "HTTP proxy for downloads")
             .plain(
                 "keyboard",
@@ -62,7 +65,10 @@ public final class OptionMethods implements MethodSet {
                 "language",
                 Type.matching("[a-z]{2,3}(_[A-Z]{2})?"),
                 "Default language of the web console")
-            .parts("location", "Location of the cluster", PLACE)
+            .parts(
+                "location",
+                "Location of the cluster: latitude=DEGREES,longitude=DEGREES,name=TEXT",
+                PLACE)
             .plain(
                 "mac_prefix",
                 Type.matching("(?i)[0-9a-f][02468ace](:[0-9a-f]{2}){0,4}:?"),
@@ -71,9 +77,17 @@ public final class OptionMethods implements MethodSet {
                 "max_workers",
                 Type.integer(1, 64),
                 "Maximum number of guests that a bulk action processes in parallel")
-            .parts("migration", "Migration type and network", "type", "network")
+            .parts(
+                "migration",
+                "Migration type and network, such as type=secure,network=10.0.2.0/24",
+                "type",
+                "network")
             .plain("migration_unsecure", Type.BOOLEAN, "Deprecated alias of migration=insecure")
-            .parts("next-id", "Range of VMIDs for new guests", "lower", "upper")
+            .parts(
+                "next-id",
+                "Range of VMIDs for new guests, such as lower=1000,upper=2000",
+                "lower",
+                "upper")
             .parts(
                 "notify",
                 "Notification settings",
@@ -84,7 +98,11 @@ public final class OptionMethods implements MethodSet {
                 "target-package-updates",
                 "target-replication")
             .plain("registered-tags", LINE, "Tags that only privileged users may set")
-            .parts("replication", "Replication type and network", "type", "network")
+            .parts(
+                "replication",
+                "Replication type and network, such as type=secure,network=10.0.2.0/24",
+                "type",
+                "network")
             .parts(
                 "tag-style",
                 "Tag display style",
@@ -98,20 +116,34 @@ public final class OptionMethods implements MethodSet {
                 "Tags that users are allowed to set",
                 "user-allow",
                 "user-allow-list")
-            .parts("webauthn", "WebAuthn settings", "rp", "id", "origin", "allow-subdomains");
+            .parts(
+                "webauthn",
+                "WebAuthn settings, such as id=example.org",
+                "rp",
+                "id",
+                "origin",
+                "allow-subdomains");
     node =
         new OptionParameters(OptionView.NODE, store)
             .plain(
                 "ballooning-target",
                 Type.integer(0, 100),
-                "Target memory usage for ballooning, in percent")
+                "Host memory usage that automatic ballooning aims for, in percent")
             .plain("description", DESCRIPTION, "Notes about the node")
-            .parts("location", "Location of the node", PLACE)
+            .parts(
+                "location",
+                "Location of the node: latitude=DEGREES,longitude=DEGREES,name=TEXT",
+                PLACE)
             .plain(
                 "startall-onboot-delay",
                 Type.integer(0, 300),
                 "Delay in seconds before the first guest starts at boot")
-            .text("wakeonlan", "Wake-on-LAN settings", "mac", "bind-interface", "broadcast-address")
+            .text(
+                "wakeonlan",
+                "Wake-on-LAN settings: mac=MAC[,bind-interface=NAME][,broadcast-address=IP]",
+                "mac",
+                "bind-interface",
+                "broadcast-address")
             .kept("acme(domain[0-9])?", "ACME settings; stored but not used");
   }
 
@@ -124,7 +156,8 @@ public final class OptionMethods implements MethodSet {
             "Get the datacenter options that differ from their defaults.",
             Parameters.none(),
             Permission.partial(
-                "console, keyboard, language and tag-style; all with Sys.Audit on /"),
+                "the options console, keyboard, language and tag-style, or all options if the caller"
+                    + " has Sys.Audit on /"),
             this::datacenter),
         new Method(
             Verb.PUT,

@@ -35,7 +35,9 @@ public final class ChangeMethods implements MethodSet {
             "Wait up to 20 seconds for a change of the cluster configuration or membership.",
             Parameters.builder()
                 .optional(
-                    "after", Type.integer(0, Long.MAX_VALUE), "Value returned by the previous call")
+                    "after",
+                    Type.integer(0, Long.MAX_VALUE),
+                    "The 'after' value that the previous call returned")
                 .build(),
             Permission.anyUser(),
             this::await));

@@ -78,15 +78,17 @@ public final class ClusterMethods implements MethodSet {
                     "Only list resources of this type")
                 .build(),
             Permission.partial(
-                "guests with VM.Audit, storages with Datastore.Audit or Datastore.AllocateSpace, pools with Pool.Audit, and a node's usage with Sys.Audit"),
+                "the guests on which the caller has VM.Audit, the storages with Datastore.Audit or"
+                    + " Datastore.AllocateSpace, the pools with Pool.Audit, and the usage of nodes with Sys.Audit"),
             this::resources),
         get(
             "/cluster/log",
             "Read the cluster log, newest entry first.",
             Parameters.builder()
-                .optional("max", Type.integer(1, 1000), "Maximum number of entries")
+                .optional("max", Type.integer(1, 1000), "Maximum number of log entries")
                 .build(),
-            Permission.partial("the caller's entries, or all with Sys.Syslog on /"),
+            Permission.partial(
+                "the caller's own log entries, or all log entries if the caller has Sys.Syslog on /"),
             call ->
                 cluster.log(call.integer("max", DEFAULT_LOG_ENTRIES)).stream()
                     .filter(entry -> ResourceVisibility.entry(call, entry))
@@ -111,7 +113,7 @@ public final class ClusterMethods implements MethodSet {
             "/nodes",
             "List the cluster nodes.",
             Parameters.none(),
-            Permission.partial("a node's usage with Sys.Audit on it"),
+            Permission.partial("a node's usage only if the caller has Sys.Audit on that node"),
             call -> ResourceVisibility.nodes(call, resources.nodeRows())));
   }
 

@@ -49,8 +49,8 @@ public final class NoticeMethods implements MethodSet {
         new Method(
             Verb.GET,
             "/cluster/quorate/notices",
-            "List the entries in the configuration files of /etc/pve that were skipped or read"
-                + " with an assumed value.",
+            "List the lines of the configuration files in /etc/pve that were skipped, or for"
+                + " which a value was assumed.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit")
                 .and(Permission.partial("notices about objects that the caller may read")),

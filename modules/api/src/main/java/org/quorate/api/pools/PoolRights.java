@@ -19,8 +19,8 @@ record PoolRights(AccessStore users) {
   Permission change() {
     return ALLOCATE.and(
         Permission.guarded(
-            "Permissions.Modify on each specified member, or VM.Allocate on a guest and"
-                + " Datastore.Allocate on a storage; with `allow-move`: Pool.Allocate on the guest's"
+            "Permissions.Modify on each specified member (VM.Allocate is sufficient for a guest,"
+                + " Datastore.Allocate for a storage); with `allow-move`: Pool.Allocate on the guest's"
                 + " current pool",
             this::requireMembers));
   }

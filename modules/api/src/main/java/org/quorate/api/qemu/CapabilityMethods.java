@@ -46,7 +46,8 @@ public final class CapabilityMethods implements MethodSet {
             "List the available CPU models.",
             architecture,
             Permission.filtered(
-                "custom models with Sys.Audit on /nodes, or a Mapping privilege on /mapping/cpu/NAME",
+                "custom models only if the caller has Sys.Audit on /nodes, or a Mapping privilege on"
+                    + " /mapping/cpu/NAME",
                 CapabilityMethods::isVisible),
             this::types),
         method(

@@ -36,10 +36,10 @@ record CreationRights(Guests guests, PoolPlacement pools) {
             INTO_POOL,
             Permission.on("/", "Sys.Console").ifGiven("ha-managed"),
             Permission.guarded(
-                "the pool counts for a free VMID only, VM.Backup only to restore over an existing"
-                    + " guest; with `start`: VM.PowerMgmt; "
+                "VM.Allocate on the pool is sufficient only for a free VMID, and VM.Backup only for"
+                    + " a restore over an existing guest; with `start`: VM.PowerMgmt; "
                     + OPTIONS
-                    + "; with `archive`: the [backup](../guide/access.md#volumes), and"
+                    + "; with `archive`: [access to the backup](../guide/access.md#volumes), and"
                     + " Datastore.AllocateSpace on the target storages",
                 this::requireCreate));
   }
@@ -52,7 +52,7 @@ record CreationRights(Guests guests, PoolPlacement pools) {
             Permission.guarded(
                 "Datastore.AllocateSpace on the target storages; "
                     + OPTIONS
-                    + " for networks and host resources",
+                    + ", for the clone's network devices and host resources",
                 this::requireClone));
   }
 

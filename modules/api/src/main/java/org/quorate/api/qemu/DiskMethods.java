@@ -82,7 +82,8 @@ final class DiskMethods implements MethodSet {
                 .required(
                     "size",
                     Type.matching("\\+?[0-9]+(\\.[0-9]+)?[KMGT]?"),
-                    "New size, or +SIZE to grow by that amount")
+                    "New size, such as 32G, or an increase, such as +10G; in bytes, or with the suffix"
+                        + " K, M, G or T")
                 .optional(
                     "digest",
                     Type.text(40),

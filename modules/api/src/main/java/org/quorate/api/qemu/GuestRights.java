@@ -17,7 +17,8 @@ public record GuestRights(Guests guests) {
   static final Permission SKIPLOCK = Permission.rootParameters("skiplock");
 
   /** How the documentation refers to {@link OptionRights}. */
-  static final String OPTIONS = "the [option rules](../guide/access.md#guest-options)";
+  static final String OPTIONS =
+      "the [privileges that guest options require](../guide/access.md#guest-options)";
 
   private static final Permission DISK = Permission.on(VM, "VM.Config.Disk");
 
@@ -50,7 +51,7 @@ public record GuestRights(Guests guests) {
   Permission drives(String parameter) {
     return DISK.and(
         Permission.guarded(
-            OPTIONS + " for `" + parameter + "`",
+            OPTIONS + ", for the disks named in `" + parameter + "`",
             call ->
                 options(call).requireRemoval(guests.config(call.vmid()), call.list(parameter))));
   }
@@ -68,7 +69,7 @@ public record GuestRights(Guests guests) {
             SKIPLOCK,
             DISK.and(
                     Permission.guarded(
-                        "Datastore.AllocateSpace on the state storage",
+                        "Datastore.AllocateSpace on the storage that receives the VM state",
                         call -> requireStateStorage(call, call.vmid())))
                 .ifGiven("todisk"));
   }
@@ -85,7 +86,7 @@ public record GuestRights(Guests guests) {
         .and(
             Permission.on(VM, "VM.PowerMgmt").ifGiven("start"),
             Permission.guarded(
-                OPTIONS + " for networks and host resources that it changes",
+                OPTIONS + ", for the network devices and host resources that the rollback changes",
                 this::requireRollback));
   }
 
@@ -98,7 +99,7 @@ public record GuestRights(Guests guests) {
 
   static Permission targetStorages() {
     return Permission.guarded(
-            "Datastore.AllocateSpace on the storages that it uses",
+            "Datastore.AllocateSpace on the target storages",
             call -> {
               TargetStorages targets = TargetStorages.parse(call.string("targetstorage"));
               targets.pairs().values().forEach(to -> VolumeRights.requireSpace(call, to));

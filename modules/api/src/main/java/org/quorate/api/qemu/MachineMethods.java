@@ -107,8 +107,8 @@ final class MachineMethods {
                 .optional(
                     "missing",
                     Type.BOOLEAN,
-                    "Return the arguments as 'words', and the requirements that this node does not meet"
-                        + " as 'missing'")
+                    "Return an object with the command line arguments in 'words', and the VM's"
+                        + " requirements that this node does not meet in 'missing'")
                 .build(),
             Permission.on("/vms/{vmid}", "VM.Audit"),
             this::command));

@@ -65,7 +65,8 @@ final class MigrateMethods {
         new Method(
             Verb.GET,
             MIGRATE,
-            "Check the migration preconditions: the possible target nodes, and what rules out the others.",
+            "Check the migration preconditions: list the possible target nodes, and the reasons"
+                + " why the other nodes are not possible.",
             Parameters.builder()
                 .optional("target", Type.NODE, "Only check this target node")
                 .build(),
@@ -74,7 +75,7 @@ final class MigrateMethods {
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/quorate/obstacles",
-            "List the requirements of a VM on any node that this node does not meet.",
+            "List the VM's requirements that this node does not meet. The VM may be on another node.",
             Parameters.builder()
                 .optional(
                     "running",
@@ -89,7 +90,7 @@ final class MigrateMethods {
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/quorate/volume",
-            "Look up a VM's volume on this node; the VM may be on any node.",
+            "Look up a VM's volume on this node. The VM may be on another node.",
             Parameters.builder().required("volume", Type.text(1024), "Volume ID").build(),
             MAY,
             this::findVolume),
@@ -122,8 +123,8 @@ final class MigrateMethods {
                 .optional(
                     TYPE,
                     Type.oneOf("secure", "insecure"),
-                    "secure: encrypted; insecure: unencrypted, root only (default: the setting in"
-                        + " datacenter.cfg, else secure)")
+                    "Migration type: secure (encrypted) or insecure (unencrypted, root only); default:"
+                        + " the setting in datacenter.cfg, else secure")
                 .optional(
                     "compressed", Type.BOOLEAN, "Compress the memory stream, for slow networks")
                 .optional(
@@ -140,8 +141,8 @@ final class MigrateMethods {
                 .optional(
                     "targetstorage",
                     Type.text(1024),
-                    "Target storages for local disks: FROM:TO,FROM:TO, one storage for all, or 1 to keep"
-                        + " the storage IDs (default)")
+                    "Target storages for local disks: a list of SOURCE:TARGET pairs, one storage ID for"
+                        + " all disks, or 1 to use the same storage IDs as on the source (default)")
                 .notHere(
                     "a VM with a local device cannot be migrated: remove the device first", "force")
                 .notHere(
@@ -153,7 +154,7 @@ final class MigrateMethods {
                 Permission.rootParameters("skiplock", "ha"),
                 GuestRights.targetStorages(),
                 Permission.guarded(
-                    "`migration_type=insecure`: root@pam, unless datacenter.cfg sets it",
+                    "only root@pam may use `migration_type=insecure`, unless datacenter.cfg sets that type",
                     this::requireMayChoose)),
             this::migrate));
   }

@@ -11,7 +11,8 @@ final class MonitorRights {
       Permission.anyOn(GuestRights.VM, "Sys.Audit", "Sys.Modify")
           .and(
               Permission.guarded(
-                  "commands other than `help` and `info`: Sys.Modify; commands that access the host: root@pam",
+                  "commands other than `help` and `info` require Sys.Modify; only root@pam may run"
+                      + " commands that access the host",
                   MonitorRights::require));
 
   private static final Set<String> READING = Set.of("?", "help", "info");

@@ -33,13 +33,12 @@ final class PowerMethods {
   private static final Type SECONDS = Type.integer(0, 86_400);
   private static final String BETWEEN_NODES =
       "incoming migrations use a separate API: use 'migrate'";
-  private static final String KEPT = "Accepted for compatibility: a VM's volumes stay active";
+  private static final String KEPT = "Has no effect: a VM's volumes always stay active";
   private static final Permission POWER = Permission.on(GuestRights.VM, "VM.PowerMgmt");
   private static final String MACHINE = "machine";
   private static final String FORCE_CPU = "force-cpu";
   private static final String TIMEOUT = "timeout";
-  private static final String OWN_LIMIT =
-      "Accepted for compatibility: a start has its own timeouts";
+  private static final String OWN_LIMIT = "Has no effect: a VM start uses its own timeouts";
 
   private final Guests guests;
   private final HaRequests ha;
@@ -65,7 +64,7 @@ final class PowerMethods {
                 .optional(
                     "recovered",
                     Type.BOOLEAN,
-                    "The VM is recovered from a fenced node, so its stale image locks are ignored; HA"
+                    "Ignore stale image locks, because the VM is being recovered from a fenced node; HA"
                         + " manager only")
                 .optional(MACHINE, Type.text(200), "Override the machine type for this start")
                 .optional(
@@ -106,7 +105,7 @@ final class PowerMethods {
             "shutdown",
             "Shut down the VM through its guest agent, or else through ACPI.",
             locked()
-                .optional("timeout", SECONDS, "Timeout in seconds")
+                .optional("timeout", SECONDS, "Time in seconds to wait for the guest to shut down")
                 .optional("forceStop", Type.BOOLEAN, "Stop the VM by force after the timeout")
                 .optional("keepActive", Type.BOOLEAN, KEPT),
             POWER.and(Permission.rootParameters("skiplock", "ha")),
@@ -114,7 +113,8 @@ final class PowerMethods {
         power(
             "reboot",
             "Shut the VM down and start it again.",
-            Parameters.builder().optional("timeout", SECONDS, "Timeout in seconds"),
+            Parameters.builder()
+                .optional("timeout", SECONDS, "Time in seconds to wait for the guest to shut down"),
             POWER,
             this::reboot),
         power(

@@ -43,7 +43,7 @@ public final class QemuMethods implements MethodSet {
   private static final String CONFIG = GUEST + "/config";
   private static final int MAX_DELAY_SECONDS = 30;
   private static final String WITHOUT_EFFECT =
-      "Accepted for compatibility: images are read in place";
+      "Has no effect: imported images are read in place, without a working copy";
 
   private static final Permission MAY_LOOK = Permission.on("/vms/{vmid}", "VM.Audit");
   private static final Permission MAY_ALLOCATE = Permission.on("/vms/{vmid}", "VM.Allocate");
@@ -194,7 +194,7 @@ public final class QemuMethods implements MethodSet {
                         .optional(
                             "unique",
                             Type.BOOLEAN,
-                            "Generate new unique addresses for the restored VM")
+                            "Generate new unique addresses, such as MAC addresses, for the restored VM")
                         .optional("import-working-storage", Type.STORAGE, WITHOUT_EFFECT)
                         .notHere(
                             "a VM can start only after its disks are fully restored",
@@ -220,7 +220,8 @@ public final class QemuMethods implements MethodSet {
                 .optional(
                     "background_delay",
                     Type.integer(1, MAX_DELAY_SECONDS),
-                    "Time in seconds to wait for the task; returns null if it finishes in time")
+                    "Time in seconds to wait for the task; if the task finishes in time, the call"
+                        + " returns null instead of the task ID")
                 .optional("import-working-storage", Type.STORAGE, WITHOUT_EFFECT)
                 .build(),
             new GuestRights(guests).change(),

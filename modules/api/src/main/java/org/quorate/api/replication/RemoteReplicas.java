@@ -124,7 +124,9 @@ public final class RemoteReplicas implements ReplicaHost {
         case ANSWER_FAILED -> throw new IOException(failed.sentence(), failed);
         case NO_SUCH_METHOD ->
             throw new Refused(
-                "the release on node '" + node + "' does not support replication: upgrade it");
+                "the Quorate release on node '"
+                    + node
+                    + "' does not support replication: upgrade that node");
         default -> throw new Refused(failed.sentence());
       }
     }

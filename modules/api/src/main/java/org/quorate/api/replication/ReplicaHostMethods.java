@@ -53,7 +53,11 @@ public final class ReplicaHostMethods implements MethodSet {
             identified()
                 .required("source", Type.NODE, "Source node")
                 .required("job", Type.integer(0, Integer.MAX_VALUE), "Replication job number")
-                .required("disks", Type.text(1 << 15), "VOLUME FORMAT BYTES BASIS,…")
+                .required(
+                    "disks",
+                    Type.text(1 << 15),
+                    "Comma-separated list of disks. Each has four fields, separated by spaces: volume"
+                        + " ID, format, size in bytes, and synchronization base (NOTHING, REPLICA, REST or SAME)")
                 .optional("network", Type.text(64), "Network (CIDR) to listen on"),
             this::open),
         method(
@@ -75,7 +79,12 @@ public final class ReplicaHostMethods implements MethodSet {
   }
 
   private static Parameters.Builder identified() {
-    return Parameters.builder().required("point", Type.text(40), "Recovery point: ID SECONDS");
+    return Parameters.builder()
+        .required(
+            "point",
+            Type.text(40),
+            "Recovery point: its ID (16 hexadecimal digits), a space, and its time in seconds"
+                + " since the epoch");
   }
 
   private static Method method(
@@ -116,7 +125,8 @@ public final class ReplicaHostMethods implements MethodSet {
   static SyncPoint point(String text) {
     String[] words = text.split(" ", -1);
     if (words.length != 2 || !words[1].matches("[0-9]{1,12}")) {
-      throw new InvalidInput("a recovery point must have the form 'ID SECONDS'");
+      throw new InvalidInput(
+          "a recovery point must consist of its ID, a space, and its time in seconds since the epoch");
     }
     return new SyncPoint(words[0], Long.parseLong(words[1]));
   }

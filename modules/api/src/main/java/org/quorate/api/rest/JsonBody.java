@@ -41,7 +41,9 @@ final class JsonBody {
     Map<String, String> out = new LinkedHashMap<>();
     for (int count = 1; parser.nextToken() == JsonToken.PROPERTY_NAME; count++) {
       if (count > JsonParameters.MAX_PARAMETERS) {
-        throw new ApiException(400, "More than " + JsonParameters.MAX_PARAMETERS + " parameters");
+        throw new ApiException(
+            400,
+            "The request exceeds the limit of " + JsonParameters.MAX_PARAMETERS + " parameters");
       }
       String name = parser.currentName();
       switch (parser.nextToken()) {

@@ -60,7 +60,9 @@ public final class RequestParameters {
     int count = 0;
     for (StringTokenizer pairs = new StringTokenizer(text.strip(), "&"); pairs.hasMoreTokens(); ) {
       if (++count > JsonParameters.MAX_PARAMETERS) {
-        throw new ApiException(400, "More than " + JsonParameters.MAX_PARAMETERS + " parameters");
+        throw new ApiException(
+            400,
+            "The request exceeds the limit of " + JsonParameters.MAX_PARAMETERS + " parameters");
       }
       String pair = pairs.nextToken();
       int equals = pair.indexOf('=');

@@ -186,7 +186,8 @@ final class RestHandler implements Handler {
       ServerRequest request, Verb verb, boolean open, boolean upload) {
     ServerRequestHeaders headers = request.headers();
     if (headers.size() > RestServer.MAX_HEADERS) {
-      throw new ApiException(400, "More than " + RestServer.MAX_HEADERS + " header lines");
+      throw new ApiException(
+          400, "The request exceeds the limit of " + RestServer.MAX_HEADERS + " header lines");
     }
     if (headers.contains(HeaderNames.TRANSFER_ENCODING)) {
       throw new ApiException(501, "chunked transfer encoding not supported");

@@ -50,8 +50,8 @@ public record StorageRights(Storages storages) {
 
   public Permission removal(Function<Call, VolumeId> volume) {
     return rule(
-        "Datastore.Allocate on the storage, or for a backup Datastore.AllocateSpace there and"
-            + " VM.Backup on its guest",
+        "Datastore.Allocate on the storage; for a backup, Datastore.AllocateSpace on the"
+            + " storage together with VM.Backup on the backup's guest is sufficient",
         volume,
         Use.Removal::new);
   }
@@ -68,7 +68,8 @@ public record StorageRights(Storages storages) {
     return Permission.on(STORAGE, "Datastore.AllocateTemplate")
         .and(
             Permission.guarded(
-                "to replace an image that guests use: VM.Config.CDROM on them, or Datastore.Allocate",
+                "replacing an image that guests use requires VM.Config.CDROM on those guests, or"
+                    + " Datastore.Allocate",
                 this::requireReplacement));
   }
 
@@ -94,8 +95,8 @@ public record StorageRights(Storages storages) {
   /** For methods that read or change one backup. */
   public Permission backup(Function<Call, VolumeId> volume) {
     return rule(
-        "Datastore.Allocate on the storage, or Datastore.AllocateSpace there and VM.Backup on the"
-            + " backup's guest",
+        "Datastore.Allocate on the storage, or both Datastore.AllocateSpace on the storage"
+            + " and VM.Backup on the backup's guest",
         volume,
         Use.Backup::new);
   }

@@ -30,7 +30,8 @@ final class DefinitionParameters {
   /** The parameters that can be changed later. */
   static Parameters.Builder changing(Parameters.Builder to) {
     return notHere(to)
-        .optional("blocksize", Type.matching("[0-9]+[kKmM]?"), "Block size of ZFS volumes")
+        .optional(
+            "blocksize", Type.matching("[0-9]+[kKmM]?"), "Block size of ZFS volumes, such as 16k")
         .optional("bwlimit", LINE, "KiB/s: migration=1000,move=1000,clone=,restore=,default=")
         .optional("content", Type.LIST, "Content types: images,iso,vztmpl,backup,snippets,import")
         .optional(
@@ -49,7 +50,8 @@ final class DefinitionParameters {
         .optional(
             "is_mountpoint",
             LINE,
-            "Require a mount point at the storage's path (1), or at the given path")
+            "Use the storage only while a file system is mounted: 1 checks the storage's path,"
+                + " or give the path of the mount point to check")
         .optional("keyring", Type.text(16_384), "Client keyring of an external Ceph cluster")
         .optional("krbd", Type.BOOLEAN, "Map RBD volumes with the kernel module")
         .optional(
@@ -102,7 +104,8 @@ final class DefinitionParameters {
         .optional("path", PATH, "Directory path")
         .optional("portal", SERVER, "iSCSI portal address, with :PORT if it is not 3260")
         .optional("share", Type.matching("[^\\p{Cntrl}/]{1,80}"), "CIFS share name")
-        .optional("target", WORD, "The iSCSI target, iqn.…")
+        .optional(
+            "target", WORD, "iSCSI target name (IQN), such as iqn.2026-01.org.example:storage")
         .optional("thinpool", WORD, "LVM thin pool name")
         .optional("vgname", WORD, "LVM volume group name");
   }

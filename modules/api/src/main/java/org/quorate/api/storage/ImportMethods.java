@@ -58,7 +58,10 @@ public final class ImportMethods implements MethodSet {
             StorageMethods.ONE + "/import-metadata",
             "Get the parameters for creating a guest from an OVF descriptor.",
             Parameters.builder()
-                .required("volume", Type.text(250), "import/NAME.ovf or .ova on that storage")
+                .required(
+                    "volume",
+                    Type.text(250),
+                    "Volume on the storage: import/NAME.ovf or import/NAME.ova")
                 .build(),
             new StorageRights(storages)
                 .importSource(call -> ContentMethods.volume(call, call.string("volume"))),

@@ -60,8 +60,14 @@ public final class TaskMethods implements MethodSet {
               "statusfilter",
               Type.LIST,
               "Only list tasks with these statuses: ok, warning, error, unknown")
-          .optional("since", TIME, "Only tasks started at this time or later")
-          .optional("until", TIME, "Only tasks started at this time or earlier")
+          .optional(
+              "since",
+              TIME,
+              "Only list tasks started at or after this time, in seconds since the epoch")
+          .optional(
+              "until",
+              TIME,
+              "Only list tasks started at or before this time, in seconds since the epoch")
           .build();
   private static final Parameters LINES =
       Parameters.builder()
@@ -71,7 +77,8 @@ public final class TaskMethods implements MethodSet {
           .optional(
               "wait",
               Type.integer(0, 10_000),
-              "Time in milliseconds to wait for a line after 'start', or for the task to finish")
+              "Time in milliseconds to wait for a new log line after line 'start', or for the task"
+                  + " to finish")
           .build();
 
   private final TaskList tasks;

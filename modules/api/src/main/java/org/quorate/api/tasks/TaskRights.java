@@ -7,7 +7,8 @@ import org.quorate.model.Upid;
 /** The permission rules of tasks. Users see and stop their own tasks and those of their tokens. */
 final class TaskRights {
   static final Permission LIST =
-      Permission.partial("the caller's tasks, or all with Sys.Audit on /nodes/{node}");
+      Permission.partial(
+          "the caller's tasks, or all tasks if the caller has Sys.Audit on /nodes/{node}");
 
   static final Permission READ = ownOr("Sys.Audit");
   static final Permission STOP = ownOr("Sys.Modify");

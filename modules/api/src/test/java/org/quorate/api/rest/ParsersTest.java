@@ -70,6 +70,6 @@ class ParsersTest {
     }
     org.assertj.core.api.Assertions.assertThatThrownBy(
             () -> RequestParameters.merge(form.toString(), null, new byte[0]))
-        .hasMessage("More than 2048 parameters");
+        .hasMessage("The request exceeds the limit of 2048 parameters");
   }
 }

@@ -300,7 +300,8 @@ class RestServerTest {
     for (int i = 0; i < RestServer.MAX_HEADERS; i++) {
       many = many.with("X-" + i, "1");
     }
-    assertThat(many.get("/api2/json/echo").reason()).isEqualTo("More than 64 header lines");
+    assertThat(many.get("/api2/json/echo").reason())
+        .isEqualTo("The request exceeds the limit of 64 header lines");
     assertThat(
             client
                 .with("X-Long", "x".repeat(RestServer.MAX_HEADER_BYTES))

@@ -191,7 +191,7 @@ class UserLimitsTest {
   @Test
   void repeatedKeysCountAsParameters() {
     RawHttps.Reply reply = node.client().send("POST", API + "/access/ticket", "a&".repeat(2049));
-    assertThat(reply.body()).contains("More than 2048 parameters");
+    assertThat(reply.body()).contains("The request exceeds the limit of 2048 parameters");
   }
 
   @Test

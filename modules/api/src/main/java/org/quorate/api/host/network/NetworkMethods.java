@@ -56,7 +56,8 @@ public final class NetworkMethods implements MethodSet {
                         "include_sdn"),
                     "Only list interfaces of this type")
                 .build(),
-            Permission.partial("pending changes with Sys.Audit or Sys.Modify on /nodes/{node}"),
+            Permission.partial(
+                "pending changes only if the caller has Sys.Audit or Sys.Modify on /nodes/{node}"),
             this::list),
         get(
             ALL + "/{iface}",
