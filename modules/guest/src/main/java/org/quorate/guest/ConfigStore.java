@@ -82,7 +82,7 @@ public class ConfigStore<C extends GuestConfig> {
     Path file = file(owner, vmid);
     try {
       if (Files.size(file) > MAX_BYTES) {
-        throw new IOException("configuration of VM " + vmid + " is larger than 1 MiB");
+        throw new IOException("configuration of VM " + vmid + " is larger than the limit of 1 MiB");
       }
       return Optional.of(parser.apply(ReadLimit.DEFAULT.readBytes(file)));
     } catch (NoSuchFileException absent) {
@@ -210,7 +210,7 @@ public class ConfigStore<C extends GuestConfig> {
       return new IOException(
           "the cluster did not acknowledge the change of VM "
               + vmid
-              + ", which may have been made (see 'pvecm status')",
+              + ": it is unknown whether the change was saved (see 'pvecm status')",
           refused);
     }
     boolean readOnly =

@@ -86,7 +86,7 @@ final class ReplicationOperations {
           for (int run = 0; yielded && run < MAX_RUNS; run++) {
             yielded =
                 run(c, job, path).stream()
-                    .anyMatch(line -> line.contains("preempted by another operation"));
+                    .anyMatch(line -> line.contains("interrupted by another operation"));
           }
           Object row = c.cluster().call(node, Verb.GET, path + "/status", options());
           Observation.Job after = Observation.Job.of(node, (Map<?, ?>) row);

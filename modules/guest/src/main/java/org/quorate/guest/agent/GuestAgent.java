@@ -106,7 +106,8 @@ public final class GuestAgent {
       read = ANSWERS.readValue(answer, Map.class);
     } catch (StreamConstraintsException excessive) {
       throw new IOException(
-          "the guest agent's response to '%s' has more than %d JSON tokens, or is nested too deeply"
+          ("the guest agent's response to '%s' exceeds the limit of %d JSON tokens, or is"
+                  + " nested too deeply")
               .formatted(command, RESULT_MAX_TOKENS),
           excessive);
     } catch (JacksonException garbled) {
@@ -188,7 +189,7 @@ public final class GuestAgent {
       }
       if (text.size() >= RESULT_MAX_BYTES) {
         throw new IOException(
-            "the guest agent's response exceeds " + (RESULT_MAX_BYTES >> 20) + " MiB");
+            "the guest agent's response exceeds the limit of " + (RESULT_MAX_BYTES >> 20) + " MiB");
       }
       text.write(octet);
     }

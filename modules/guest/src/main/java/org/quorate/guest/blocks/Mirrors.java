@@ -133,7 +133,8 @@ public final class Mirrors {
           DurableWrites.release(blocks, node);
           blocks.remove(node);
         } catch (QmpException inUse) {
-          throw new IOException("'" + node + "' is still in use: " + inUse.getMessage(), inUse);
+          throw new IOException(
+              "QEMU block node '" + node + "' is still in use: " + inUse.getMessage(), inUse);
         }
       }
     }

@@ -236,6 +236,7 @@ public final class PointInTimeView implements AutoCloseable {
         return names.getOrDefault(edge.path("child").asLong(0), "");
       }
     }
-    throw new IOException("cannot remove the filter '" + filter + "': QEMU shows no node below it");
+    throw new IOException(
+        "cannot remove the block filter '" + filter + "': QEMU reports no block node below it");
   }
 }

@@ -103,7 +103,7 @@ final class RateLimitedRelay implements Closeable {
   private synchronized Socket keep(Socket socket) throws IOException {
     if (closed) {
       socket.close();
-      throw new IOException("the relay is closed");
+      throw new IOException("the bandwidth-limiting relay for the disk copy is closed");
     }
     sockets.add(socket);
     return socket;

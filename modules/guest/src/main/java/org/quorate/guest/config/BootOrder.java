@@ -29,7 +29,8 @@ public record BootOrder(List<String> devices, String legacy) {
     devices.removeIf(String::isEmpty);
     for (String device : devices) {
       if (!device.matches("(ide|sata|scsi|virtio|net|usb|hostpci)[0-9]{1,2}")) {
-        throw new InvalidInput("boot: '" + Quoted.of(device) + "' is not a device");
+        throw new InvalidInput(
+            "boot: '" + Quoted.of(device) + "' is not a device name, such as scsi0 or net0");
       }
     }
     String legacy = text.get("legacy").orElse("");

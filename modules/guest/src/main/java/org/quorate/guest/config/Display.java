@@ -28,7 +28,8 @@ public record Display(String type, OptionalInt mebibytes, boolean clipboard) {
     }
     for (String part : given.asMap().keySet()) {
       if (!part.matches("type|memory|clipboard")) {
-        throw new InvalidInput("vga: '" + Quoted.of(part) + "' is not known");
+        throw new InvalidInput(
+            "vga: unknown property '" + Quoted.of(part) + "': use type, memory or clipboard");
       }
     }
     String memory = given.get("memory").orElse(Integer.toString(MEMORY_MIN));
@@ -36,7 +37,13 @@ public record Display(String type, OptionalInt mebibytes, boolean clipboard) {
         || Integer.parseInt(memory) < MEMORY_MIN
         || Integer.parseInt(memory) > MEMORY_MAX) {
       throw new InvalidInput(
-          "vga: memory '" + Quoted.of(memory) + "' is outside " + MEMORY_MIN + " to " + MEMORY_MAX);
+          "vga: memory '"
+              + Quoted.of(memory)
+              + "' is outside the range "
+              + MEMORY_MIN
+              + " to "
+              + MEMORY_MAX
+              + " MiB");
     }
     if (!given.get("clipboard").orElse("vnc").equals("vnc")) {
       throw new InvalidInput("vga: clipboard must be vnc");

@@ -117,7 +117,10 @@ public record Drive(Bus bus, int index, PropertyString properties) {
         .ifPresent(
             queues -> {
               throw new InvalidInput(
-                  bus.word() + index + ": queues '" + Quoted.of(queues) + "' is outside 1 to 999");
+                  (bus.word() + index)
+                      + ": queues '"
+                      + Quoted.of(queues)
+                      + "' is outside the range 1 to 999");
             });
     properties.get("format").ifPresent(DiskFormat::parse);
     properties.get("size").ifPresent(DiskSize::parse);
@@ -279,7 +282,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
           key
               + " '"
               + Quoted.of(value)
-              + "' is not known: use "
+              + "' is not a valid value: use "
               + String.join(", ", words.stream().sorted().toList()));
     }
   }

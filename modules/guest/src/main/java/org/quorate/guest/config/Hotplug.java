@@ -48,6 +48,6 @@ public enum Hotplug {
                 new InvalidInput(
                     "hotplug: '"
                         + Quoted.of(word)
-                        + "' is not known: use disk, network, usb, cpu, memory, cloudinit, or 0"));
+                        + "' is not a valid value: use disk, network, usb, cpu, memory, cloudinit, or 0"));
   }
 }

@@ -80,7 +80,8 @@ public record IpConfig(
       throw wrong(key, gateway.get());
     }
     if (gateway.isPresent() && !ip.orElse("").contains("/")) {
-      throw new InvalidInput(key + ": '" + part + "' requires an address of the same IP version");
+      throw new InvalidInput(
+          key + ": gateway '" + part + "' requires a static address of the same IP version");
     }
   }
 

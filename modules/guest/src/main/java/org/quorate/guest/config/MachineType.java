@@ -56,8 +56,8 @@ public record MachineType(String type) {
         throw new InvalidInput(
             "machine: '"
                 + Quoted.of(part.getKey() + "=" + part.getValue())
-                + "' is not known: use q35,viommu=intel (or virtio), aw-bits=48, enable-s3=0,"
-                + " enable-s4=0");
+                + "' is not a valid property: use a value such as q35,viommu=intel (or virtio),"
+                + " aw-bits=48, enable-s3=0, enable-s4=0");
       }
     }
     return parts;

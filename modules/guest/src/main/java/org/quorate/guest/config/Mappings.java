@@ -103,7 +103,12 @@ public record Mappings(
         } else if (wanted.isPresent() && !wanted.get().equals(kind.get())) {
           wrong = "the device at " + address + " has ID " + kind.get() + ", not " + wanted.get();
         } else if (left == 0) {
-          wrong = address + " has no " + part.orElse("") + " left";
+          wrong =
+              "PCI device "
+                  + address
+                  + " has no free instance of mediated device type '"
+                  + part.orElse("")
+                  + "'";
         } else if (left < 0 && (taken.contains(address) || !devices.isFree(address))) {
           wrong = address + " is in use by another VM";
         } else {

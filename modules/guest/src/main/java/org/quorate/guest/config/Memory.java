@@ -18,7 +18,8 @@ public record Memory(int mebibytes) {
 
   public Memory {
     if (mebibytes < MIN || mebibytes > MAX) {
-      throw new InvalidInput("memory " + mebibytes + " MiB is outside " + MIN + " to " + MAX);
+      throw new InvalidInput(
+          "memory " + mebibytes + " MiB is outside the range " + MIN + " to " + MAX + " MiB");
     }
   }
 

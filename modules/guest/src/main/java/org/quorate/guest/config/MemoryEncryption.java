@@ -72,10 +72,10 @@ public record MemoryEncryption(String key, Kind kind, PropertyString properties)
         key
             + ": '"
             + Quoted.of(text)
-            + "' is not known: use "
+            + "' is not a valid value: use "
             + (key.equals(SEV)
-                ? "std, es or snp, with " + String.join("=1, ", SEV_FLAGS) + "=1"
-                : "tdx, with attestation=0, vsock-cid=2, vsock-port=4050"));
+                ? "type std, es or snp, optionally with " + String.join("=1, ", SEV_FLAGS) + "=1"
+                : "type tdx, with properties such as attestation=0, vsock-cid=2, vsock-port=4050"));
   }
 
   /** The encryption that a configuration requests; the two options are mutually exclusive. */

@@ -179,7 +179,7 @@ public record Net(int index, String model, PropertyString properties) {
               + key
               + " '"
               + Quoted.of(text.get())
-              + "' is outside "
+              + "' is outside the range "
               + min
               + " to "
               + max);

@@ -41,7 +41,8 @@ public final class ShellWords {
     }
     end();
     if (words.size() > MAX_WORDS) {
-      throw new InvalidInput("more than " + MAX_WORDS + " arguments in '" + Quoted.of(text) + "'");
+      throw new InvalidInput(
+          "'" + Quoted.of(text) + "' exceeds the limit of " + MAX_WORDS + " arguments");
     }
     return List.copyOf(words);
   }

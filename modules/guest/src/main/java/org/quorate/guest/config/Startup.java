@@ -23,7 +23,9 @@ public record Startup(OptionalInt order, int upSeconds, OptionalInt downSeconds)
     for (String key : parts.asMap().keySet()) {
       if (!key.matches("order|up|down")) {
         throw new InvalidInput(
-            "startup: '" + Quoted.of(key) + "' is not known: use order=1,up=30,down=60");
+            "startup: unknown property '"
+                + Quoted.of(key)
+                + "': use the format order=1,up=30,down=60");
       }
     }
     return new Startup(

@@ -17,7 +17,9 @@ public record Watchdog(String model, String action) {
     if (!dog.model.matches("i6300esb|ib700")
         || !dog.action.matches("reset|shutdown|poweroff|pause|debug|none")) {
       throw new InvalidInput(
-          "watchdog: '" + Quoted.of(text) + "' is not known: use i6300esb,action=reset");
+          "watchdog: '"
+              + Quoted.of(text)
+              + "' is not a valid watchdog model and action: use a value such as i6300esb,action=reset");
     }
     return dog;
   }

@@ -300,9 +300,9 @@ public final class DiskMove {
     }
     reason =
         drive.key()
-            + " refers to an incomplete copy: attach the original volume '"
+            + " refers to an incomplete copy: reattach the original volume '"
             + file
-            + "' again, which is listed as an unused disk";
+            + "', which is listed as an unused disk";
     throw new IOException(reason);
   }
 

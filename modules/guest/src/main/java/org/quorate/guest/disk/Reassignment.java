@@ -212,7 +212,7 @@ public final class Reassignment {
       throw new Refused(
           "VM "
               + place.vmid()
-              + " is running: shut it down, or use an unused disk, such as unused0");
+              + " is running: shut it down. Only an unused disk, such as unused0, can be reassigned from or to a running VM");
     }
     return config;
   }
@@ -239,7 +239,11 @@ public final class Reassignment {
     boolean unused = to.key().matches(UNUSED);
     boolean drive = to.key().matches("(ide|sata|scsi|virtio)[0-9]+") || to.key().equals(from.key());
     if (!unused && !drive) {
-      throw new InvalidInput(from.key() + " cannot be reassigned as '" + Quoted.of(to.key()) + "'");
+      throw new InvalidInput(
+          from.key()
+              + " cannot be reassigned as '"
+              + Quoted.of(to.key())
+              + "': the target must be a drive key, such as scsi1 or unused0");
     }
     if (taker.get(to.key()).isPresent() || taker.pending().concerns(to.key())) {
       throw new Refused(

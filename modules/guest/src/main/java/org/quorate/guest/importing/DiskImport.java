@@ -218,7 +218,8 @@ public final class DiskImport {
         known = known || usage.same(volume, earlier);
       }
       if (!known && OF_REPLICATION.matcher(volume.name()).matches()) {
-        progress.line("skipped '" + volume + "': it is a replica or a conflict copy of one");
+        progress.line(
+            "skipped '" + volume + "': it is a replica, or a conflict copy left by replication");
       } else if (!known) {
         found.add(volume);
       }

@@ -194,7 +194,7 @@ public final class GuestStart {
           "VM "
               + vmid
               + " is hibernated and must resume with the same machine type and CPU: start it without"
-              + " these options, or discard its saved state with 'qm unlock'");
+              + " overriding them, or discard its saved state with 'qm unlock'");
     }
     Prepared prepared;
     // The script may be what provides a CD image, whose absence fails no start.
@@ -287,7 +287,7 @@ public final class GuestStart {
       throw new Refused(
           "the VM was hibernated on a node with CPU features that this node lacks ("
               + String.join(", ", missing)
-              + "): start it there, or discard its saved state with 'qm unlock'");
+              + "): start it on that node, or discard its saved state with 'qm unlock'");
     }
     return Optional.of(state);
   }

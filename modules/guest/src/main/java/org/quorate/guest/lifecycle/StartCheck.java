@@ -304,7 +304,7 @@ public final class StartCheck {
                 new StartObstacle(
                     StartObstacle.Kind.DEVICE,
                     folder.key(),
-                    folder.key() + ": a shared directory of the VM does not respond"))
+                    folder.key() + ": a virtiofs directory of the VM does not respond"))
         .toList();
   }
 

@@ -45,8 +45,8 @@ public record TargetStorages(Map<StorageId, StorageId> pairs, Optional<StorageId
         throw new InvalidInput(
             "'"
                 + Quoted.of(text)
-                + "' is not a valid storage mapping: use 1 to keep the storage IDs, or"
-                + " FROM:TO,FROM:TO, or one storage for all");
+                + "' is not a valid storage mapping: use 1 to keep the storage IDs, a list"
+                + " SOURCE:TARGET,SOURCE:TARGET, or one target storage for all disks");
       }
     }
     return new TargetStorages(pairs, others);

@@ -53,7 +53,9 @@ final class HostIsolation {
           .filter(link -> link.inetAddresses().anyMatch(Inet4Address.class::isInstance))
           .forEach(link -> names.add(link.getName()));
     } catch (SocketException noAddresses) {
-      log.debug("no interface has an address: {}", noAddresses.getMessage());
+      log.debug(
+          "cannot list the host's interfaces that have an IP address: {}",
+          noAddresses.getMessage());
     }
     // Not from the JDK, which shows no IPv6 address if there was none when it started.
     if (Files.exists(IPV6_ADDRESSES)) {
@@ -90,7 +92,7 @@ final class HostIsolation {
     try {
       Files.writeString(setting, value, StandardOpenOption.WRITE);
     } catch (NoSuchFileException noSuchProtocol) {
-      log.debug("{} does not exist", setting);
+      log.debug("kernel setting {} does not exist: skipped", setting);
     } catch (IOException readOnly) { // as in a container
       log.warn(
           "cannot set {}, so guests may be able to reach the host over the network: {}",

@@ -102,7 +102,7 @@ record TapCommands(List<String> links, List<String> vlans, List<String> limits) 
           tap.name()
               + ": trunks require a VLAN-aware bridge: set bridge-vlan-aware yes for "
               + tap.bridge()
-              + " in /etc/network/interfaces, or remove them");
+              + " in /etc/network/interfaces, or remove the property 'trunks'");
     }
     return List.of();
   }

@@ -158,7 +158,9 @@ public final class Taps {
     return plug(tap)
         ? Optional.empty()
         : Optional.of(
-            "bridge '" + bridge + "' has a different MTU than the running network device");
+            "bridge '"
+                + bridge
+                + "' has a different MTU than the network device of the running VM");
   }
 
   private void replug(Tap tap) throws IOException, InterruptedException {

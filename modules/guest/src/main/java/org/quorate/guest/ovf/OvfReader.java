@@ -161,7 +161,10 @@ public final class OvfReader {
   private static int power(String units) {
     Matcher m = UNITS.matcher(units.strip());
     if (!m.matches()) {
-      throw new InvalidInput("'" + Quoted.of(units) + "' is not a valid unit: use byte * 2^20");
+      throw new InvalidInput(
+          "'"
+              + Quoted.of(units)
+              + "' is not a valid unit in the OVF descriptor: use a unit such as 'byte * 2^20' (MiB)");
     }
     return m.group(1) == null ? 0 : Integer.parseInt(m.group(1));
   }

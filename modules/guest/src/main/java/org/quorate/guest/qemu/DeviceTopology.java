@@ -64,7 +64,7 @@ public record DeviceTopology(
             && dimms.stream().allMatch(size -> size > 0 && size <= 1 << 20);
     if (!known || generation < 1 || generation > STANDARD) {
       throw new InvalidInput(
-          "machine generation "
+          "the VM's device layout version "
               + generation
               + " is not supported by this node: upgrade Quorate on this node first");
     }

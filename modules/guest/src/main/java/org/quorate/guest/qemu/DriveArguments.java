@@ -53,7 +53,8 @@ final class DriveArguments {
     if (!drive.isEmpty()) {
       Image image = images.get(drive.key());
       if (image == null) {
-        throw new InvalidInput(drive.key() + ": volume '" + drive + "' is unknown");
+        throw new InvalidInput(
+            drive.key() + ": cannot resolve volume '" + drive + "' to a disk image");
       }
       if (drive.discardsWrites()) {
         // QEMU writes to an unlinked temporary file below /var/tmp, which disappears when it exits.

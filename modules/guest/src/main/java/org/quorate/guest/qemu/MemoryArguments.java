@@ -169,7 +169,7 @@ final class MemoryArguments {
     int size = wanted.get().equals("1024") ? MEBI : 2;
     if (configured() % size != 0) {
       throw new InvalidInput(
-          "hugepages " + wanted.get() + ": memory must be a multiple of " + size + " MiB");
+          "hugepages " + wanted.get() + ": the VM's memory must be a multiple of " + size + " MiB");
     }
     return OptionalInt.of(size);
   }

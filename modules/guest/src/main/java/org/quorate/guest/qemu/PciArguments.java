@@ -161,7 +161,10 @@ final class PciArguments {
       slot = FREE_SLOTS.get(taken++);
     } else {
       throw new InvalidInput(
-          pci.key() + ": more than " + FREE_SLOTS.size() + " devices need machine q35 and pcie=1");
+          pci.key()
+              + ": passing through more than "
+              + FREE_SLOTS.size()
+              + " PCI devices requires machine type q35 and pcie=1");
     }
     return ",bus=" + line.bus() + ",addr=0x" + Integer.toHexString(slot) + ".%d";
   }

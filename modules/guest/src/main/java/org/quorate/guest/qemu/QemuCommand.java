@@ -133,8 +133,8 @@ public final class QemuCommand {
       Optional<RunningHardware> arriving) {
     if (arriving.isPresent() && arriving.get().kvm() && !host.kvm()) {
       throw new InvalidInput(
-          "the VM runs with KVM and this node's CPU has no virtualization: enable it in the"
-              + " node's firmware, or choose another node");
+          "the VM runs with KVM, but this node's CPU offers no hardware virtualization: enable"
+              + " it in the node's firmware, or choose another node");
     }
     requireValidChoices(values);
     QemuCommand command = new QemuCommand(vmid, values, host, files, arriving);

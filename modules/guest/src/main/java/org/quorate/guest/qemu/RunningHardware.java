@@ -57,7 +57,8 @@ public record RunningHardware(
       throw new InvalidInput("machine type '" + machine + "' has no version");
     }
     if (memoryKibibytes < 1 || memoryKibibytes > 1L << 32) {
-      throw new InvalidInput(memoryKibibytes + " KiB of memory is outside 1 KiB to 4 TiB");
+      throw new InvalidInput(
+          "memory size " + memoryKibibytes + " KiB is outside the range 1 KiB to 4 TiB");
     }
   }
 
@@ -70,7 +71,9 @@ public record RunningHardware(
     Matcher memory = MEMORY.matcher(after(argv, "-m"));
     if (!memory.matches()) {
       throw new InvalidInput(
-          "the running QEMU's '-m " + after(argv, "-m") + "' was not set by Quorate");
+          "cannot determine the VM's memory size: the running QEMU's '-m "
+              + after(argv, "-m")
+              + "' was not set by Quorate");
     }
     return new RunningHardware(
         after(argv, "-machine").replaceFirst(",.*", ""),

@@ -101,7 +101,7 @@ final class StandardSlots {
   String address(String id) {
     Slot slot = slots.get(id);
     if (slot == null) {
-      throw new InvalidInput("device '" + id + "' has no PCI slot: use a lower number");
+      throw new InvalidInput("device '" + id + "' has no PCI slot: use a lower device number");
     }
     return ",bus=" + slot.bus() + ",addr=0x" + Integer.toHexString(slot.number());
   }

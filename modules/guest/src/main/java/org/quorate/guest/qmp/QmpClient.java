@@ -206,7 +206,8 @@ public final class QmpClient implements AutoCloseable {
         return null;
       }
       if (line.size() >= MAX_LINE_BYTES) {
-        throw new IOException("QEMU sent a line of more than " + MAX_LINE_BYTES + " bytes");
+        throw new IOException(
+            "QEMU sent a QMP line that exceeds the limit of " + MAX_LINE_BYTES + " bytes");
       }
       line.write(b);
     }

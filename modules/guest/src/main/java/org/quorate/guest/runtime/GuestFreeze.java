@@ -102,7 +102,9 @@ public final class GuestFreeze {
     }
     try (GuestLocks.Held held = locks.take(vmid, timeouts.command().plus(timeouts.status()))) {
       if (held == null) {
-        progress.warn(notFrozen(vmid, "an earlier freeze has not been thawed yet"));
+        progress.warn(
+            notFrozen(
+                vmid, "the guest's file systems have not been thawed since an earlier freeze"));
         work.run();
         return;
       }

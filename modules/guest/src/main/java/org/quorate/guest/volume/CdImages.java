@@ -104,7 +104,8 @@ public final class CdImages {
           : empty(vmid, drives);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-      throw new IOException("the check of the CD drives of VM " + vmid + " was stopped", stopped);
+      throw new IOException(
+          "the check of the CD drives of VM " + vmid + " was interrupted", stopped);
     }
   }
 

@@ -87,7 +87,7 @@ class GuestAgentTest {
                 }
               });
       assertThatThrownBy(() -> GuestAgent.ask(socket, "guest-get-users", Map.of(), PATIENCE))
-          .hasMessageContaining("more than 500000 JSON tokens");
+          .hasMessageContaining("limit of 500000 JSON tokens");
     }
   }
 

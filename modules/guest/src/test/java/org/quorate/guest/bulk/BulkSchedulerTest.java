@@ -160,6 +160,6 @@ class BulkSchedulerTest {
         .hasMessage("startup: 'order=first' is not a non-negative integer");
     assertThatThrownBy(() -> Startup.parse("order=1,wait=5"))
         .isInstanceOf(InvalidInput.class)
-        .hasMessageContaining("'wait' is not known");
+        .hasMessageContaining("unknown property 'wait'");
   }
 }

@@ -265,18 +265,18 @@ class QemuCommandTest {
         "hostpci0: 01:00;02:00,mdev=nvidia-11|hostpci0: mdev needs the address of one device",
         "arch: aarch64|arch 'aarch64': only the host's architecture is supported: use 'x86_64'",
         "net0: virtio,bridge=vmbr0|net0 has no MAC address: set the option again",
-        "net0: virtio=BC:24:11:00:00:01,bridge=vmbr0,tag=5000|net0: tag '5000' is outside 1 to"
+        "net0: virtio=BC:24:11:00:00:01,bridge=vmbr0,tag=5000|net0: tag '5000' is outside the range 1 to"
             + " 4094",
         "net0: virtio=BC:24:11:00:00:01,bridge=vmbr0,trunks=a|net0: trunks 'a' is not a"
             + " valid VLAN list",
         "net3: virtio=BC:24:11:00:00:01,mtu=5|net3: mtu 5 is below 68: use 1 to inherit the"
             + " bridge's MTU",
-        "net3: virtio=BC:24:11:00:00:01,mtu=x|net3: mtu 'x' is outside 1 to 65520",
+        "net3: virtio=BC:24:11:00:00:01,mtu=x|net3: mtu 'x' is outside the range 1 to 65520",
         "machine: pc,viommu=intel|machine: viommu=intel needs the type q35",
-        "machine: q35,viommu=amd|machine: 'viommu=amd' is not known",
+        "machine: q35,viommu=amd|machine: 'viommu=amd' is not a valid property",
         "numa: 1\\nnuma0: cpus=0,memory=100|numa: the NUMA nodes have 100 MiB in total and"
             + " the VM has 512",
-        "hugepages: 1024|hugepages 1024: memory must be a multiple of 1024 MiB",
+        "hugepages: 1024|hugepages 1024: the VM's memory must be a multiple of 1024 MiB",
         "vcpus: 3|vcpus 3 exceeds sockets times cores (1)",
         "virtio0: none,media=cdrom|virtio0: a CD drive cannot be of type virtio",
         "cores: x|option 'cores' cannot be 'x'",

@@ -116,7 +116,10 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
         newWord = false;
         at = part.end();
       } else {
-        throw new InvalidInput("'" + Quoted.of(command.substring(at)) + "' needs a shell");
+        throw new InvalidInput(
+            "'"
+                + Quoted.of(command.substring(at))
+                + "' needs a shell, and vzdump.cron lines are run without one");
       }
     }
     return words;
@@ -126,7 +129,8 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
     String day = fields[2];
     String weekday = fields[4];
     if (!day.startsWith("*") && !weekday.startsWith("*")) {
-      throw new InvalidInput("it specifies both days of the month and weekdays");
+      throw new InvalidInput(
+          "a schedule with both days of the month and weekdays is not supported");
     }
     String schedule =
         (weekday.equals("*") ? "" : weekdays(weekday) + " ")

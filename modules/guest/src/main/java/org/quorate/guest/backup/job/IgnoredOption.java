@@ -70,7 +70,7 @@ public record IgnoredOption(String name, String reason, boolean important) {
       case "lockwait" -> new IgnoredOption(name, "there is no global backup lock", false);
       case "quiet" -> new IgnoredOption(name, "the task log is always complete", false);
       case "repeat-missed" -> new IgnoredOption(name, "missed runs are not repeated", false);
-      default -> new IgnoredOption(name, "it is not supported here", true);
+      default -> new IgnoredOption(name, "Quorate does not support it", true);
     };
   }
 

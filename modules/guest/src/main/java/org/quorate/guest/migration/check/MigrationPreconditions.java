@@ -253,7 +253,8 @@ public final class MigrationPreconditions {
 
   private static String stays(String device) {
     if (device.matches("amd-sev|intel-tdx")) {
-      return device + " ties the VM's memory to this host's CPU: shut the VM down to migrate it";
+      return device
+          + " encrypts the VM's memory with a key of this host's CPU: shut the VM down to migrate it";
     }
     if (device.matches("(ide|sata|scsi|virtio)[0-9]+")) {
       return device

@@ -255,7 +255,10 @@ public final class IncomingQemu {
     // The record stays until the source acknowledges this or times out.
     migrationRecords.writeIncoming(vmid, mark.in(Phase.RETURNED));
     store.handOver(vmid, mark.other());
-    log.warn("VM {} was returned to source node {}", vmid, mark.other());
+    log.warn(
+        "incoming migration of VM {} failed: the VM was returned to source node {}",
+        vmid,
+        mark.other());
     return Resumption.RETURNED;
   }
 

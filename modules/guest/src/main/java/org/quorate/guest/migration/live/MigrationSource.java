@@ -157,7 +157,9 @@ public final class MigrationSource {
     return switch (stage) {
       case ASK -> ask();
       case SEND ->
-          memory.send(Objects.requireNonNull(streamAddress, "the target has no migration address"));
+          memory.send(
+              Objects.requireNonNull(
+                  streamAddress, "the target node did not report a migration address"));
       case WATCH -> memory.watch();
       case CANCEL -> memory.cancel();
       case CHECK -> memory.check();
@@ -362,7 +364,7 @@ public final class MigrationSource {
       progress.line(
           "node '"
               + there
-              + "' will stop its QEMU process automatically: "
+              + "' will automatically stop the QEMU process that it started for this migration: "
               + byItself.getMessage());
     }
     disks.release();

@@ -236,7 +236,11 @@ public final class MigrationTarget {
       if (still.isEmpty()) {
         return;
       }
-      log.info("VM {} from {}: {}", vmid, mark.other(), decision);
+      log.info(
+          "incoming migration of VM {} from node {}: next action is {}",
+          vmid,
+          mark.other(),
+          decision);
       switch (decision) {
         case RESUME -> {
           if (file(vmid, mark) == IncomingState.File.GIVEN) {

@@ -22,8 +22,8 @@ record PostCopy(QemuProcesses processes, VmId vmid) {
   private static final Logger log = LoggerFactory.getLogger(PostCopy.class);
   private static final Duration POLL = Duration.ofMillis(100);
   private static final String LOST =
-      "the connection was lost during post-copy and the VM's memory state is lost: start"
-          + " the VM again";
+      "the connection between the nodes failed during post-copy migration, so the VM's"
+          + " memory state is lost: start the VM again";
 
   /** On the source: why neither QEMU may be stopped yet; empty once post-copy has ended. */
   Optional<StageResult> pending() throws InterruptedException {

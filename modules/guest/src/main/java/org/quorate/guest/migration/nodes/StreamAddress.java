@@ -21,10 +21,11 @@ public record StreamAddress(String address, int port, boolean encrypted, boolean
     try {
       var unused = InetAddress.ofLiteral(address);
     } catch (IllegalArgumentException malformed) {
-      throw new InvalidInput("'" + Quoted.of(address) + "' is not an address");
+      throw new InvalidInput("'" + Quoted.of(address) + "' is not an IP address");
     }
     if (port < FIRST_PORT || port > LAST_PORT) {
-      throw new InvalidInput("port " + port + " is outside 60000 to 60050");
+      throw new InvalidInput(
+          "port " + port + " is outside the migration port range 60000 to 60050");
     }
   }
 

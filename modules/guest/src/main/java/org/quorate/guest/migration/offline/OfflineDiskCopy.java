@@ -95,7 +95,10 @@ public final class OfflineDiskCopy {
       var settled = target.resume(migration);
     } catch (Refused | IOException later) {
       progress.line(
-          "node '" + there + "' will finalize the volume names later: " + later.getMessage());
+          "node '"
+              + there
+              + "' will give the copied volumes their final names later: "
+              + later.getMessage());
     }
     left.free(vmid, progress);
   }

@@ -63,7 +63,7 @@ public final class ReceivingQemu {
     } catch (QmpException refused) {
       if (String.valueOf(refused.getMessage()).contains("in use")) {
         throw new IOException(
-            "all ports from "
+            "all migration ports from "
                 + StreamAddress.FIRST_PORT
                 + " to "
                 + StreamAddress.LAST_PORT

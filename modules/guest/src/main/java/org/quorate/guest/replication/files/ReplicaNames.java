@@ -45,6 +45,8 @@ public final class ReplicaNames {
       return new VolumeId(volume.storage(), id + "/vm-" + id + "-" + word + "-" + file.group(2));
     }
     throw new InvalidInput(
-        "cannot replicate '" + volume + "': its name has no VM id. Set replicate=0 for it");
+        "cannot replicate '"
+            + volume
+            + "': the volume name contains no VMID. Set replicate=0 for that disk");
   }
 }

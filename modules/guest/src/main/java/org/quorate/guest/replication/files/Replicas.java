@@ -151,7 +151,12 @@ public final class Replicas {
       time = time.plusSeconds(1);
     }
     VolumeId kept = storages.renamed(volume, ReplicaNames.conflict(volume, time)).id();
-    log.warn("'{}' is kept as '{}' because {}; remove it with 'pvesm free'", volume, kept, why);
+    log.warn(
+        "volume '{}' was renamed to '{}' because {}; if you do not need it, remove it with"
+            + " 'pvesm free'",
+        volume,
+        kept,
+        why);
   }
 
   /** Discards the incoming data, except for these disks. */

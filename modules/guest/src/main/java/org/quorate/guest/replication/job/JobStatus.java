@@ -89,7 +89,7 @@ public record JobStatus(Section job, JobState state, Optional<GuestReplicas> rep
             replica ->
                 row.putIfAbsent(
                     replica.isOutdated() ? "error" : "warning",
-                    "no failover to this replica: " + replica.gapsText()));
+                    "HA cannot fail over to this replica: " + replica.gapsText()));
     replicas.flatMap(GuestReplicas::imageWarning).ifPresent(why -> row.putIfAbsent("warning", why));
   }
 }

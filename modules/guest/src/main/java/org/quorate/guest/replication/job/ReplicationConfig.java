@@ -172,7 +172,8 @@ public final class ReplicationConfig {
     }
     for (String key : removed) {
       if (key.equals("target") || key.equals("type")) {
-        throw new InvalidInput("'" + key + "' cannot be deleted: delete the job instead");
+        throw new InvalidInput(
+            "option '" + key + "' of a replication job cannot be deleted: delete the job instead");
       }
       job = job.without(key);
     }

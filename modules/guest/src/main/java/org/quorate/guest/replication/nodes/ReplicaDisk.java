@@ -18,7 +18,8 @@ public record ReplicaDisk(VolumeId volume, DiskFormat format, long bytes, SyncBa
   public static ReplicaDisk parse(String text) {
     String[] parts = text.split(" ", -1);
     if (parts.length != PARTS || !parts[2].matches("[0-9]{1,18}")) {
-      throw new InvalidInput("a replica disk must have the form 'VOLUME FORMAT BYTES BASIS'");
+      throw new InvalidInput(
+          "invalid disk in a replication request: expected 'VOLUME FORMAT BYTES BASIS'");
     }
     try {
       return new ReplicaDisk(
@@ -27,7 +28,8 @@ public record ReplicaDisk(VolumeId volume, DiskFormat format, long bytes, SyncBa
           Long.parseLong(parts[2]),
           SyncBase.valueOf(parts[3]));
     } catch (IllegalArgumentException unknown) {
-      throw new InvalidInput("a replica's disk has an unknown format or basis");
+      throw new InvalidInput(
+          "invalid disk in a replication request: unknown image format or sync basis");
     }
   }
 

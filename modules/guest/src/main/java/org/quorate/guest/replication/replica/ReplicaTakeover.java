@@ -108,7 +108,10 @@ record ReplicaTakeover(
       try {
         CloudInit.allocateMissing(storages, guest, config);
       } catch (IOException | InvalidInput later) { // the start tries again, and reports it
-        log.warn("VM {} has no cloud-init drive here: {}", guest, later.getMessage());
+        log.warn(
+            "VM {}: cannot allocate its cloud-init drive on this node, will retry at its start: {}",
+            guest,
+            later.getMessage());
       }
     }
     long sequence = listed.map(RecoveryPoint::sequence).orElse(0L);
@@ -262,7 +265,10 @@ record ReplicaTakeover(
       try {
         names.addAll(unnamed(guest));
       } catch (IOException unlisted) { // a broken storage must not keep the guest from this node
-        log.warn("VM {}: cannot scan for its other disks: {}", guest, unlisted.getMessage());
+        log.warn(
+            "VM {}: cannot scan this node's storages for old disks of the VM: {}",
+            guest,
+            unlisted.getMessage());
       }
     }
     for (String name : names) {

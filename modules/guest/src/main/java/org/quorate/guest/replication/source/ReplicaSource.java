@@ -374,7 +374,7 @@ public final class ReplicaSource {
   }
 
   private Answer send() throws IOException, InterruptedException {
-    Mirrors.Peer to = Objects.requireNonNull(peer, "the target has no NBD address");
+    Mirrors.Peer to = Objects.requireNonNull(peer, "the target node did not report an NBD address");
     for (int i = 0; i < disks.size(); i++) {
       DiskSync disk = disks.get(i);
       try {

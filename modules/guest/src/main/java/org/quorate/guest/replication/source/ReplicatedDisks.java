@@ -91,7 +91,7 @@ public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacle
     return Replicas.supports(storage.get())
         ? storage.get().refusal(target)
         : Optional.of(
-            "storage '%s' has type '%s', not a directory, thin LVM or ZFS"
+            "storage '%s' has type '%s', but replication requires a directory, thin LVM or ZFS storage"
                 .formatted(id, storage.get().type()));
   }
 

@@ -35,7 +35,7 @@ import org.quorate.storage.node.Storages;
 /** Replicates guests' disks to other nodes periodically, and receives replicas from them. */
 public final class Replication {
   static final String PASSED =
-      "preempted by another operation on the VM: replication resumes later";
+      "replication was interrupted by another operation on the VM and resumes later";
 
   /** An operation that holds the lock longer than this is likely to run much longer. */
   private static final Duration LOCK_WAIT = Duration.ofMillis(100);

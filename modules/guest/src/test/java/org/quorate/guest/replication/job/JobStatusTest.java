@@ -140,7 +140,7 @@ class JobStatusTest {
     store.write(VM, config(DISK + "scsi1: tank:100/vm-100-disk-1.raw,size=1G\n"));
 
     assertThat(status())
-        .containsEntry("error", "no failover to this replica: scsi1 is not in the replica");
+        .containsEntry("error", "HA cannot fail over to this replica: scsi1 is not in the replica");
     jobs.maintain();
     assertThat(published()).as("nor does an HA manager of an earlier release use it").isEmptyFile();
     assertThat(tick()).isOne();
@@ -153,7 +153,7 @@ class JobStatusTest {
     tick();
 
     assertThat(status())
-        .containsEntry("warning", "no failover to this replica: scsi1 has replicate=0")
+        .containsEntry("warning", "HA cannot fail over to this replica: scsi1 has replicate=0")
         .doesNotContainKey("error");
     assertThat(tick()).isZero();
   }
