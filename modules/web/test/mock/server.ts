@@ -12,7 +12,10 @@ const TYPES: Record<string, string> = { '.html': 'text/html', '.js': 'text/javas
 /** What quorate-api lets the page do, from the class that says so. */
 function policy(): string {
   const source = readFileSync('../api/src/main/java/org/quorate/api/rest/WebConsoleFiles.java', 'utf8');
-  const written = /"Content-Security-Policy"\),([^;]*(?:;[^;"]*)*?"),\s*HeaderNames/s.exec(source)?.[1] ?? '';
+  const written = /"Content-Security-Policy"\),(.*?)HeaderNames/s.exec(source)?.[1];
+  if (written === undefined) {
+    throw new Error('WebConsoleFiles.java has no Content-Security-Policy');
+  }
   return [...written.matchAll(/"([^"]*)"/g)].map(part => part[1]).join('');
 }
 
