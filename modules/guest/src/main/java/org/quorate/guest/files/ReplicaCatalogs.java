@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.quorate.guest.ConfigStore;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -30,7 +29,7 @@ import org.quorate.model.replication.ReplicaTimes;
 import org.quorate.model.replication.ReplicationJob;
 
 /**
- * The {@link ReplicaCatalog} files in /etc/pve. {@link ConfigStore} passes every change of a
+ * The {@link ReplicaCatalog} files in /etc/pve. {@code ConfigStore} passes every change of a
  * configuration through here first, so no operation can give a name to another disk or guest
  * without changing its identity.
  */

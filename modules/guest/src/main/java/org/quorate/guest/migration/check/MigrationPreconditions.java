@@ -19,7 +19,6 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.disks.CopiedDisks;
-import org.quorate.guest.migration.live.LiveMigration;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.qemu.CpuFlags;
@@ -370,7 +369,7 @@ public final class MigrationPreconditions {
   }
 
   /**
-   * Runs the checks of {@link LiveMigration#migrate} without side effects.
+   * Runs the checks of a live migration without side effects.
    *
    * @throws Refused one sentence with the remedy
    */
