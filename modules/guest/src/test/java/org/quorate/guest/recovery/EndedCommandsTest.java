@@ -253,7 +253,7 @@ class EndedCommandsTest {
             "template",
             "VM 900120 is a template",
             "disk reassign",
-            "'store:900121/vm-900121-disk-0.qcow2' is now virtio0 of VM 900121",
+            "volume 'store:900121/vm-900121-disk-0.qcow2' is now virtio0 of VM 900121",
             "snapshot",
             "deleted snapshot 'kept'",
             "rollback",

@@ -89,7 +89,12 @@ public record MigrationRecovery(
     MigrationSource source =
         sources.create(migration, Optional.empty(), mark.other(), options, progress);
     OutgoingState end = source.run(OutgoingState.takenOver(sending, System.nanoTime() / 1_000_000));
-    progress.line("migration result: " + end.stage());
+    progress.line(
+        switch (end.stage()) {
+          case MOVED -> "migration finished: the VM runs on node '" + mark.other() + "'";
+          case STAYED -> "migration aborted: the VM stays on this node";
+          default -> "the VM's state is unknown: run 'qm list' on node '" + mark.other() + "'";
+        });
     processes.find(vmid).ifPresent(process -> running.accept(vmid, process));
   }
 

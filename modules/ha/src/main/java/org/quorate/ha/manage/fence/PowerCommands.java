@@ -293,8 +293,8 @@ public final class PowerCommands {
       List<String> objections = rules.objections(quorate("drill " + node), node);
       if (!objections.isEmpty()) {
         throw new IOException(
-            ("%s was not reset, so the watchdog drill has no result; starting a guest cancels the"
-                    + " drill (see 'pvesh get /cluster/log'): %s")
+            ("%s was not reset, so the watchdog drill has no result. It may have been"
+                    + " cancelled because %s. See 'pvesh get /cluster/log'")
                 .formatted(node, String.join("; ", objections)));
       }
       throw new IOException(
