@@ -1,6 +1,7 @@
 package org.quorate.cluster.membership;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,11 @@ public final class Admission {
 
   /** Corosync notifies the other nodes immediately when it stops. */
   private static final Duration LEAVE_LIMIT = Duration.ofSeconds(10);
+
+  /** A reload that changes the votes can interrupt quorum for about a second. */
+  private static final Duration RELOAD_LIMIT = Duration.ofSeconds(15);
+
+  private static final Duration RETRY = Duration.ofMillis(200);
 
   private final ClusterFiles files;
   private final ClusterState state;
@@ -220,9 +226,31 @@ public final class Admission {
         guard.write(qdevice.fit(conf.withoutNode(name), notes)).ifPresent(notes::add);
       }
     }
-    pendingJoins.forget(name);
-    notes.addAll(cleanup.clean(name));
+    notes.addAll(cleanUp(name));
     return notes;
+  }
+
+  /** Repeats the cleanup if /etc/pve is read-only while Corosync applies the new votes. */
+  private List<String> cleanUp(NodeName name) throws IOException, InterruptedException {
+    long end = System.nanoTime() + RELOAD_LIMIT.toNanos();
+    while (true) {
+      try {
+        pendingJoins.forget(name);
+        return cleanup.clean(name);
+      } catch (IOException | Refused failed) {
+        if (!(failed instanceof AccessDeniedException) && state.isMember()) {
+          throw failed;
+        }
+        if (System.nanoTime() - end > 0) {
+          throw new IOException(
+              ("node %s was removed from the cluster, but its files in /etc/pve cannot be removed"
+                      + " without quorum: restore quorum, then run 'pvecm delnode %s' again")
+                  .formatted(name, name),
+              failed);
+        }
+        Thread.sleep(RETRY);
+      }
+    }
   }
 
   private void requireQuorum() throws IOException {

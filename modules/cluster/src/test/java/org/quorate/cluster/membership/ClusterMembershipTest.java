@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -301,6 +303,27 @@ class ClusterMembershipTest {
   void aRunningNodeIsNotRemoved() throws Exception {
     createDemo();
     assertThatThrownBy(() -> admission().remove(NODE1)).hasMessageContaining("is still online");
+  }
+
+  @Test
+  void aRemovalOutlastsAReloadThatMakesTheFilesReadOnly() throws Exception {
+    createDemo();
+    var unused = admission().admit(applicant(NODE2, "10.0.1.2", "10.0.2.2"));
+    Path storages = files.etcPve().resolve("storage.cfg");
+    Files.writeString(storages, "dir: a\n\tnodes node1,node2\n");
+    AtomicInteger refusals = new AtomicInteger(2);
+    NodeCleanup cleanup =
+        new NodeCleanup(
+            new Tree(files.etcPve(), Tree.LIMIT),
+            (file, edit) -> {
+              if (refusals.getAndDecrement() > 0) {
+                throw new AccessDeniedException(file);
+              }
+              var none = edit.call();
+            });
+    Admission admission = new Admission(files, state(), new ClusterKeys(files.etcPve()), cleanup);
+    assertThat(admission.remove(NODE2)).isEmpty();
+    assertThat(storages).content().doesNotContain("node2");
   }
 
   /** Cuts the power at each step: repeating the command removes the rest. */
