@@ -36,7 +36,7 @@ record CreationRights(Guests guests, PoolPlacement pools) {
             INTO_POOL,
             Permission.on("/", "Sys.Console").ifGiven("ha-managed"),
             Permission.guarded(
-                "VM.Allocate on the pool is sufficient only for a free VMID, and VM.Backup only for"
+                "VM.Allocate on the pool applies only to a free VMID, VM.Backup only to"
                     + " a restore over an existing guest; with `start`: VM.PowerMgmt; "
                     + OPTIONS
                     + "; with `archive`: [access to the backup](../guide/access.md#volumes), and"

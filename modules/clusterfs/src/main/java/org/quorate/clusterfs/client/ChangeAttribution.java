@@ -69,7 +69,10 @@ public final class ChangeAttribution extends ChangeAuthor {
           LIMIT);
       Lines.accepted(connection.receive(LIMIT));
     } catch (IOException | InvalidInput away) {
-      LOG.debug("cannot record {} as the author of a change in the configuration history: {}", user, away.getMessage());
+      LOG.debug(
+          "cannot record {} as the author of a change in the configuration history: {}",
+          user,
+          away.getMessage());
     }
     return new Announcement(user, connection);
   }

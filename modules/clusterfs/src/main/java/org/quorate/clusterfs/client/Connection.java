@@ -62,7 +62,11 @@ final class Connection implements AutoCloseable {
     byte[] bytes = Lines.bytes(line);
     if (bytes.length > Lines.MAX_LINE) {
       throw new InvalidInput(
-          "a request of " + bytes.length + " bytes to quorate-clusterfs exceeds the limit of " + Lines.MAX_LINE + " bytes");
+          "a request of "
+              + bytes.length
+              + " bytes to quorate-clusterfs exceeds the limit of "
+              + Lines.MAX_LINE
+              + " bytes");
     }
     ByteBuffer out = ByteBuffer.wrap(bytes);
     long deadline = System.nanoTime() + limit.toNanos();

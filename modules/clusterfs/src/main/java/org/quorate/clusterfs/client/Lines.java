@@ -42,7 +42,9 @@ public final class Lines {
         return object;
       }
     } catch (JacksonException broken) {
-      throw new InvalidInput("the line on the quorate-clusterfs socket is not JSON: " + Quoted.of(broken.getOriginalMessage()));
+      throw new InvalidInput(
+          "the line on the quorate-clusterfs socket is not JSON: "
+              + Quoted.of(broken.getOriginalMessage()));
     }
     throw new InvalidInput("the line on the quorate-clusterfs socket is not a JSON object");
   }

@@ -81,7 +81,10 @@ public final class Watch implements ClusterDaemon.Events {
     try {
       listener.accept(event);
     } catch (RuntimeException bug) {
-      LOG.error("a subscriber to cluster events failed to handle {}; later events are still delivered", event, bug);
+      LOG.error(
+          "a subscriber to cluster events failed to handle {}; later events are still delivered",
+          event,
+          bug);
     }
   }
 

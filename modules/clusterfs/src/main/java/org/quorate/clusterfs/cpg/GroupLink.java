@@ -114,7 +114,8 @@ final class GroupLink implements AutoCloseable {
 
   private void requireMembers(long number) {
     if (connection == number && cpg != null && toldOf != number) {
-      String why = "Corosync accepted this node into the process group but did not report the group's members";
+      String why =
+          "Corosync accepted this node into the process group but did not report the group's members";
       log.warn("{}: {}; joining again", group.groupName(), why);
       disconnect();
       events.lost(group, number, why);

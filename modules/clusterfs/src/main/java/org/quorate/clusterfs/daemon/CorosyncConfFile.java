@@ -125,7 +125,8 @@ final class CorosyncConfFile implements AutoCloseable {
       long ours = local.map(CorosyncConfRule::version).orElse(0L);
       if (ours > command.configVersion()) {
         LOG.warn(
-            "{} stays at version {}, because /etc/pve/corosync.conf has the lower version {}:" + " raise config_version in /etc/pve/corosync.conf",
+            "{} stays at version {}, because /etc/pve/corosync.conf has the lower version {}:"
+                + " raise config_version in /etc/pve/corosync.conf",
             file,
             ours,
             command.configVersion());

@@ -64,7 +64,11 @@ record Database(SqliteStore store, Tree tree, EpochRecord past) implements AutoC
   /** The error for a database that does not contain a valid tree. */
   static StartupFailure damaged(Path file, InvalidInput why) {
     return new StartupFailure(
-        "the database " + file + " is damaged (" + why.getMessage() + "): restore a backup of it, or move it aside to resynchronize from the cluster");
+        "the database "
+            + file
+            + " is damaged ("
+            + why.getMessage()
+            + "): restore a backup of it, or move it aside to resynchronize from the cluster");
   }
 
   /**
@@ -88,7 +92,8 @@ record Database(SqliteStore store, Tree tree, EpochRecord past) implements AutoC
     try {
       return record.map(EpochRecord::parse).orElse(EpochRecord.UNKNOWN);
     } catch (InvalidInput unknown) {
-      LOG.warn("ignoring the database's unreadable record of past quorums: {}", unknown.getMessage());
+      LOG.warn(
+          "ignoring the database's unreadable record of past quorums: {}", unknown.getMessage());
       return EpochRecord.UNKNOWN;
     }
   }

@@ -30,7 +30,8 @@ final class DatabaseCopies implements AutoCloseable {
   static final int COPIES_MAX = 5;
 
   private static final String PREFIX = "config.db.before-sync-";
-  private static final String FAILED = "cannot back up the /etc/pve database before synchronizing with the cluster";
+  private static final String FAILED =
+      "cannot back up the /etc/pve database before synchronizing with the cluster";
   private static final String UNFINISHED = ".unfinished";
 
   private static final DateTimeFormatter NAME =

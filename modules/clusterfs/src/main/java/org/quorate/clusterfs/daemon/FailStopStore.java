@@ -25,7 +25,8 @@ final class FailStopStore implements Store {
   @Override
   public synchronized void apply(List<RowChange> changes) throws IOException {
     if (over) {
-      throw new IOException("the /etc/pve database refuses writes after an earlier failure, until it is reopened");
+      throw new IOException(
+          "the /etc/pve database refuses writes after an earlier failure, until it is reopened");
     }
     try {
       store.apply(changes);

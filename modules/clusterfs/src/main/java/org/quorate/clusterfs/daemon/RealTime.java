@@ -68,7 +68,8 @@ final class RealTime {
       LOG.debug("{} threads have real-time priority", raised.size());
     } catch (IOException refused) {
       LOG.warn(
-          "cannot get real-time priority ({}), so configuration changes will be slow on a" + " loaded host: grant the daemon CAP_SYS_NICE",
+          "cannot get real-time priority ({}), so configuration changes will be slow on a"
+              + " loaded host: grant the daemon CAP_SYS_NICE",
           refused.getMessage());
     }
   }

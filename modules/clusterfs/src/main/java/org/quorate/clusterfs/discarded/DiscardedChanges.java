@@ -93,18 +93,23 @@ public final class DiscardedChanges {
       }
       byte[] report = DiscardedReport.text(files, now, nodeName).getBytes(StandardCharsets.UTF_8);
       write(kept.resolve(REPORT), report);
-      String sentence = many + " of this node discarded during synchronization with the cluster: see " + kept.resolve(REPORT);
+      String sentence =
+          many
+              + " of this node discarded during synchronization with the cluster: see "
+              + kept.resolve(REPORT);
       LOG.warn("{}", sentence);
       announce.accept(sentence);
       removeOld(now);
     } catch (IOException failed) {
       LOG.error(
-          "cannot save the local changes that were discarded when this node synchronized with" + " the cluster ({}) in {}",
+          "cannot save the local changes that were discarded when this node synchronized with"
+              + " the cluster ({}) in {}",
           many,
           directory,
           failed);
       announce.accept(
-          ("%s of this node, discarded during synchronization with the cluster, could not be" + " saved in %s: %s")
+          ("%s of this node, discarded during synchronization with the cluster, could not be"
+                  + " saved in %s: %s")
               .formatted(many, directory, failed.getMessage()));
     }
   }
@@ -126,7 +131,8 @@ public final class DiscardedChanges {
       write(root, file);
     } catch (IOException failed) {
       LOG.error(
-          "cannot save this node's version of '{}', which was discarded when the node" + " synchronized with the cluster",
+          "cannot save this node's version of '{}', which was discarded when the node"
+              + " synchronized with the cluster",
           file.path(),
           failed);
     }

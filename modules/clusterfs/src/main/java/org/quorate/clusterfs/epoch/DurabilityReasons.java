@@ -18,7 +18,11 @@ final class DurabilityReasons {
   static String foreign(SortedSet<Integer> nodeids) {
     return nodeids.isEmpty()
         ? ""
-        : "nodes " + nodeids + " run pmxcfs, so a change is acknowledged as soon as it is on this node's disk." + " Install quorate-clusterfs on those nodes to have changes stored on a majority of" + " nodes first";
+        : "nodes "
+            + nodeids
+            + " run pmxcfs, so a change is acknowledged as soon as it is on this node's disk."
+            + " Install quorate-clusterfs on those nodes to have changes stored on a majority of"
+            + " nodes first";
   }
 
   static String refused(boolean quorate, Optional<Round> round, Optional<Votes> votes) {

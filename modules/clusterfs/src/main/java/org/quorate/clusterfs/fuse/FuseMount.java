@@ -105,7 +105,11 @@ public final class FuseMount implements AutoCloseable {
     Files.createDirectories(target);
     if (isMountPoint(target)) {
       throw new IOException(
-          target + " is already mounted: stop the service that mounted it (probably pve-cluster), or" + " run 'umount " + target + "'");
+          target
+              + " is already mounted: stop the service that mounted it (probably pve-cluster), or"
+              + " run 'umount "
+              + target
+              + "'");
     }
   }
 

@@ -144,11 +144,13 @@ public final class IpcService implements AutoCloseable {
   int accept(MemorySegment connection, int uid, int gid) {
     Optional<Access> access = Access.of(uid, gid, readers);
     if (access.isEmpty()) {
-      LOG.debug("refused an IPC connection from a process with user ID {} and group ID {}", uid, gid);
+      LOG.debug(
+          "refused an IPC connection from a process with user ID {} and group ID {}", uid, gid);
       return -Response.EACCES;
     }
     if (peers.size() >= PEERS_MAX) {
-      LOG.warn("refusing a new IPC connection: the limit of {} libqb connections is reached", PEERS_MAX);
+      LOG.warn(
+          "refusing a new IPC connection: the limit of {} libqb connections is reached", PEERS_MAX);
       return -Response.EAGAIN;
     }
     Libqb qb = libqb();

@@ -146,7 +146,11 @@ final class StatusGroup implements Application {
     int unreadable = log.merge(states.values());
     if (unreadable > 0) {
       out.accept(
-          new Command.LogLine(Level.WARN, "cannot read the cluster log that " + unreadable + " of the nodes sent: those log entries are missing on this node"));
+          new Command.LogLine(
+              Level.WARN,
+              "cannot read the cluster log that "
+                  + unreadable
+                  + " of the nodes sent: those log entries are missing on this node"));
     }
     NodeStatus own = table.of(identity.nodeid());
     own.values()

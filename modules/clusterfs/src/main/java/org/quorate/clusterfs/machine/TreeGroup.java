@@ -197,7 +197,10 @@ final class TreeGroup implements Application {
   @Override
   public void update(byte[] payload) {
     if (updates.size() > View.Usage.ENTRIES_MAX) {
-      throw new InvalidInput("the leader node sent more files and directories than the limit of " + View.Usage.ENTRIES_MAX + " for /etc/pve");
+      throw new InvalidInput(
+          "the leader node sent more files and directories than the limit of "
+              + View.Usage.ENTRIES_MAX
+              + " for /etc/pve");
     }
     updates.add(UpdateEntry.parse(payload));
   }
@@ -206,7 +209,9 @@ final class TreeGroup implements Application {
   public void commit(Now now) {
     Index wanted =
         leader.orElseThrow(
-            () -> new InvalidInput("the leader node ended a transfer of /etc/pve files that it never started"));
+            () ->
+                new InvalidInput(
+                    "the leader node ended a transfer of /etc/pve files that it never started"));
     TreeSync.Committed committed = TreeSync.commit(tree, wanted, updates);
     Tree before = tree;
     Optional<Long> common = epochs.commonVersion();
@@ -261,7 +266,8 @@ final class TreeGroup implements Application {
     } else if (!quorate) {
       return new Delivery(
           new Outcome.Failed(Errno.EPERM),
-          Optional.of("a change to /etc/pve arrived while this node had no quorum: synchronizing again"));
+          Optional.of(
+              "a change to /etc/pve arrived while this node had no quorum: synchronizing again"));
     }
     TreeMessage change = TreeMessage.parse(message.subtype(), message.payload());
     return Delivery.of(apply(change, sender.nodeid(), message.time(), sender.equals(self), now));
@@ -387,7 +393,8 @@ final class TreeGroup implements Application {
     if (version == 0) {
       out.accept(
           new Command.LogLine(
-              Level.ERROR, "/etc/pve/corosync.conf has no config_version, so /etc/corosync/corosync.conf is not updated"));
+              Level.ERROR,
+              "/etc/pve/corosync.conf has no config_version, so /etc/corosync/corosync.conf is not updated"));
       return;
     }
     out.accept(new Command.WriteCorosyncConf(entry.data(), version, reload));

@@ -124,7 +124,8 @@ public final class Comparison {
           .ifPresent(
               tree ->
                   tally.note(
-                      file.getFileName() + " is readable, but cannot be compared: there is no .json file with its expected content"));
+                      file.getFileName()
+                          + " is readable, but cannot be compared: there is no .json file with its expected content"));
     }
   }
 

@@ -110,7 +110,10 @@ public final class ClusterFsSocket implements AutoCloseable {
       return false;
     }
     if (!connections.tryAcquire()) {
-      LOG.warn("refusing a new connection to the quorate-clusterfs socket: the limit of {}" + " connections is reached", CONNECTIONS_MAX);
+      LOG.warn(
+          "refusing a new connection to the quorate-clusterfs socket: the limit of {}"
+              + " connections is reached",
+          CONNECTIONS_MAX);
       return false;
     }
     return true;

@@ -90,7 +90,9 @@ final class RecordRequests {
   private static String wellFormed(String path) {
     if (path.isEmpty() || !Path.wellFormed(path)) {
       throw new InvalidInput(
-          "'" + Quoted.of(path) + "' is not a path below /etc/pve: use a relative path, such as storage.cfg");
+          "'"
+              + Quoted.of(path)
+              + "' is not a path below /etc/pve: use a relative path, such as storage.cfg");
     }
     return path;
   }

@@ -30,7 +30,9 @@ final class Watcher implements Runnable {
     if (events.offer(line)) {
       return true;
     }
-    LOG.warn("disconnecting a client that reads cluster events too slowly: it is {} events behind", BEHIND_MAX);
+    LOG.warn(
+        "disconnecting a client that reads cluster events too slowly: it is {} events behind",
+        BEHIND_MAX);
     drop();
     return false;
   }

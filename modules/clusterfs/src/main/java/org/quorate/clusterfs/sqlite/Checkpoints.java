@@ -71,7 +71,9 @@ final class Checkpoints implements AutoCloseable {
     try (Statement statement = connection.createStatement()) {
       statement.execute("PRAGMA wal_checkpoint(PASSIVE)");
     } catch (SQLException failed) {
-      LOG.warn("a checkpoint of the /etc/pve database failed, so its write-ahead log keeps growing: {}", failed.getMessage());
+      LOG.warn(
+          "a checkpoint of the /etc/pve database failed, so its write-ahead log keeps growing: {}",
+          failed.getMessage());
     }
   }
 

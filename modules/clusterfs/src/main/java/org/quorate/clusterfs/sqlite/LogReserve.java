@@ -51,7 +51,10 @@ final class LogReserve {
         Files.createLink(log, link);
       }
     } catch (IOException failed) {
-      LOG.warn("cannot reuse the reserved space in {} for the database's write-ahead log: {}", link, failed.getMessage());
+      LOG.warn(
+          "cannot reuse the reserved space in {} for the database's write-ahead log: {}",
+          link,
+          failed.getMessage());
     }
   }
 

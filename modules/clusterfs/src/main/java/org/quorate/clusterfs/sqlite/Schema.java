@@ -57,7 +57,11 @@ final class Schema {
 
   static IOException damaged(Path file, String why) {
     return new IOException(
-        "the database " + file + " is damaged (" + why + "): restore a backup of it, or move it aside to resynchronize from the cluster");
+        "the database "
+            + file
+            + " is damaged ("
+            + why
+            + "): restore a backup of it, or move it aside to resynchronize from the cluster");
   }
 
   /** Translates an SQLite failure, distinguishing a corrupt file from other causes. */

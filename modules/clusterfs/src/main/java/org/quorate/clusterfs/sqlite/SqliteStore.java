@@ -349,7 +349,8 @@ public final class SqliteStore implements AutoCloseable {
     connection.restartLog();
     if (freePageBytes(Long.MAX_VALUE) == 0) {
       throw new IOException(
-          "the database cannot reserve space, because it keeps no free pages: disable SQLite's" + " auto_vacuum for it");
+          "the database cannot reserve space, because it keeps no free pages: disable SQLite's"
+              + " auto_vacuum for it");
     }
   }
 

@@ -36,7 +36,8 @@ final class AppendQueues {
   /** A member requests a turn; {@code position} changes were delivered before. */
   void asked(Member member, Turn turn, long position) {
     if (size >= MAX) {
-      throw new InvalidInput("the limit of " + MAX + " waiting requests to append to files in /etc/pve is exceeded");
+      throw new InvalidInput(
+          "the limit of " + MAX + " waiting requests to append to files in /etc/pve is exceeded");
     }
     byPath
         .computeIfAbsent(turn.path(), path -> new ArrayDeque<>())

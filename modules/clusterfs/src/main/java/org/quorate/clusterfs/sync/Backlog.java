@@ -42,7 +42,9 @@ final class Backlog {
   void add(Queued change) {
     if (changes.size() >= MessageQueue.MAX) {
       throw new InvalidInput(
-          "the limit of " + MessageQueue.MAX + " queued messages was exceeded while this node was receiving /etc/pve from the leader node");
+          "the limit of "
+              + MessageQueue.MAX
+              + " queued messages was exceeded while this node was receiving /etc/pve from the leader node");
     }
     last = last.then(change);
     changes.add(new Placed(change, last));

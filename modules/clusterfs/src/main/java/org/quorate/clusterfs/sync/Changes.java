@@ -220,7 +220,8 @@ final class Changes {
     if (application.awaitsOrder() && !backlog.order(upTo) && strayedMillis.isEmpty()) {
       machine.log(
           Level.WARN,
-          "this node missed a change from a node that has left the cluster, so it does not" + " apply later changes to /etc/pve for now");
+          "this node missed a change from a node that has left the cluster, so it does not"
+              + " apply later changes to /etc/pve for now");
       strayedMillis = Optional.of(now.monotonicMillis());
     }
   }

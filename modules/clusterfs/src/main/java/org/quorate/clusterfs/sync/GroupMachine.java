@@ -283,8 +283,11 @@ public final class GroupMachine implements Participant {
     Message message = Message.parse(bytes);
     switch (message) {
       case Message.Normal normal -> requests.failed(normal.count());
-      case Message.Update update -> log(Level.WARN, "this node could not send its /etc/pve files to the other nodes");
-      case Message.Sync sync -> leave(Mode.LEAVE, "this node could not send a synchronization message to the other nodes");
+      case Message.Update update ->
+          log(Level.WARN, "this node could not send its /etc/pve files to the other nodes");
+      case Message.Sync sync ->
+          leave(
+              Mode.LEAVE, "this node could not send a synchronization message to the other nodes");
     }
   }
 
@@ -423,7 +426,9 @@ public final class GroupMachine implements Participant {
     if (mode != Mode.SYNCED && !members.include(queued.sender())) {
       leave(
           Mode.LEAVE,
-          "received a message from node " + queued.sender().nodeid() + ", which is not a member of the Corosync process group");
+          "received a message from node "
+              + queued.sender().nodeid()
+              + ", which is not a member of the Corosync process group");
     } else if (mode == Mode.START_SYNC) {
       deferred.add(queued);
     } else {
@@ -436,7 +441,9 @@ public final class GroupMachine implements Participant {
     if (!members.hasLowestNode(sender)) {
       log(
           Level.WARN,
-          "node " + sender.nodeid() + " started a synchronization, but only the node with the lowest node ID may start one");
+          "node "
+              + sender.nodeid()
+              + " started a synchronization, but only the node with the lowest node ID may start one");
     }
     round = start.round();
     members.ask();
@@ -481,7 +488,10 @@ public final class GroupMachine implements Participant {
   }
 
   private static String unexpected(Member sender, Message.Sync sync) {
-    return "received an unexpected " + sync.getClass().getSimpleName() + " message from node " + sender.nodeid();
+    return "received an unexpected "
+        + sync.getClass().getSimpleName()
+        + " message from node "
+        + sender.nodeid();
   }
 
   private void collect(Member sender, Message.State state, Now now) {

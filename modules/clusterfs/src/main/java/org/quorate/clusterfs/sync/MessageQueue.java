@@ -23,7 +23,9 @@ final class MessageQueue {
   void add(Queued added) {
     if (queue.size() >= MAX) {
       throw new InvalidInput(
-          "the limit of " + MAX + " queued messages was exceeded during the synchronization with the cluster");
+          "the limit of "
+              + MAX
+              + " queued messages was exceeded during the synchronization with the cluster");
     }
     int at = queue.size();
     while (at > 0 && isBefore(added.message(), queue.get(at - 1).message())) {

@@ -21,7 +21,9 @@ public enum EntryType {
     return switch (number) {
       case 4 -> DIRECTORY;
       case 8 -> FILE;
-      default -> throw new InvalidInput("file type " + number + " is neither 4 (directory) nor 8 (regular file)");
+      default ->
+          throw new InvalidInput(
+              "file type " + number + " is neither 4 (directory) nor 8 (regular file)");
     };
   }
 }

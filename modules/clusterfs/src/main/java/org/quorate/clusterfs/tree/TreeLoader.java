@@ -96,7 +96,10 @@ public final class TreeLoader {
       Entry directory = open.pop();
       for (Entry entry : children.getOrDefault(directory.inode(), List.of())) {
         if (!directory.isDirectory()) {
-          throw refused("'" + Quoted.of(directory.name()) + "' is a file, but contains other files or directories");
+          throw refused(
+              "'"
+                  + Quoted.of(directory.name())
+                  + "' is a file, but contains other files or directories");
         }
         if (tree.get(entry.inode()) != null) {
           throw twice(entry);

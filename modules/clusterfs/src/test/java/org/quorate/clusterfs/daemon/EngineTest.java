@@ -349,6 +349,7 @@ class EngineTest {
                   throw new IllegalStateException("a bug");
                 }));
     assertThatThrownBy(() -> broken.request(MKDIR)).hasMessageContaining("EIO");
-    assertThat(happened).anyMatch(h -> h.startsWith("failed the main loop of quorate-clusterfs failed"));
+    assertThat(happened)
+        .anyMatch(h -> h.startsWith("failed the main loop of quorate-clusterfs failed"));
   }
 }

@@ -58,7 +58,9 @@ class DiscardedChangesTest {
     assertThat(mode(kept.resolve("difference.txt"))).isEqualTo("rw-------");
     assertThat(announced)
         .containsExactly(
-            "3 changes of this node discarded during synchronization with the cluster: see " + kept + "/difference.txt");
+            "3 changes of this node discarded during synchronization with the cluster: see "
+                + kept
+                + "/difference.txt");
     assertThat(changes().list()).containsExactly(new DiscardedSet(kept, now, 3));
   }
 

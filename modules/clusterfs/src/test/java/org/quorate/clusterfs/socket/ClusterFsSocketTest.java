@@ -277,7 +277,9 @@ class ClusterFsSocketTest {
       peer.connect(UnixDomainSocketAddress.of(path));
       peer.write(ByteBuffer.wrap("GET / HTTP/1.1\n".getBytes(UTF_8)));
       BufferedReader in = new BufferedReader(Channels.newReader(peer, UTF_8));
-      assertThat(in.readLine()).startsWith("{\"ok\":false,\"error\":\"the line on the quorate-clusterfs socket is not JSON");
+      assertThat(in.readLine())
+          .startsWith(
+              "{\"ok\":false,\"error\":\"the line on the quorate-clusterfs socket is not JSON");
       assertThat(in.readLine()).isNull();
     }
   }

@@ -75,7 +75,10 @@ public final class VoteQuorum implements AutoCloseable {
     CsResult result = handle.requestPatiently(h -> setExpected.call(h, votes));
     if (result.equals(CsResult.INVALID_PARAM)) {
       throw new InvalidInput(
-          "Corosync refuses to set the expected votes to " + votes + ": use the total votes of the online nodes, plus those of the QDevice if" + " corosync.conf has one");
+          "Corosync refuses to set the expected votes to "
+              + votes
+              + ": use the total votes of the online nodes, plus those of the QDevice if"
+              + " corosync.conf has one");
     }
     result.orThrow(setExpected.name());
   }

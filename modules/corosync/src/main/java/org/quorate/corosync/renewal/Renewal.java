@@ -103,7 +103,10 @@ public final class Renewal {
     if (differing.isPresent()) {
       return new Verdict.Undecided(
           version,
-          newest.node() + " and " + differing.get().node() + " have different corosync.conf files with the same config_version, and no node has quorum");
+          newest.node()
+              + " and "
+              + differing.get().node()
+              + " have different corosync.conf files with the same config_version, and no node has quorum");
     }
     if (!listed) {
       return new Verdict.Undecided(

@@ -88,7 +88,9 @@ final class FileLines {
       notices.add(
           new LineNotice(
               firstForeign,
-              "this line is not UTF-8 and was read as Windows-1252" + others + ": save the file as UTF-8"));
+              "this line is not UTF-8 and was read as Windows-1252"
+                  + others
+                  + ": save the file as UTF-8"));
       notices.sort(Comparator.comparingInt(LineNotice::line));
     }
   }

@@ -63,7 +63,8 @@ public record LocalFrame(Kind kind, byte[] payload) {
       return null;
     }
     if (length < 0 || length > MAX_PAYLOAD) {
-      throw new IOException("refused a message of " + length + " bytes on the local socket: invalid size");
+      throw new IOException(
+          "refused a message of " + length + " bytes on the local socket: invalid size");
     }
     Kind kind = Kind.of(in.readByte());
     byte[] payload = new byte[length];

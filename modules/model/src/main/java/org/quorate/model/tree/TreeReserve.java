@@ -34,6 +34,9 @@ public final class TreeReserve {
 
   private static Refused full(String used) {
     return new Refused(
-        "cannot create or extend a guest configuration: /etc/pve is nearly full (" + used + " used), and the rest is reserved for root@pam and HA. Delete unused guests or" + " snapshots, or shorten long option values.");
+        "cannot create or extend a guest configuration: /etc/pve is nearly full ("
+            + used
+            + " used), and the rest is reserved for root@pam and HA. Delete unused guests or"
+            + " snapshots, or shorten long option values.");
   }
 }

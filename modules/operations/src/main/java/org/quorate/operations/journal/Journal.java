@@ -150,7 +150,8 @@ public final class Journal implements AutoCloseable {
     String id = operation.id();
     if (!claims.claim(id, State.RUNNING)) {
       LOG.warn(
-          "if the daemon crashes, operation {} will not be recovered: another operation holds" + " its journal record",
+          "if the daemon crashes, operation {} will not be recovered: another operation holds"
+              + " its journal record",
           id);
       return () -> {};
     }
@@ -175,7 +176,8 @@ public final class Journal implements AutoCloseable {
       return true;
     } catch (IOException | Refused failure) {
       LOG.warn(
-          "if the daemon crashes, operation {} will not be recovered: cannot write its journal" + " record: {}",
+          "if the daemon crashes, operation {} will not be recovered: cannot write its journal"
+              + " record: {}",
           operation.id(),
           failure.getMessage());
       return false;

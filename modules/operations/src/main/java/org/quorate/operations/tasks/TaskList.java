@@ -258,7 +258,8 @@ public final class TaskList implements Tasks {
     try {
       files.append(ended);
     } catch (IOException e) {
-      LOG.warn("cannot add task {} to the list of finished tasks: {}", ended.upid(), e.getMessage());
+      LOG.warn(
+          "cannot add task {} to the list of finished tasks: {}", ended.upid(), e.getMessage());
     }
   }
 

@@ -202,7 +202,10 @@ final class PmxcfsEvents implements ClusterDaemon.Events {
     try {
       listener.accept(event);
     } catch (RuntimeException bug) {
-      LOG.error("a subscriber to cluster events failed to handle {}; later events are still delivered", event, bug);
+      LOG.error(
+          "a subscriber to cluster events failed to handle {}; later events are still delivered",
+          event,
+          bug);
     }
   }
 

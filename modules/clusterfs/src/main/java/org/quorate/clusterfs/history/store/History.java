@@ -227,7 +227,8 @@ public final class History implements AutoCloseable {
     long gap = missed.getAndSet(0);
     if (gap > 0) {
       LOG.error(
-          "{} changes are missing from the configuration history: they arrived faster than" + " they could be stored",
+          "{} changes are missing from the configuration history: they arrived faster than"
+              + " they could be stored",
           gap);
     }
   }
