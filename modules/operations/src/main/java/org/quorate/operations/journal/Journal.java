@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
@@ -30,8 +32,14 @@ public final class Journal implements AutoCloseable {
   private static final Duration TICK = Duration.ofSeconds(1);
 
   private final RecordFiles files;
-  private final Claims claims = new Claims();
-  private final RecoveryLoop loop;
+
+  /**
+   * Each lifetime has its own loop and locks, so that a hung root disk does not stop the
+   * supervision of migrations and frozen file systems, whose records are in memory.
+   */
+  private final RecoveryLoop persistentLoop;
+
+  private final RecoveryLoop untilRebootLoop;
 
   /**
    * @param persistent the directory of the records that outlive a reboot
@@ -40,7 +48,19 @@ public final class Journal implements AutoCloseable {
    */
   public Journal(Path persistent, Path untilReboot, BiConsumer<Upid, String> taskLogs) {
     this.files = new RecordFiles(persistent, untilReboot);
-    this.loop = new RecoveryLoop(files, claims, taskLogs);
+    this.persistentLoop = new RecoveryLoop(files, taskLogs);
+    this.untilRebootLoop = new RecoveryLoop(files, taskLogs);
+  }
+
+  private RecoveryLoop loop(OperationKind kind) {
+    return switch (kind.lifetime()) {
+      case PERSISTENT -> persistentLoop;
+      case UNTIL_REBOOT -> untilRebootLoop;
+    };
+  }
+
+  private Claims claims(OperationKind kind) {
+    return loop(kind).claims();
   }
 
   /**
@@ -61,22 +81,25 @@ public final class Journal implements AutoCloseable {
 
   /** Sets the recovery of a kind. The loop may call it from now on. */
   public void register(OperationKind kind, Recovery recovery) {
-    loop.register(kind, recovery);
+    loop(kind).register(kind, recovery);
   }
 
   /** The registered kinds, sorted by name. */
   public List<OperationKind> kinds() {
-    return loop.kinds();
+    return Stream.concat(persistentLoop.kinds().stream(), untilRebootLoop.kinds().stream())
+        .sorted(Comparator.comparing(OperationKind::name))
+        .toList();
   }
 
-  /** Starts the recovery loop. */
+  /** Starts the recovery loops. */
   public void start(Scheduler scheduler) {
-    loop.wokenBy(scheduler.every("operation-recovery", TICK, loop::startDue));
+    persistentLoop.wokenBy(scheduler.every("operation-recovery", TICK, persistentLoop::startDue));
+    untilRebootLoop.wokenBy(scheduler.every("process-recovery", TICK, untilRebootLoop::startDue));
   }
 
   /** Makes one attempt, in this thread, for each record of a kind that nobody works on. */
   public void recoverNow(OperationKind kind) throws IOException, InterruptedException {
-    loop.recoverNow(kind);
+    loop(kind).recoverNow(kind);
   }
 
   /**
@@ -86,7 +109,7 @@ public final class Journal implements AutoCloseable {
    */
   public RunningOperation begin(Operation operation) throws IOException {
     String id = operation.id();
-    if (!claims.claim(id, State.RUNNING)) {
+    if (!claims(operation.kind()).claim(id, State.RUNNING)) {
       throw unfinished(operation);
     }
     boolean written = false;
@@ -95,7 +118,7 @@ public final class Journal implements AutoCloseable {
       written = true;
     } finally {
       if (!written) {
-        claims.release(id);
+        claims(operation.kind()).release(id);
       }
     }
     return new RunningOperation(
@@ -103,8 +126,8 @@ public final class Journal implements AutoCloseable {
         operation,
         () -> {
           // A write whose outcome was unknown to the operation may still take effect.
-          loop.recoverLater(id);
-          claims.release(id);
+          loop(operation.kind()).recoverLater(id);
+          claims(operation.kind()).release(id);
         });
   }
 
@@ -127,8 +150,8 @@ public final class Journal implements AutoCloseable {
    * attempt follows after the kind's retry interval.
    */
   public void write(Operation operation) throws IOException {
-    loop.postpone(operation.id());
-    claims.change(operation.id(), () -> files.write(operation));
+    loop(operation.kind()).postpone(operation.id());
+    claims(operation.kind()).change(operation.id(), () -> files.write(operation));
   }
 
   /**
@@ -137,8 +160,8 @@ public final class Journal implements AutoCloseable {
    * the recovery gets that one, which names the task.
    */
   public void detected(Operation operation) {
-    claims.change(operation.id(), () -> files.hold(operation));
-    loop.recoverSoon(operation.id());
+    claims(operation.kind()).change(operation.id(), () -> files.hold(operation));
+    loop(operation.kind()).recoverSoon(operation.id());
   }
 
   /**
@@ -148,7 +171,7 @@ public final class Journal implements AutoCloseable {
    */
   public TrackedOperation track(Operation operation) {
     String id = operation.id();
-    if (!claims.claim(id, State.RUNNING)) {
+    if (!claims(operation.kind()).claim(id, State.RUNNING)) {
       LOG.warn(
           "if the daemon crashes, operation {} will not be recovered: another operation holds"
               + " its journal record",
@@ -164,8 +187,8 @@ public final class Journal implements AutoCloseable {
       } catch (IOException failure) {
         LOG.warn("cannot remove the journal record of operation {}: {}", id, failure.getMessage());
       } finally {
-        claims.release(id);
-        loop.recoverSoon(id);
+        claims(operation.kind()).release(id);
+        loop(operation.kind()).recoverSoon(id);
       }
     };
   }
@@ -186,7 +209,7 @@ public final class Journal implements AutoCloseable {
 
   /** Removes a record if it exists. */
   public void remove(OperationKind kind, String subject) throws IOException {
-    claims.change(kind.id(subject), () -> files.remove(kind, subject));
+    claims(kind).change(kind.id(subject), () -> files.remove(kind, subject));
   }
 
   public Optional<Operation> find(OperationKind kind, String subject) throws IOException {
@@ -203,12 +226,12 @@ public final class Journal implements AutoCloseable {
    * kind; an import that a crash interrupts is then simply repeated.
    */
   public void importMarker(Path marker, Operation operation) {
-    claims.change(operation.id(), () -> files.importMarker(marker, operation));
+    claims(operation.kind()).change(operation.id(), () -> files.importMarker(marker, operation));
   }
 
   /** Writes to the daemon's log and, if the operation's task was interrupted, to its log. */
   public Progress log(Operation operation) {
-    return loop.log(operation);
+    return loop(operation.kind()).log(operation);
   }
 
   /** The records of all registered kinds. */
@@ -218,15 +241,18 @@ public final class Journal implements AutoCloseable {
       for (Operation operation : files.list(kind)) {
         pending.add(
             new PendingOperation(
-                operation, claims.state(operation.id()), loop.lastError(operation)));
+                operation,
+                claims(operation.kind()).state(operation.id()),
+                loop(operation.kind()).lastError(operation)));
       }
     }
     return pending;
   }
 
-  /** Stops the loop and interrupts the recoveries in progress. The records stay. */
+  /** Stops the loops and interrupts the recoveries in progress. The records stay. */
   @Override
   public void close() {
-    loop.close();
+    persistentLoop.close();
+    untilRebootLoop.close();
   }
 }

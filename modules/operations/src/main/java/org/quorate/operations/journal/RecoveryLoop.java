@@ -40,7 +40,7 @@ final class RecoveryLoop {
   private record Started(OperationKind kind, long startNanos) {}
 
   private final RecordFiles files;
-  private final Claims claims;
+  private final Claims claims = new Claims();
   private final BiConsumer<Upid, String> taskLogs;
   private final Map<String, Registration> registrations = new ConcurrentSkipListMap<>();
 
@@ -59,10 +59,13 @@ final class RecoveryLoop {
   /** Set once: no further attempt starts. */
   private volatile boolean closed;
 
-  RecoveryLoop(RecordFiles files, Claims claims, BiConsumer<Upid, String> taskLogs) {
+  RecoveryLoop(RecordFiles files, BiConsumer<Upid, String> taskLogs) {
     this.files = files;
-    this.claims = claims;
     this.taskLogs = taskLogs;
+  }
+
+  Claims claims() {
+    return claims;
   }
 
   void register(OperationKind kind, Recovery recovery) {

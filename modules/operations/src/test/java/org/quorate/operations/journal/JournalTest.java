@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,6 +66,33 @@ class JournalTest {
         .containsExactly(copy.inPhase("switching").withAllocated(List.of("nas:disk-0")));
     assertThat(reports).containsExactly(TASK + " rolled back");
     assertThat(next.pending()).isEmpty();
+  }
+
+  /** Reading a FIFO without a writer blocks like a hung disk. */
+  @Test
+  void aHungRootDiskDoesNotStopTheRecoveryOfProcesses() throws Exception {
+    Path hung = Files.createDirectories(dir.resolve("state")).resolve("copy.100.json");
+    assertThat(new ProcessBuilder("mkfifo", hung.toString()).start().waitFor()).isZero();
+    CountDownLatch resumed = new CountDownLatch(1);
+    try (Scheduler scheduler = new Scheduler(InstantSource.system());
+        Journal journal = start()) {
+      journal.register(COPY, this::recover);
+      journal.register(
+          PAUSE,
+          (operation, log) -> {
+            resumed.countDown();
+            return Outcome.DONE;
+          });
+      journal.start(scheduler);
+      journal.detected(PAUSE.of("100"));
+      try {
+        assertThat(resumed.await(30, TimeUnit.SECONDS)).isTrue();
+      } finally {
+        try (var writer = new RandomAccessFile(hung.toFile(), "rw")) {
+          Files.delete(hung);
+        }
+      }
+    }
   }
 
   @Test
