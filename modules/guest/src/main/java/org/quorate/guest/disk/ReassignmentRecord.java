@@ -1,8 +1,10 @@
 package org.quorate.guest.disk;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.storage.VolumeId;
@@ -32,6 +34,13 @@ public record ReassignmentRecord(
         operation.detail("target-disk"),
         operation.detail("value"),
         operation.detail("target-volumes").lines().map(VolumeId::parse).toList());
+  }
+
+  /** Whether the guest may own a disk that no configuration references yet, and that must stay. */
+  public static boolean isPendingFor(Journal journal, VmId vmid) throws IOException {
+    return journal.list(KIND).stream()
+        .map(ReassignmentRecord::of)
+        .anyMatch(pending -> pending.giver().equals(vmid) || pending.taker().equals(vmid));
   }
 
   public Operation toOperation() {

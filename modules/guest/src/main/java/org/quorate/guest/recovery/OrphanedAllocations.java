@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.DiskMove;
+import org.quorate.guest.disk.ReassignmentRecord;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
@@ -54,7 +55,7 @@ public record OrphanedAllocations(
     VmId vmid = Allocation.of(operation).vmid();
     try (GuestLocks.Held allocating = allocationLocks.take(vmid, NO_WAIT);
         GuestLocks.Held held = allocating == null ? null : locks.take(vmid, NO_WAIT)) {
-      if (held == null) {
+      if (held == null || ReassignmentRecord.isPendingFor(journal, vmid)) {
         return Outcome.RETRY;
       }
       Optional<Operation> current = journal.find(Allocation.KIND, operation.subject());
@@ -86,14 +87,12 @@ public record OrphanedAllocations(
     }
     Optional<VmConfig> empty =
         store.read(vmid).filter(config -> allocation.newGuest() && isEmpty(config));
-    if (empty
-        .isPresent()) { // a configuration that cannot be written cannot be removed either, so fail
-      // early
+    if (empty.isPresent()) {
+      // A configuration that cannot be written cannot be removed either, so fail early.
       store.write(vmid, empty.get());
     }
-    if (processes
-        .find(vmid)
-        .isPresent()) { // a copy may still be writing to a disk that is about to be freed
+    if (processes.find(vmid).isPresent()) {
+      // A copy may still be writing to a disk that is about to be freed.
       diskMoveFactory.resolveInterrupted(vmid, progress::line);
     }
     List<VolumeId> freed = new ArrayList<>();

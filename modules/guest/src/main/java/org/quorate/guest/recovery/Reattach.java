@@ -104,7 +104,7 @@ public record Reattach(
       findings.line(afterwards(vmid, lock.get()));
     }
     if (ConfigLock.isMigrating(config)) {
-      log.info("unlocked VM {}: its migration has ended", vmid);
+      log.info("unlocking VM {}: its migration has ended", vmid);
       return Optional.of(IncomingQemu.UNLOCK.of(vmid.toString()));
     }
     if (Backups.isLocked(config)) {

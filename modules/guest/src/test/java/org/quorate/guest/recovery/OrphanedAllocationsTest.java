@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.disk.ReassignmentRecord;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.volume.Allocation;
 import org.quorate.guest.volume.NewDisks;
@@ -82,6 +83,23 @@ class OrphanedAllocationsTest {
     assertThat(isThere()).isTrue();
     assertThat(told).containsExactly("the incomplete VM 900131 was removed");
     assertThat(node.guests.configs().everywhere()).containsOnlyKeys(VM);
+  }
+
+  @Test
+  void aDiskThatAnInterruptedReassignmentDetachedStays() throws Exception {
+    VmConfig config = node.guests.config(NEW);
+    String value = config.get("scsi0").orElseThrow();
+    wiring.runtime.journal.write(
+        new ReassignmentRecord(NEW, "scsi0", VM, "scsi1", value, List.of()).toOperation());
+    wiring.runtime.store.write(NEW, config.without("scsi0"));
+    look();
+    assertThat(isThere()).isTrue();
+
+    wiring.runtime.store.write(NEW, config);
+    wiring.runtime.journal.remove(ReassignmentRecord.KIND, NEW + ".scsi0");
+    look();
+    assertThat(isThere()).isTrue();
+    assertThat(wiring.runtime.journal.list(Allocation.KIND)).isEmpty();
   }
 
   @Test
