@@ -1,17 +1,21 @@
 package org.quorate.cluster.config;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A cluster-wide lock: a directory below {@code priv/lock}. The file system drops a stale lock 120
  * s after its last touch, when a client sets its time to 0.
  */
 public final class ClusterLock implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterLock.class);
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final Duration RETRY = Duration.ofMillis(100);
 
@@ -56,8 +60,26 @@ public final class ClusterLock implements AutoCloseable {
     }
   }
 
+  /**
+   * The change made under the lock may itself interrupt quorum. It has succeeded all the same, so
+   * the lock is then released in the background.
+   */
   @Override
   public void close() throws IOException {
-    Files.deleteIfExists(directory);
+    try {
+      Files.deleteIfExists(directory);
+    } catch (AccessDeniedException noQuorum) {
+      Thread.ofPlatform().daemon().name("release-lock").start(this::releaseLater);
+    }
+  }
+
+  /** Only a refused removal is repeated: after any other failure the lock may be another node's. */
+  private void releaseLater() {
+    try {
+      var unused = ReloadRetry.run(() -> true, "no quorum", () -> Files.deleteIfExists(directory));
+    } catch (IOException | InterruptedException failed) {
+      LOG.warn(
+          "cannot release lock {}; it expires in two minutes: {}", directory, failed.getMessage());
+    }
   }
 }

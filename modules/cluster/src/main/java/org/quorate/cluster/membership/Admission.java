@@ -1,7 +1,6 @@
 package org.quorate.cluster.membership;
 
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import org.quorate.cluster.config.ClusterFiles;
 import org.quorate.cluster.config.ClusterLock;
 import org.quorate.cluster.config.ClusterState;
 import org.quorate.cluster.config.QuorumGuard;
+import org.quorate.cluster.config.ReloadRetry;
 import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.cluster.pki.Fingerprint;
 import org.quorate.cluster.qdevice.QDeviceStandby;
@@ -39,11 +39,6 @@ public final class Admission {
 
   /** Corosync notifies the other nodes immediately when it stops. */
   private static final Duration LEAVE_LIMIT = Duration.ofSeconds(10);
-
-  /** A reload that changes the votes can interrupt quorum for about a second. */
-  private static final Duration RELOAD_LIMIT = Duration.ofSeconds(15);
-
-  private static final Duration RETRY = Duration.ofMillis(200);
 
   private final ClusterFiles files;
   private final ClusterState state;
@@ -230,27 +225,16 @@ public final class Admission {
     return notes;
   }
 
-  /** Repeats the cleanup if /etc/pve is read-only while Corosync applies the new votes. */
   private List<String> cleanUp(NodeName name) throws IOException, InterruptedException {
-    long end = System.nanoTime() + RELOAD_LIMIT.toNanos();
-    while (true) {
-      try {
-        pendingJoins.forget(name);
-        return cleanup.clean(name);
-      } catch (IOException | Refused failed) {
-        if (!(failed instanceof AccessDeniedException) && state.isMember()) {
-          throw failed;
-        }
-        if (System.nanoTime() - end > 0) {
-          throw new IOException(
-              ("node %s was removed from the cluster, but its files in /etc/pve cannot be removed"
-                      + " without quorum: restore quorum, then run 'pvecm delnode %s' again")
-                  .formatted(name, name),
-              failed);
-        }
-        Thread.sleep(RETRY);
-      }
-    }
+    return ReloadRetry.run(
+        state,
+        ("node %s was removed from the cluster, but its files in /etc/pve cannot be removed"
+                + " without quorum: restore quorum, then run 'pvecm delnode %s' again")
+            .formatted(name, name),
+        () -> {
+          pendingJoins.forget(name);
+          return cleanup.clean(name);
+        });
   }
 
   private void requireQuorum() throws IOException {

@@ -10,6 +10,7 @@ import org.quorate.cluster.config.ClusterFiles;
 import org.quorate.cluster.config.ClusterLock;
 import org.quorate.cluster.config.ClusterState;
 import org.quorate.cluster.config.QuorumGuard;
+import org.quorate.cluster.config.ReloadRetry;
 import org.quorate.cluster.qdevice.QDeviceStandby;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.host.system.Services;
@@ -94,10 +95,17 @@ public final class LocalMembership {
       }
     }
     log.line("this node is now a voting member");
-    if (!work.backup().isEmpty()) {
-      preJoinConfigs.restore(Path.of(work.backup()), log);
-    }
-    new PendingJoins(files.etcPve()).forget(self);
+    var unused =
+        ReloadRetry.run(
+            state,
+            "this node has joined, but cannot import its guests and storages without quorum",
+            () -> {
+              if (!work.backup().isEmpty()) {
+                preJoinConfigs.restore(Path.of(work.backup()), log);
+              }
+              new PendingJoins(files.etcPve()).forget(self);
+              return true;
+            });
     formation.done();
     log.line("successfully added node '" + self + "' to cluster.");
   }

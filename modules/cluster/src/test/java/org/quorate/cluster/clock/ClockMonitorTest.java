@@ -28,7 +28,7 @@ class ClockMonitorTest {
           () -> List.of(NODE2, NODE3),
           node -> {
             if (!ahead.containsKey(node)) {
-              throw new IOException("it is away");
+              throw new IOException("connection refused");
             }
             return Map.of("time-ms", NOON.toEpochMilli() + ahead.get(node));
           },

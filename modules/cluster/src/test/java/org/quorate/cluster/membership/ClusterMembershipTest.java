@@ -230,6 +230,39 @@ class ClusterMembershipTest {
   }
 
   @Test
+  void aJoinImportsItsGuestsAfterTheReloadThatGivesItAVote() throws Exception {
+    createDemo();
+    Path backup = Files.createDirectories(files.backupFor(Instant.EPOCH).resolve("qemu-server"));
+    Files.writeString(backup.resolve("100.conf"), "memory: 512\n");
+    // Writes fail until this node has been asked twice whether it accepts them.
+    Path blocked =
+        Files.createDirectories(files.etcPve().resolve("nodes/node1")).resolve("qemu-server");
+    Files.deleteIfExists(blocked);
+    Files.createFile(blocked);
+    AtomicInteger queries = new AtomicInteger();
+    ClusterState reloading =
+        new ClusterState(
+            state()::now,
+            () -> {
+              if (queries.incrementAndGet() == 2) {
+                Files.delete(blocked);
+              }
+              return false;
+            });
+    new LocalMembership(
+            files, host, reloading, NODE1, () -> {}, new FormationState(files.database()))
+        .complete(
+            new FormationState.Work(
+                FormationState.Kind.JOIN,
+                "node2",
+                Secret.of("secret"),
+                1,
+                backup.getParent().toString()),
+            host);
+    assertThat(blocked.resolve("100.conf")).hasContent("memory: 512");
+  }
+
+  @Test
   void aCreationThatAReleasedVersionLeftIsCompleted() throws Exception {
     files.writeLocal(
         CorosyncConf.create(NewCluster.of("demo", NODE1, links("10.0.1.1"))).bytes(),
