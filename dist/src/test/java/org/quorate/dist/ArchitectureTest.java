@@ -7,30 +7,21 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.dist.ProductClasses.QUORATE;
+import static org.quorate.dist.ProductClasses.module;
+import static org.quorate.dist.ProductClasses.topLevel;
 
 import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaField;
-import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.domain.JavaPackage;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceRule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.PrivateKey;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.crypto.SecretKey;
-import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -40,11 +31,6 @@ import org.junit.jupiter.api.TestFactory;
  * effects.
  */
 class ArchitectureTest {
-  private static final JavaClasses QUORATE =
-      new ClassFileImporter()
-          .withImportOption(new ImportOption.DoNotIncludeTests())
-          .importPackages("org.quorate");
-
   /** What each module may use of the others (ARCHITECTURE.md, "Modules"). */
   private static final Map<String, List<String>> MAY_USE =
       Map.ofEntries(
@@ -137,11 +123,6 @@ class ArchitectureTest {
           "org.quorate.model",
           "org.quorate.model.config");
 
-  /** Packages for development, which no daemon or command of a node runs. */
-  private static final Pattern TOOLS =
-      Pattern.compile(
-          "org\\.quorate\\.(bench|lab|simulator|testing|clusterfs\\.recordings)(\\..*)?");
-
   /** The dependencies that close a package cycle. An entry that is not needed fails the test. */
   private static final List<Edge> CYCLE_EXEMPTIONS =
       List.of(
@@ -150,108 +131,8 @@ class ArchitectureTest {
           // The sealed type of both managers' questions carries the LRM's job.
           new Edge("org.quorate.ha.Question", "org.quorate.ha.lrm.LrmCommand"));
 
-  /** The classes that rename files without {@code DurableFile}, and what they rename. */
-  private static final Map<String, String> RENAME_FILES =
-      Map.ofEntries(
-          Map.entry(
-              "CertificateAuthorityFiles", "the next CA key, when it becomes the current one"),
-          Map.entry("ClusterFiles", "the database, to and from its backup"),
-          Map.entry("ConfigStore", "a guest's configuration, to another node"),
-          Map.entry("DatabaseCopies", "a copy that SQLite has written"),
-          Map.entry("DirectoryStorage", "disk images"),
-          Map.entry("History", "a damaged database"),
-          Map.entry("NetworkFiles", "the pending, current and previous interfaces files"),
-          Map.entry("PartialFile", "a streamed upload or backup"),
-          Map.entry("ReplicaFiles", "a disk image that QEMU has written"),
-          Map.entry("Series", "an unreadable metrics file"),
-          Map.entry("ReflinkSnapshots", "a reflink copy of a disk image"),
-          Map.entry("Subvolume", "a btrfs subvolume"),
-          Map.entry("TaskFiles", "the task index, when it is rotated"),
-          Map.entry("Tree", "a guest's configuration, for HA recovery"),
-          Map.entry("UnsignedJars", "a jar, at build time"));
-
-  /** The classes that start processes without {@code Program}, and why. */
-  private static final Map<String, String> START_PROCESSES =
-      Map.ofEntries(
-          Map.entry("AgentRunner", "a fence agent has its own environment and kill sequence"),
-          Map.entry("BesideCommands", "the child uses the caller's terminal"),
-          Map.entry("VirtiofsDaemon", "virtiofsd outlives the daemon"),
-          Map.entry("HostProgram", "qm and pct must survive a restart of quorate-ha"),
-          Map.entry("IpmiSession", "ipmitool stays logged in between commands"),
-          Map.entry("TerminalMode", "stty needs the caller's terminal"),
-          Map.entry("MountGuard", "the guard outlives the daemon"),
-          Map.entry("Offline", "the child uses the caller's terminal"),
-          Map.entry("PseudoTerminal", "a getty lives as long as its session"),
-          Map.entry("QemuTool", "progress is parsed while qemu-img runs"),
-          Map.entry("ZfsChanges", "a pipeline whose output grows with the disk"));
-
   /** A dependency between two top-level classes, including their nested ones. */
   private record Edge(String from, String to) {}
-
-  /** The packages of {@code api} for the method table, transport, schema and disclosure rules. */
-  private static final Pattern API_INFRASTRUCTURE =
-      Pattern.compile("org\\.quorate\\.api(\\.(console|disclosure|forward|local|rest|schema))?");
-
-  /** Method declarations, their parameters and permission rules, and the daemon's wiring. */
-  private static final Pattern API_DECLARATIONS =
-      Pattern.compile(".*(Methods|Parameters|Rights|Wiring)");
-
-  /** All other classes of {@code api}. Domain logic belongs in its module, not in this list. */
-  private static final List<String> API_ADAPTERS =
-      List.of(
-          // Parameters and the shape of answers.
-          "access.AccessApi",
-          "access.Capabilities",
-          "access.LoginReply",
-          "ha.HaMethod",
-          "host.ProductVersion",
-          "overview.CoalescedRead",
-          "overview.ResponseCache",
-          "qemu.AgentCommands",
-          "qemu.BandwidthLimit",
-          "qemu.GuestCheck",
-          "qemu.GuestOptions",
-          "qemu.GuestRows",
-          "storage.ExportedImage",
-          // Rules that depend on the caller.
-          "overview.ResourceVisibility",
-          "reserve.GrowingCalls",
-          "reserve.ReserveQuotas",
-          // Ports of other modules that are implemented by requests to other nodes.
-          "bulk.RemoteShutdown",
-          "bulk.RemoteTask",
-          "cluster.NodeReports",
-          "metrics.RemoteMetrics",
-          "qemu.MigrationCluster",
-          "qemu.RemoteTargetNode",
-          "replication.RemoteReplicas",
-          // Adapters between modules that must not depend on each other.
-          "bulk.HaAbsence",
-          "bulk.HaBulkControl",
-          "daemon.LocalGuestStates",
-          "daemon.LocalGuests",
-          "daemon.NodeState",
-          "qemu.FirstStart",
-          "qemu.GuestRegistrations",
-          "qemu.MigrationObstacles",
-          "qemu.PoolPlacement",
-          "qemu.ClusterFsQuorum",
-          "qemu.RestoreHandler",
-          // The daemon, and its counterpart on a Proxmox VE host.
-          "beside.BesideProxmoxVe",
-          "daemon.ApiDaemon",
-          "daemon.ApiSettings",
-          "daemon.ClusterLog",
-          "daemon.ClusterMembers",
-          "daemon.HostAddresses",
-          "daemon.HttpsEndpoint",
-          "daemon.NodeContext");
-
-  /** The classes of {@code api} that change files, and which. */
-  private static final Map<String, String> API_CHANGES_FILES =
-      Map.of(
-          "GuestRegistrations", "removes a destroyed guest from the files of several modules",
-          "LocalServer", "the local socket");
 
   @Test
   void theImporterSawTheProduct() {
@@ -370,7 +251,7 @@ class ArchitectureTest {
 
   @Test
   void everyModuleHasItsArrows() throws IOException {
-    Set<String> imported = QUORATE.stream().map(ArchitectureTest::module).collect(toSet());
+    Set<String> imported = QUORATE.stream().map(ProductClasses::module).collect(toSet());
     assertThat(imported).containsAll(MAY_USE.keySet());
     assertThat(MAY_USE.keySet())
         .containsAll(
@@ -410,155 +291,6 @@ class ArchitectureTest {
 
   private static DescribedPredicate<JavaClass> within(String name) {
     return describe(name, type -> topLevel(type).getName().equals(name));
-  }
-
-  /** Use {@link org.quorate.model.io.DurableFile}, which cleans up and syncs as the place needs. */
-  @Test
-  void filesAreReplacedThroughDurableFile() {
-    Set<String> renaming = Set.of("java.nio.file.Files.move", "java.io.File.renameTo");
-    assertThat(callers(installed(), renaming::contains))
-        .filteredOn(name -> !name.equals("DurableFile"))
-        .containsExactlyInAnyOrderElementsOf(RENAME_FILES.keySet());
-  }
-
-  /** Use {@link org.quorate.model.process.Program}, which limits time and output. */
-  @Test
-  void programsAreRunThroughProgram() {
-    assertThat(
-            callers(
-                installed(),
-                target ->
-                    target.startsWith("java.lang.ProcessBuilder.")
-                        || target.equals("java.lang.Runtime.exec")))
-        .filteredOn(name -> !name.equals("Program"))
-        .containsExactlyInAnyOrderElementsOf(START_PROCESSES.keySet());
-  }
-
-  /** The simple names of the classes that use a method, given as {@code class.name}. */
-  private static List<String> callers(Stream<JavaClass> types, Predicate<String> method) {
-    return types
-        .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
-        .filter(call -> method.test(call.getTargetOwner().getName() + "." + call.getName()))
-        .map(call -> topLevel(call.getOriginOwner()))
-        .distinct()
-        .map(JavaClass::getSimpleName)
-        .toList();
-  }
-
-  @Test
-  void apiHoldsOnlyTransportDeclarationsAndNamedAdapters() {
-    assertThat(
-            api()
-                .filter(type -> type.isTopLevelClass() && !type.getName().endsWith(".package-info"))
-                .filter(type -> !API_INFRASTRUCTURE.matcher(type.getPackageName()).matches())
-                .filter(type -> !API_DECLARATIONS.matcher(type.getSimpleName()).matches())
-                .map(type -> type.getName().substring("org.quorate.api.".length())))
-        .containsExactlyInAnyOrderElementsOf(API_ADAPTERS);
-  }
-
-  /** A handler calls a domain module, which edits the file or runs the program. */
-  @Test
-  void apiChangesNoFileAndRunsNoProgram() {
-    Pattern changing =
-        Pattern.compile(
-            String.join(
-                "|",
-                "java.nio.file.Files.(copy|create|delete|move|new.*(Writer|OutputStream)|set|write).*",
-                "org.quorate.model.io.DurableFile..*",
-                "org.quorate.model.process.Program..*",
-                "org.quorate.model.tree.SectionFile.edit",
-                "org.quorate.model.tree.Tree.(directories|makeDirectory|move|remove|touch|write)"));
-    assertThat(callers(api(), changing.asMatchPredicate()))
-        .containsExactlyInAnyOrderElementsOf(API_CHANGES_FILES.keySet());
-  }
-
-  /** NullAway checks only the packages that are marked. */
-  @Test
-  void everyInstalledPackageIsNullMarked() {
-    assertThat(
-            installed()
-                .map(JavaClass::getPackage)
-                .distinct()
-                .filter(one -> !one.isAnnotatedWith(NullMarked.class))
-                .map(JavaPackage::getName))
-        .isEmpty();
-  }
-
-  private static Stream<JavaClass> api() {
-    return QUORATE.stream().filter(type -> module(type).equals("api"));
-  }
-
-  private static JavaClass topLevel(JavaClass type) {
-    return type.getEnclosingClass().map(ArchitectureTest::topLevel).orElse(type);
-  }
-
-  private static String module(JavaClass type) {
-    return type.getPackageName().split("\\.")[2];
-  }
-
-  /** A handler that checked privileges by itself would make the method table untrue. */
-  @Test
-  void onlyPermissionRulesRequirePrivileges() {
-    noClasses()
-        .that()
-        .haveSimpleNameNotEndingWith("Rights")
-        .should()
-        .callMethod("org.quorate.api.Call", "require", "java.lang.String", "[Ljava.lang.String;")
-        .check(QUORATE);
-  }
-
-  /** Use {@link org.quorate.model.io.ReadLimit}, so that no input can exhaust a daemon's heap. */
-  @Test
-  void nothingIsReadIntoMemoryWithoutASizeLimit() {
-    Set<String> unlimited = Set.of("readAllBytes", "readAllLines", "readString", "readAllAsString");
-    assertThat(
-            installed()
-                .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
-                .filter(call -> call.getTargetOwner().getPackageName().startsWith("java."))
-                .filter(call -> unlimited.contains(call.getName()))
-                .map(JavaAccess::getDescription))
-        .isEmpty();
-  }
-
-  /** The generated {@code toString} of a record prints every component. */
-  @Test
-  void recordsDoNotPrintSecrets() {
-    record Leaky(String user, Optional<String> password, PrivateKey key) {}
-    assertThat(printedSecrets(Stream.of(new ClassFileImporter().importClass(Leaky.class))))
-        .hasSize(2);
-    assertThat(printedSecrets(installed()))
-        .as("use org.quorate.model.Secret, or declare toString")
-        .isEmpty();
-  }
-
-  private static List<String> printedSecrets(Stream<JavaClass> types) {
-    return types
-        .filter(JavaClass::isRecord)
-        .filter(type -> type.getMethod("toString").getModifiers().contains(JavaModifier.FINAL))
-        .flatMap(type -> type.getFields().stream())
-        .filter(ArchitectureTest::printsASecret)
-        .map(JavaField::getFullName)
-        .toList();
-  }
-
-  private static boolean printsASecret(JavaField field) {
-    Set<JavaClass> types = field.getType().getAllInvolvedRawTypes();
-    boolean key =
-        types.stream()
-            .anyMatch(
-                type ->
-                    type.isAssignableTo(PrivateKey.class) || type.isAssignableTo(SecretKey.class));
-    boolean text = types.stream().anyMatch(type -> type.isEquivalentTo(String.class));
-    return !field.getModifiers().contains(JavaModifier.STATIC)
-        && (key
-            || (text
-                && field
-                    .getName()
-                    .matches("(?i).*(password|secret|token|ticket|csrf|hash|keyring)(e?s)?")));
-  }
-
-  private static Stream<JavaClass> installed() {
-    return QUORATE.stream().filter(type -> !TOOLS.matcher(type.getPackageName()).matches());
   }
 
   private static String[] forbidden(String room, List<String> mayUse) {

@@ -1,0 +1,124 @@
+package org.quorate.dist;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.dist.ProductClasses.QUORATE;
+import static org.quorate.dist.ProductClasses.callers;
+import static org.quorate.dist.ProductClasses.module;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Keeps domain logic out of {@code api}, and privilege checks out of its handlers. */
+class ApiBoundaryTest {
+  /** The packages of {@code api} for the method table, transport, schema and disclosure rules. */
+  private static final Pattern API_INFRASTRUCTURE =
+      Pattern.compile("org\\.quorate\\.api(\\.(console|disclosure|forward|local|rest|schema))?");
+
+  /** Method declarations, their parameters and permission rules, and the daemon's wiring. */
+  private static final Pattern API_DECLARATIONS =
+      Pattern.compile(".*(Methods|Parameters|Rights|Wiring)");
+
+  /** All other classes of {@code api}. Domain logic belongs in its module, not in this list. */
+  private static final List<String> API_ADAPTERS =
+      List.of(
+          // Parameters and the shape of answers.
+          "access.AccessApi",
+          "access.Capabilities",
+          "access.LoginReply",
+          "ha.HaMethod",
+          "host.ProductVersion",
+          "overview.CoalescedRead",
+          "overview.ResponseCache",
+          "qemu.AgentCommands",
+          "qemu.BandwidthLimit",
+          "qemu.GuestCheck",
+          "qemu.GuestOptions",
+          "qemu.GuestRows",
+          "storage.ExportedImage",
+          // Rules that depend on the caller.
+          "overview.ResourceVisibility",
+          "reserve.GrowingCalls",
+          "reserve.ReserveQuotas",
+          // Ports of other modules that are implemented by requests to other nodes.
+          "bulk.RemoteShutdown",
+          "bulk.RemoteTask",
+          "cluster.NodeReports",
+          "metrics.RemoteMetrics",
+          "qemu.MigrationCluster",
+          "qemu.RemoteTargetNode",
+          "replication.RemoteReplicas",
+          // Adapters between modules that must not depend on each other.
+          "bulk.HaAbsence",
+          "bulk.HaBulkControl",
+          "daemon.LocalGuestStates",
+          "daemon.LocalGuests",
+          "daemon.NodeState",
+          "qemu.FirstStart",
+          "qemu.GuestRegistrations",
+          "qemu.MigrationObstacles",
+          "qemu.PoolPlacement",
+          "qemu.ClusterFsQuorum",
+          "qemu.RestoreHandler",
+          // The daemon, and its counterpart on a Proxmox VE host.
+          "beside.BesideProxmoxVe",
+          "daemon.ApiDaemon",
+          "daemon.ApiSettings",
+          "daemon.ClusterLog",
+          "daemon.ClusterMembers",
+          "daemon.HostAddresses",
+          "daemon.HttpsEndpoint",
+          "daemon.NodeContext");
+
+  /** The classes of {@code api} that change files, and which. */
+  private static final Map<String, String> API_CHANGES_FILES =
+      Map.of(
+          "GuestRegistrations", "removes a destroyed guest from the files of several modules",
+          "LocalServer", "the local socket");
+
+  @Test
+  void apiHoldsOnlyTransportDeclarationsAndNamedAdapters() {
+    assertThat(
+            api()
+                .filter(type -> type.isTopLevelClass() && !type.getName().endsWith(".package-info"))
+                .filter(type -> !API_INFRASTRUCTURE.matcher(type.getPackageName()).matches())
+                .filter(type -> !API_DECLARATIONS.matcher(type.getSimpleName()).matches())
+                .map(type -> type.getName().substring("org.quorate.api.".length())))
+        .containsExactlyInAnyOrderElementsOf(API_ADAPTERS);
+  }
+
+  /** A handler calls a domain module, which edits the file or runs the program. */
+  @Test
+  void apiChangesNoFileAndRunsNoProgram() {
+    Pattern changing =
+        Pattern.compile(
+            String.join(
+                "|",
+                "java.nio.file.Files.(copy|create|delete|move|new.*(Writer|OutputStream)|set|write).*",
+                "org.quorate.model.io.DurableFile..*",
+                "org.quorate.model.process.Program..*",
+                "org.quorate.model.tree.SectionFile.edit",
+                "org.quorate.model.tree.Tree.(directories|makeDirectory|move|remove|touch|write)"));
+    assertThat(callers(api(), changing.asMatchPredicate()))
+        .containsExactlyInAnyOrderElementsOf(API_CHANGES_FILES.keySet());
+  }
+
+  /** A handler that checked privileges by itself would make the method table untrue. */
+  @Test
+  void onlyPermissionRulesRequirePrivileges() {
+    noClasses()
+        .that()
+        .haveSimpleNameNotEndingWith("Rights")
+        .should()
+        .callMethod("org.quorate.api.Call", "require", "java.lang.String", "[Ljava.lang.String;")
+        .check(QUORATE);
+  }
+
+  private static Stream<JavaClass> api() {
+    return QUORATE.stream().filter(type -> module(type).equals("api"));
+  }
+}

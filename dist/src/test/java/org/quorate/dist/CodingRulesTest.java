@@ -1,0 +1,145 @@
+package org.quorate.dist;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.dist.ProductClasses.callers;
+import static org.quorate.dist.ProductClasses.installed;
+
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaPackage;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.security.PrivateKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.crypto.SecretKey;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Installed code uses the shared ways to replace files, run programs, read input and hold secrets.
+ */
+class CodingRulesTest {
+  /** The classes that rename files without {@code DurableFile}, and what they rename. */
+  private static final Map<String, String> RENAME_FILES =
+      Map.ofEntries(
+          Map.entry(
+              "CertificateAuthorityFiles", "the next CA key, when it becomes the current one"),
+          Map.entry("ClusterFiles", "the database, to and from its backup"),
+          Map.entry("ConfigStore", "a guest's configuration, to another node"),
+          Map.entry("DatabaseCopies", "a copy that SQLite has written"),
+          Map.entry("DirectoryStorage", "disk images"),
+          Map.entry("History", "a damaged database"),
+          Map.entry("NetworkFiles", "the pending, current and previous interfaces files"),
+          Map.entry("PartialFile", "a streamed upload or backup"),
+          Map.entry("ReplicaFiles", "a disk image that QEMU has written"),
+          Map.entry("Series", "an unreadable metrics file"),
+          Map.entry("ReflinkSnapshots", "a reflink copy of a disk image"),
+          Map.entry("Subvolume", "a btrfs subvolume"),
+          Map.entry("TaskFiles", "the task index, when it is rotated"),
+          Map.entry("Tree", "a guest's configuration, for HA recovery"),
+          Map.entry("UnsignedJars", "a jar, at build time"));
+
+  /** The classes that start processes without {@code Program}, and why. */
+  private static final Map<String, String> START_PROCESSES =
+      Map.ofEntries(
+          Map.entry("AgentRunner", "a fence agent has its own environment and kill sequence"),
+          Map.entry("BesideCommands", "the child uses the caller's terminal"),
+          Map.entry("VirtiofsDaemon", "virtiofsd outlives the daemon"),
+          Map.entry("HostProgram", "qm and pct must survive a restart of quorate-ha"),
+          Map.entry("IpmiSession", "ipmitool stays logged in between commands"),
+          Map.entry("TerminalMode", "stty needs the caller's terminal"),
+          Map.entry("MountGuard", "the guard outlives the daemon"),
+          Map.entry("Offline", "the child uses the caller's terminal"),
+          Map.entry("PseudoTerminal", "a getty lives as long as its session"),
+          Map.entry("QemuTool", "progress is parsed while qemu-img runs"),
+          Map.entry("ZfsChanges", "a pipeline whose output grows with the disk"));
+
+  /** Use {@link org.quorate.model.io.DurableFile}, which cleans up and syncs as the place needs. */
+  @Test
+  void filesAreReplacedThroughDurableFile() {
+    Set<String> renaming = Set.of("java.nio.file.Files.move", "java.io.File.renameTo");
+    assertThat(callers(installed(), renaming::contains))
+        .filteredOn(name -> !name.equals("DurableFile"))
+        .containsExactlyInAnyOrderElementsOf(RENAME_FILES.keySet());
+  }
+
+  /** Use {@link org.quorate.model.process.Program}, which limits time and output. */
+  @Test
+  void programsAreRunThroughProgram() {
+    assertThat(
+            callers(
+                installed(),
+                target ->
+                    target.startsWith("java.lang.ProcessBuilder.")
+                        || target.equals("java.lang.Runtime.exec")))
+        .filteredOn(name -> !name.equals("Program"))
+        .containsExactlyInAnyOrderElementsOf(START_PROCESSES.keySet());
+  }
+
+  /** NullAway checks only the packages that are marked. */
+  @Test
+  void everyInstalledPackageIsNullMarked() {
+    assertThat(
+            installed()
+                .map(JavaClass::getPackage)
+                .distinct()
+                .filter(one -> !one.isAnnotatedWith(NullMarked.class))
+                .map(JavaPackage::getName))
+        .isEmpty();
+  }
+
+  /** Use {@link org.quorate.model.io.ReadLimit}, so that no input can exhaust a daemon's heap. */
+  @Test
+  void nothingIsReadIntoMemoryWithoutASizeLimit() {
+    Set<String> unlimited = Set.of("readAllBytes", "readAllLines", "readString", "readAllAsString");
+    assertThat(
+            installed()
+                .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+                .filter(call -> call.getTargetOwner().getPackageName().startsWith("java."))
+                .filter(call -> unlimited.contains(call.getName()))
+                .map(JavaAccess::getDescription))
+        .isEmpty();
+  }
+
+  /** The generated {@code toString} of a record prints every component. */
+  @Test
+  void recordsDoNotPrintSecrets() {
+    record Leaky(String user, Optional<String> password, PrivateKey key) {}
+    assertThat(printedSecrets(Stream.of(new ClassFileImporter().importClass(Leaky.class))))
+        .hasSize(2);
+    assertThat(printedSecrets(installed()))
+        .as("use org.quorate.model.Secret, or declare toString")
+        .isEmpty();
+  }
+
+  private static List<String> printedSecrets(Stream<JavaClass> types) {
+    return types
+        .filter(JavaClass::isRecord)
+        .filter(type -> type.getMethod("toString").getModifiers().contains(JavaModifier.FINAL))
+        .flatMap(type -> type.getFields().stream())
+        .filter(CodingRulesTest::printsASecret)
+        .map(JavaField::getFullName)
+        .toList();
+  }
+
+  private static boolean printsASecret(JavaField field) {
+    Set<JavaClass> types = field.getType().getAllInvolvedRawTypes();
+    boolean key =
+        types.stream()
+            .anyMatch(
+                type ->
+                    type.isAssignableTo(PrivateKey.class) || type.isAssignableTo(SecretKey.class));
+    boolean text = types.stream().anyMatch(type -> type.isEquivalentTo(String.class));
+    return !field.getModifiers().contains(JavaModifier.STATIC)
+        && (key
+            || (text
+                && field
+                    .getName()
+                    .matches("(?i).*(password|secret|token|ticket|csrf|hash|keyring)(e?s)?")));
+  }
+}
