@@ -33,7 +33,7 @@ record FileVersions(List<Long> versions) {
     return raised(paths);
   }
 
-  /** After a synchronisation anything may have changed. */
+  /** After a synchronization anything may have changed. */
   FileVersions allChanged() {
     return raised(PATHS);
   }

@@ -31,7 +31,7 @@ public record RecordedDatabase(
 
   /**
    * Whether these are the same rows, to the last column. The root's type does not count: it says
-   * only whether an operation or a synchronisation wrote last (docs/internals/pmxcfs-protocol.md,
+   * only whether an operation or a synchronization wrote last (docs/internals/pmxcfs-protocol.md,
    * 5.1).
    */
   boolean holds(Collection<Row> others) {

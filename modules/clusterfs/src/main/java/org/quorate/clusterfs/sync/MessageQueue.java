@@ -7,7 +7,7 @@ import org.quorate.clusterfs.wire.Message;
 import org.quorate.model.InvalidInput;
 
 /**
- * Messages that wait for the end of a synchronisation, ordered by their senders' counts, equal ones
+ * Messages that wait for the end of a synchronization, ordered by their senders' counts, equal ones
  * as they came (section 3.4): every node builds the same order.
  */
 final class MessageQueue {

@@ -1,5 +1,5 @@
 /**
- * The state machine both groups share: membership change, synchronisation, queues, verification
+ * The state machine both groups share: membership change, synchronization, queues, verification
  * (docs/internals/pmxcfs-protocol.md, sections 3 and 7). What the messages mean is the {@link
  * org.quorate.clusterfs.sync.Application}'s.
  */

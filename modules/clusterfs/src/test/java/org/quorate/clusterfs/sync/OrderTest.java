@@ -117,7 +117,7 @@ class OrderTest {
   }
 
   @Test
-  void aNodeThatStaysStrayedSynchronisesAgain() {
+  void aNodeThatStaysStrayedSynchronizesAgain() {
     change(THIRD, 1);
     order(LEADER, placeAfter(ChangePosition.START, LEADER, 1));
     machine.tick(NOW);

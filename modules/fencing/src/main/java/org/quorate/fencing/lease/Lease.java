@@ -71,7 +71,7 @@ public record Lease(
   /** A write in flight beyond the time the membership needs. */
   static final long WRITE_MS = 4_000;
 
-  /** Corosync's token time-out, its consensus (1.2 of it) and a share for the synchronisation. */
+  /** Corosync's token time-out, its consensus (1.2 of it) and a share for the synchronization. */
   static final long TOKENS = 3;
 
   /**

@@ -36,7 +36,7 @@ public record ProfileChoice(
   /** The next refresh, and the write in flight while the membership forms. */
   private static final int BESIDE_THE_RING_MS = 10_000;
 
-  /** Token, consensus and synchronisation. */
+  /** Token, consensus and synchronization. */
   private static final int TOKENS = 3;
 
   public static ProfileChoice of(ProfileSettings settings, Facts facts) {

@@ -78,7 +78,7 @@ final class Joining {
     node.startDaemon();
     while (!inSync(client, files)) {
       if (System.nanoTime() - start > LIMIT.toNanos()) {
-        throw new LabFailure("The node did not synchronise: see its log.");
+        throw new LabFailure("The node did not synchronize: see its log.");
       }
       Waiting.pause(POLL);
     }

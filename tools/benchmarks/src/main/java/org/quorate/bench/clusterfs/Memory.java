@@ -12,7 +12,7 @@ final class Memory {
   /** The heap may grow by this multiple of the files' size. */
   private static final double GROWTH_MAX = 2;
 
-  /** Within this time the daemon releases the memory used for loading and synchronising. */
+  /** Within this time the daemon releases the memory used for loading and synchronizing. */
   private static final Duration REST = Duration.ofSeconds(6);
 
   private Memory() {}

@@ -434,7 +434,7 @@ public final class Engine {
     }
   }
 
-  /** The thread waits for the disk: first the transaction is written, then it is synchronised. */
+  /** The thread waits for the disk: first the transaction is written, then it is synchronized. */
   private void store() {
     List<RowChange> transaction = unstored.take();
     Disk disk = host.disk();

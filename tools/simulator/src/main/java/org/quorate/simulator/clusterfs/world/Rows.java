@@ -53,7 +53,7 @@ public final class Rows {
     }
   }
 
-  /** The root's type shows only whether an operation or a synchronisation wrote it last. */
+  /** The root's type shows only whether an operation or a synchronization wrote it last. */
   private static long hash(Row row) {
     int type = row.inode() == ROOT ? 0 : row.type();
     long fields =
