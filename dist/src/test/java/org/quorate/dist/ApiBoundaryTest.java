@@ -61,7 +61,6 @@ class ApiBoundaryTest {
           "qemu.FirstStart",
           "qemu.GuestRegistrations",
           "qemu.MigrationObstacles",
-          "qemu.PoolPlacement",
           "qemu.ClusterFsQuorum",
           "qemu.RestoreHandler",
           // The daemon, and its counterpart on a Proxmox VE host.
@@ -76,9 +75,7 @@ class ApiBoundaryTest {
 
   /** The classes of {@code api} that change files, and which. */
   private static final Map<String, String> API_CHANGES_FILES =
-      Map.of(
-          "GuestRegistrations", "removes a destroyed guest from the files of several modules",
-          "LocalServer", "the local socket");
+      Map.of("LocalServer", "the local socket");
 
   @Test
   void apiHoldsOnlyTransportDeclarationsAndNamedAdapters() {

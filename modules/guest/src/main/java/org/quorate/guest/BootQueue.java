@@ -60,7 +60,7 @@ public final class BootQueue {
         Files.createDirectories(directory);
         Files.write(file(vmid), new byte[0]);
       } catch (IOException failed) {
-        log.warn("VM {}: cannot cancel its start at boot: {}", vmid, failed.getMessage());
+        log.warn("guest {}: cannot cancel its start at boot: {}", vmid, failed.getMessage());
       }
     }
   }

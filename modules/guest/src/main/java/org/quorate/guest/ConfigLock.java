@@ -1,6 +1,7 @@
 package org.quorate.guest;
 
 import java.util.Optional;
+import org.quorate.model.GuestType;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
@@ -28,12 +29,11 @@ public final class ConfigLock {
         .ifPresent(
             lock -> {
               throw new Refused(
-                  "VM "
-                      + vmid
+                  config.type().label(vmid)
                       + " is locked ("
                       + lock
-                      + "): wait for that operation or unlock it with 'qm unlock "
-                      + vmid
+                      + "): wait for that operation or unlock it with '"
+                      + config.type().command("unlock", vmid)
                       + "'");
             });
   }
@@ -54,14 +54,14 @@ public final class ConfigLock {
   public static void requireNoUnfinishedRollback(VmId vmid, GuestConfig config) {
     Optional<String> name = unfinishedRollback(config);
     if (name.isPresent()) {
-      throw new Refused(rollbackMessage(vmid, name.get()));
+      throw new Refused(rollbackMessage(config.type(), vmid, name.get()));
     }
   }
 
   /** The message for a rollback that did not finish. */
-  public static String rollbackMessage(VmId vmid, String name) {
-    return ("VM %s is locked (rollback): the rollback to snapshot '%s' did not finish, and its"
-            + " disks may be a mix of two states. Finish it with 'qm rollback %s %s'")
-        .formatted(vmid, name, vmid, name);
+  public static String rollbackMessage(GuestType type, VmId vmid, String name) {
+    return ("%s is locked (rollback): the rollback to snapshot '%s' did not finish, and its"
+            + " disks may be a mix of two states. Finish it with '%s %s'")
+        .formatted(type.label(vmid), name, type.command("rollback", vmid), name);
   }
 }

@@ -82,7 +82,8 @@ public class ConfigStore<C extends GuestConfig> {
     Path file = file(owner, vmid);
     try {
       if (Files.size(file) > MAX_BYTES) {
-        throw new IOException("configuration of VM " + vmid + " is larger than the limit of 1 MiB");
+        throw new IOException(
+            "configuration of " + type.label(vmid) + " is larger than the limit of 1 MiB");
       }
       return Optional.of(parser.apply(ReadLimit.DEFAULT.readBytes(file)));
     } catch (NoSuchFileException absent) {
@@ -202,21 +203,21 @@ public class ConfigStore<C extends GuestConfig> {
     }
   }
 
-  private static IOException explained(VmId vmid, FileSystemException refused) {
+  private IOException explained(VmId vmid, FileSystemException refused) {
     if (refused instanceof FileAlreadyExistsException) {
       return refused;
     }
     if (String.valueOf(refused.getReason()).contains("Input/output error")) {
       return new IOException(
-          "the cluster did not acknowledge the change of VM "
-              + vmid
+          "the cluster did not acknowledge the change of "
+              + type.label(vmid)
               + ": it is unknown whether the change was saved (see 'pvecm status')",
           refused);
     }
     boolean readOnly =
         refused instanceof AccessDeniedException
             || String.valueOf(refused.getReason()).contains("Read-only");
-    return readOnly ? new NoQuorumException(vmid, refused) : refused;
+    return readOnly ? new NoQuorumException(type, vmid, refused) : refused;
   }
 
   private Path file(NodeName owner, VmId vmid) {
@@ -251,8 +252,8 @@ public class ConfigStore<C extends GuestConfig> {
     NodeName owner = everywhere().get(vmid);
     throw new Refused(
         owner == null
-            ? "VM " + vmid + " does not exist"
-            : "VM " + vmid + " is on node '" + owner + "', not on '" + node + "'");
+            ? type.label(vmid) + " does not exist"
+            : type.label(vmid) + " is on node '" + owner + "', not on '" + node + "'");
   }
 
   /** The configuration of a guest of this or another node; empty when none has it. */
@@ -264,7 +265,7 @@ public class ConfigStore<C extends GuestConfig> {
 
   /** The configuration of a guest of this or another node; refused when none has it. */
   public C requireOnAnyNode(VmId vmid) throws IOException {
-    return readOnAnyNode(vmid).orElseThrow(() -> new Refused("VM " + vmid + " does not exist"));
+    return readOnAnyNode(vmid).orElseThrow(() -> new Refused(type.label(vmid) + " does not exist"));
   }
 
   /** The configurations of this type on all nodes. */

@@ -3,9 +3,12 @@ package org.quorate.guest;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.quorate.model.GuestType;
 
 /** What the configuration of every type of guest has: options, snapshots and the file's text. */
 public interface GuestConfig {
+  GuestType type();
+
   /** The content of the file. */
   byte[] bytes();
 

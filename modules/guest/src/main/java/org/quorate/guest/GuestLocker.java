@@ -3,6 +3,7 @@ package org.quorate.guest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
@@ -19,12 +20,15 @@ public final class GuestLocker {
     void takeOver(VmId vmid) throws IOException, InterruptedException;
   }
 
+  private final GuestType type;
   private final Duration lockWait;
   private final GuestLocks locks;
   private final LockWaiters waiters;
   private final Takeover takeover;
 
-  public GuestLocker(Duration lockWait, GuestLocks locks, LockWaiters waiters, Takeover takeover) {
+  public GuestLocker(
+      GuestType type, Duration lockWait, GuestLocks locks, LockWaiters waiters, Takeover takeover) {
+    this.type = type;
     this.lockWait = lockWait;
     this.locks = locks;
     this.waiters = waiters;
@@ -42,8 +46,7 @@ public final class GuestLocker {
     }
     if (held == null) {
       throw new Refused(
-          "VM "
-              + vmid
+          type.label(vmid)
               + " is busy with "
               + locks.holder(vmid).flatMap(GuestLocker::task).orElse("another operation")
               + ": try again when it has finished (waited "

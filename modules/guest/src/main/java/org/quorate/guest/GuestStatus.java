@@ -7,10 +7,10 @@ import org.quorate.model.VmId;
 /**
  * The status of a guest.
  *
- * @param run the running QEMU; empty when the guest is stopped
+ * @param run its process; empty when the guest is stopped
  * @param lock the operation that locked the configuration, if any
  * @param maxDiskBytes size of the first disk
- * @param reason why it is not executing although QEMU runs, or what its start waits for
+ * @param reason why it is not executing although its process runs, or what its start waits for
  */
 public record GuestStatus(
     VmId vmid,
@@ -25,17 +25,17 @@ public record GuestStatus(
     long maxDiskBytes,
     Optional<String> reason) {
   /**
-   * A running QEMU.
+   * A guest's running process.
    *
-   * @param qmpStatus QEMU's run state: {@code running}, {@code paused}, …; {@code unknown} if QEMU
-   *     did not respond; if it was not queried, the last known state, or empty
+   * @param runState {@code running}, {@code paused}, …; {@code unknown} if the process did not
+   *     respond; if it was not queried, the last known state, or empty
    * @param cpu usage since the last sample, as a fraction of all the guest's CPUs
    * @param memoryBytes host memory in use
    */
   public record Run(
       long pid,
       Duration uptime,
-      String qmpStatus,
+      String runState,
       double cpu,
       long memoryBytes,
       long netInBytes,

@@ -1,6 +1,7 @@
 package org.quorate.guest;
 
 import java.io.IOException;
+import org.quorate.model.GuestType;
 import org.quorate.model.VmId;
 
 /**
@@ -10,10 +11,10 @@ import org.quorate.model.VmId;
 public final class NoQuorumException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  public NoQuorumException(VmId vmid, Throwable cause) {
+  public NoQuorumException(GuestType type, VmId vmid, Throwable cause) {
     super(
-        "configuration of VM "
-            + vmid
+        "configuration of "
+            + type.label(vmid)
             + " cannot be written: the cluster has no quorum (see 'pvecm status')",
         cause);
   }

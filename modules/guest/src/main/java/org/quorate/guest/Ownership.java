@@ -3,6 +3,7 @@ package org.quorate.guest;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -22,16 +23,18 @@ public final class Ownership {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration POLL_LONG = Duration.ofMillis(500);
 
+  private final GuestType type;
   private final Quorum quorum;
 
-  public Ownership(Quorum quorum) {
+  public Ownership(GuestType type, Quorum quorum) {
+    this.type = type;
     this.quorum = quorum;
   }
 
   /**
    * Returns once this node certainly owns the guest.
    *
-   * @param undone the consequence of a refusal: {@code VM 100 is not started}
+   * @param undone the consequence of a refusal: {@code cannot start VM 100}
    * @param patient also wait if quorum is missing, as it briefly is during membership changes
    * @throws Refused if ownership is not confirmed
    */
@@ -68,8 +71,8 @@ public final class Ownership {
             undone
                 + ": it is still running on node '"
                 + other.get()
-                + "', although its configuration is on this node; shut it down there with 'qm shutdown "
-                + vmid
+                + "', although its configuration is on this node; shut it down there with '"
+                + type.command("shutdown", vmid)
                 + "'");
       }
       Thread.sleep(POLL);
@@ -92,8 +95,8 @@ public final class Ownership {
   }
 
   /** The beginning of the message that refuses a start. */
-  public static String notStarted(VmId vmid) {
-    return "cannot start VM " + vmid;
+  public String notStarted(VmId vmid) {
+    return "cannot start " + type.label(vmid);
   }
 
   /** Refuses the start of this guest at once if the node has no quorum. */

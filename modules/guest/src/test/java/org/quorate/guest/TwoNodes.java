@@ -276,6 +276,6 @@ public abstract class TwoNodes {
   }
 
   public static String state(Guests node) throws Exception {
-    return node.driver().status(VM).run().map(GuestStatus.Run::qmpStatus).orElse("stopped");
+    return node.driver().status(VM).run().map(GuestStatus.Run::runState).orElse("stopped");
   }
 }

@@ -4,19 +4,25 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** The kinds of guest, and how each is spelled in the API, in /etc/pve and in HA resource IDs. */
+/**
+ * The kinds of guest, and how each is spelled in the API, /etc/pve, HA resource IDs and messages.
+ */
 public enum GuestType {
-  VM("qemu", "qemu-server", "vm"),
-  CONTAINER("lxc", "lxc", "ct");
+  VM("qemu", "qemu-server", "vm", "VM", "qm"),
+  CONTAINER("lxc", "lxc", "ct", "CT", "pct");
 
   private final String apiName;
   private final String directory;
   private final String serviceType;
+  private final String label;
+  private final String command;
 
-  GuestType(String apiName, String directory, String serviceType) {
+  GuestType(String apiName, String directory, String serviceType, String label, String command) {
     this.apiName = apiName;
     this.directory = directory;
     this.serviceType = serviceType;
+    this.label = label;
+    this.command = command;
   }
 
   /** The name in REST paths, resource lists and backup names: {@code qemu} or {@code lxc}. */
@@ -32,6 +38,16 @@ public enum GuestType {
   /** The type in an HA resource ID: {@code vm} or {@code ct}. */
   public String serviceType() {
     return serviceType;
+  }
+
+  /** A guest's name in messages: {@code VM 100} or {@code CT 100}. */
+  public String label(VmId vmid) {
+    return label + " " + vmid;
+  }
+
+  /** A command for a guest, as a remedy in messages: {@code qm unlock 100}. */
+  public String command(String subcommand, VmId vmid) {
+    return command + " " + subcommand + " " + vmid;
   }
 
   /** The HA resource ID of a guest of this type. */

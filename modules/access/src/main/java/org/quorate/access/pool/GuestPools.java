@@ -6,11 +6,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.quorate.access.store.VmidClaims;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
+import org.quorate.model.GuestType;
+import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.GuestEntries;
 import org.quorate.model.tree.Tree;
 
 /** The pool membership of guests in user.cfg, as guests are created and destroyed. */
@@ -44,6 +48,31 @@ public final class GuestPools {
   }
 
   /**
+   * Adds a guest to its pool. The guest already exists, so a pool that was deleted meanwhile is
+   * only reported.
+   */
+  public void add(GuestType type, PoolPlacement placement, Progress log) throws IOException {
+    VmId vmid = placement.vmid();
+    if (placement.isNew()) {
+      VmidClaims.write(tree, vmid, placement.claim());
+    }
+    try {
+      placement.pool().ifPresent(pool -> assign(vmid, pool));
+    } catch (Refused refused) {
+      log.warn(
+          type.label(vmid)
+              + " was not added to the pool: "
+              + String.valueOf(refused.getMessage()).strip());
+    }
+  }
+
+  /** Removes a destroyed guest's permissions, pool membership and claim. */
+  public static void forget(GuestEntries guest) throws InterruptedException {
+    guest.removeFrom(UserFile.PATH, GuestPools::withoutGuest);
+    guest.removeFile(VmidClaims.path(guest.vmid()));
+  }
+
+  /**
    * Makes the guest a member of this pool and of no other.
    *
    * @throws Refused if the pool does not exist or the file cannot be written
@@ -68,8 +97,8 @@ public final class GuestPools {
   }
 
   /**
-   * {@code user.cfg} without the guest's own permissions and its place in pools: who comes to bear
-   * its number next must not inherit them.
+   * {@code user.cfg} without the guest's own permissions and pool membership: the next guest with
+   * its VMID must not inherit them.
    */
   public static String withoutGuest(String text, VmId vmid) {
     List<String> lines = new ArrayList<>();

@@ -43,7 +43,7 @@ record LocalGuestStates(GuestDriver driver, MisplacedGuests misplaced, MetricSto
     Map<String, Object> out = new LinkedHashMap<>();
     out.put("status", guest.word());
     if (guest.reason().isPresent()) {
-      out.put(GuestState.QMP_STATUS, run.qmpStatus());
+      out.put(GuestState.QMP_STATUS, run.runState());
       out.put(GuestState.REASON, guest.reason().get());
     }
     out.put("uptime", run.uptime().toSeconds());

@@ -3,6 +3,7 @@ package org.quorate.api.qemu;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import org.quorate.access.pool.PoolPlacement;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -23,13 +24,13 @@ final class CloneMethods implements MethodSet {
   private static final int MAX_DESCRIPTION = 8192;
 
   private final Guests guests;
-  private final PoolPlacement pools;
+  private final GuestRegistrations registrations;
   private final BandwidthLimit speed;
 
-  CloneMethods(Guests guests, PoolPlacement pools, BandwidthLimit speed) {
+  CloneMethods(Guests guests, GuestRegistrations registrations, BandwidthLimit speed) {
     this.speed = speed;
     this.guests = guests;
-    this.pools = pools;
+    this.registrations = registrations;
   }
 
   @Override
@@ -39,7 +40,7 @@ final class CloneMethods implements MethodSet {
             Verb.POST,
             QemuMethods.GUEST + "/clone",
             "Clone a VM. A template gets a linked clone by default.",
-            BandwidthLimit.declare(PoolPlacement.declare(Parameters.builder()))
+            BandwidthLimit.declare(PoolParameters.declare(Parameters.builder()))
                 .required("newid", Type.VMID, "VMID of the clone")
                 .optional(
                     "name",
@@ -55,7 +56,7 @@ final class CloneMethods implements MethodSet {
                     Type.BOOLEAN,
                     "Make a full clone of a template; clones of other VMs are always full")
                 .build(),
-            new CreationRights(guests, pools).copy(),
+            new CreationRights(guests, registrations).copy(),
             this::copy),
         new Method(
             Verb.POST,
@@ -86,7 +87,7 @@ final class CloneMethods implements MethodSet {
     Set<StorageId> storages = guests.clones().involvedStorages(vmid, request);
     guests.clones().check(vmid, request);
     long bytesPerSecond = speed.of(call, "clone", storages);
-    PoolPlacement.Placement pool = pools.wanted(call, request.vmid());
+    PoolPlacement pool = PoolParameters.read(call, registrations.pools(), request.vmid(), true);
     return call.tasks()
         .start(
             "qmclone",
@@ -94,7 +95,7 @@ final class CloneMethods implements MethodSet {
             call.user(),
             log -> {
               guests.clones().limited(bytesPerSecond).clone(vmid, request, log);
-              pools.put(pool, log);
+              registrations.add(pool, log);
             })
         .toString();
   }

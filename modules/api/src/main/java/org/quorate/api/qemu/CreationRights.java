@@ -20,7 +20,7 @@ import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 
 /** The permission rules of the three ways to a new guest: create, restore and clone. */
-record CreationRights(Guests guests, PoolPlacement pools) {
+record CreationRights(Guests guests, GuestRegistrations registrations) {
   private static final String ALLOCATE = "VM.Allocate";
   private static final String BACKUP = "VM.Backup";
   private static final String POOL = "/pool/{pool}";
@@ -97,12 +97,12 @@ record CreationRights(Guests guests, PoolPlacement pools) {
     if (guests.configs().everywhere().containsKey(vmid)) {
       throw ApiException.denied(guest + ", " + ALLOCATE + ": VM " + vmid + " already exists");
     }
-    if (pools.membership().isAssigned(vmid)) {
+    if (registrations.pools().isAssigned(vmid)) {
       throw ApiException.denied(
           guest + ", " + ALLOCATE + ": this VMID is reserved for other users. Choose another one");
     }
     for (VolumeId disk : guests.driver().volumes(vmid)) {
-      if (!pools.preallocatedDisks().isOwn(vmid, disk, call.user())) {
+      if (!registrations.preallocatedDisks().isOwn(vmid, disk, call.user())) {
         throw ApiException.denied(
             guest
                 + ", "
@@ -118,7 +118,7 @@ record CreationRights(Guests guests, PoolPlacement pools) {
   /** Restoring into another pool moves the guest, so it needs what moving it needs. */
   private void requirePoolChange(Call call, VmId vmid) throws IOException {
     Optional<String> wanted = call.optional("pool");
-    Optional<String> present = pools.membership().poolOf(vmid);
+    Optional<String> present = registrations.pools().poolOf(vmid);
     if (wanted.isPresent() && !wanted.equals(present)) {
       call.require("/vms/" + vmid, ALLOCATE);
       present.ifPresent(pool -> call.require("/pool/" + pool, ALLOCATE, "Pool.Allocate"));

@@ -65,7 +65,7 @@ final class GuestRows {
     row.put("netout", run.netOutBytes());
     row.put("diskread", run.diskReadBytes());
     row.put("diskwrite", run.diskWriteBytes());
-    row.put("qmpstatus", run.qmpStatus().isEmpty() ? guest.word() : run.qmpStatus());
+    row.put("qmpstatus", run.runState().isEmpty() ? guest.word() : run.runState());
     guest.reason().ifPresent(reason -> row.put("status-reason", reason));
     if (guest.run().isPresent()) {
       row.put("pid", run.pid());

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.pool.PoolPlacement;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -52,7 +53,7 @@ public final class QemuMethods implements MethodSet {
   private final HaRequests ha;
   private final Predicate<ServiceId> protectedHere;
   private final Supplier<String> datacenter;
-  private final GuestRegistrations traces;
+  private final GuestRegistrations registrations;
 
   /**
    * @param protectedHere whether this node's quorate-ha currently protects a managed guest
@@ -63,12 +64,12 @@ public final class QemuMethods implements MethodSet {
       HaRequests ha,
       Predicate<ServiceId> protectedHere,
       Supplier<String> datacenter,
-      GuestRegistrations traces) {
+      GuestRegistrations registrations) {
     this.guests = guests;
     this.ha = ha;
     this.protectedHere = protectedHere;
     this.datacenter = datacenter;
-    this.traces = traces;
+    this.registrations = registrations;
   }
 
   @Override
@@ -79,7 +80,7 @@ public final class QemuMethods implements MethodSet {
     methods.addAll(new DiskMethods(guests, speed()).methods());
     methods.addAll(new SnapshotMethods(guests).methods());
     methods.addAll(new FeatureMethods(guests).methods());
-    methods.addAll(new CloneMethods(guests, traces.pools(), speed()).methods());
+    methods.addAll(new CloneMethods(guests, registrations, speed()).methods());
     methods.addAll(new AgentMethods(guests).methods());
     methods.addAll(new AgentCommands(guests).methods());
     methods.addAll(new MachineMethods(guests).methods());
@@ -186,7 +187,7 @@ public final class QemuMethods implements MethodSet {
             "Create a VM.",
             GuestOptions.declare(
                     FirstStart.declare(
-                            BandwidthLimit.declare(PoolPlacement.declare(Parameters.builder())))
+                            BandwidthLimit.declare(PoolParameters.declare(Parameters.builder())))
                         .required("vmid", Type.VMID, "ID of the VM")
                         .optional("archive", Type.text(1024), "Backup to restore")
                         .optional("force", Type.BOOLEAN, "Overwrite an existing VM with this ID")
@@ -203,7 +204,7 @@ public final class QemuMethods implements MethodSet {
                         .requires("storage", "archive")
                         .requires("unique", "archive"))
                 .build(),
-            new CreationRights(guests, traces.pools()).create(),
+            new CreationRights(guests, registrations).create(),
             this::create),
         new Method(
             Verb.PUT,
@@ -341,14 +342,14 @@ public final class QemuMethods implements MethodSet {
 
   private Object create(Call call) throws IOException {
     if (call.optional("archive").isPresent()) {
-      return new RestoreHandler(guests, ha, traces.pools(), speed()).start(call);
+      return new RestoreHandler(guests, ha, registrations, speed()).start(call);
     }
     VmId vmid = call.vmid();
     Map<String, String> options = GuestOptions.given(call);
 
     guests.creation().check(vmid, options);
     FirstStart first = FirstStart.of(call);
-    PoolPlacement.Placement pool = traces.pools().wanted(call, vmid);
+    PoolPlacement pool = PoolParameters.read(call, registrations.pools(), vmid, true);
     return call.tasks()
         .start(
             "qmcreate",
@@ -356,7 +357,7 @@ public final class QemuMethods implements MethodSet {
             call.user(),
             log -> {
               guests.creation().create(vmid, options, log);
-              traces.pools().put(pool, log);
+              registrations.add(pool, log);
               first.begin(guests, ha, vmid, log);
             })
         .toString();
@@ -481,7 +482,7 @@ public final class QemuMethods implements MethodSet {
               guests
                   .driver()
                   .destroy(vmid, unreferenced, ignoreLock, () -> leaveHa(vmid, purge, log), log);
-              traces.remove(vmid, purge, log);
+              registrations.remove(vmid, purge, log);
             })
         .toString();
   }

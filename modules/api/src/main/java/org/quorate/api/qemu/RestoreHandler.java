@@ -3,6 +3,7 @@ package org.quorate.api.qemu;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
+import org.quorate.access.pool.PoolPlacement;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.guest.backup.Restores;
@@ -14,7 +15,8 @@ import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 
 /** Handles a create request that restores a guest from a backup. */
-record RestoreHandler(Guests guests, HaRequests ha, PoolPlacement pools, BandwidthLimit speed) {
+record RestoreHandler(
+    Guests guests, HaRequests ha, GuestRegistrations registrations, BandwidthLimit speed) {
   /** Checks what can be checked, and restores in a task. */
   Object start(Call call) throws IOException {
     if (!GuestOptions.given(call).isEmpty()) {
@@ -36,8 +38,9 @@ record RestoreHandler(Guests guests, HaRequests ha, PoolPlacement pools, Bandwid
     guests.restores().check(archive, vmid, request);
     long bytesPerSecond = speed.of(call, "restore", storages);
     FirstStart first = FirstStart.of(call);
-    PoolPlacement.Placement pool =
-        pools.wanted(call, vmid, !guests.configs().everywhere().containsKey(vmid));
+    PoolPlacement pool =
+        PoolParameters.read(
+            call, registrations.pools(), vmid, !guests.configs().everywhere().containsKey(vmid));
     return call.tasks()
         .start(
             "qmrestore",
@@ -45,7 +48,7 @@ record RestoreHandler(Guests guests, HaRequests ha, PoolPlacement pools, Bandwid
             call.user(),
             log -> {
               guests.restores().limited(bytesPerSecond).restore(archive, vmid, request, log);
-              pools.put(pool, log);
+              registrations.add(pool, log);
               first.begin(guests, ha, vmid, log);
             })
         .toString();

@@ -7,6 +7,7 @@ import org.quorate.guest.LoggedProgress;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.model.GuestType;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
@@ -51,7 +52,7 @@ public final class ExitWatcher {
       if (processes.find(vmid).isEmpty() && !migrationRecords.has(vmid)) {
         cleanup.afterExit(vmid);
         log.info("VM {} stopped", vmid);
-        postStops.tell(vmid, new LoggedProgress(vmid));
+        postStops.tell(vmid, new LoggedProgress(GuestType.VM, vmid));
       }
     } catch (IOException | Refused later) {
       log.warn(

@@ -11,6 +11,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.guest.GuestConfig;
+import org.quorate.model.GuestType;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.FileDigest;
 import org.quorate.model.config.FileText;
@@ -272,5 +273,10 @@ public final class VmConfig implements GuestConfig {
   @Override
   public String toString() {
     return text();
+  }
+
+  @Override
+  public GuestType type() {
+    return GuestType.VM;
   }
 }

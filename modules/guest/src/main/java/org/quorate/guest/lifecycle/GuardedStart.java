@@ -45,7 +45,7 @@ public final class GuardedStart {
   /** Starts the guest, provided that this node has quorum and owns it. */
   public void start(VmId vmid, StartOptions options, StartOverrides overrides, Progress progress)
       throws IOException, InterruptedException {
-    ownership.await(vmid, Ownership.notStarted(vmid), options.waitForQuorum(), progress);
+    ownership.await(vmid, ownership.notStarted(vmid), options.waitForQuorum(), progress);
     try (GuestLocks.Held held = locker.lock(vmid)) {
       startLocked(vmid, options, overrides, progress);
     }
@@ -54,7 +54,7 @@ public final class GuardedStart {
   /** As {@link org.quorate.guest.GuestDriver#startQueued}. */
   public boolean startQueued(VmId vmid, Progress progress)
       throws IOException, InterruptedException {
-    ownership.await(vmid, Ownership.notStarted(vmid), false, progress);
+    ownership.await(vmid, ownership.notStarted(vmid), false, progress);
     try (GuestLocks.Held held = locker.lock(vmid)) {
       boolean queued = bootQueue.reason(vmid).isPresent();
       if (queued) {
@@ -73,7 +73,7 @@ public final class GuardedStart {
             options.ignoreLock(),
             options.recovered(),
             overrides,
-            () -> ownership.requirePresent(Ownership.notStarted(vmid)),
+            () -> ownership.requirePresent(ownership.notStarted(vmid)),
             progress);
     requireStillOurs(vmid);
     log.info("VM {} started with PID {}", vmid, process.pid());

@@ -24,6 +24,7 @@ import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.guest.volume.Protection;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
@@ -279,7 +280,8 @@ public final class Snapshots {
     } catch (IOException failed) {
       throw rollback.isMixed()
           ? new IOException(
-              failed.getMessage() + "; " + ConfigLock.rollbackMessage(vmid, name), failed)
+              failed.getMessage() + "; " + ConfigLock.rollbackMessage(GuestType.VM, vmid, name),
+              failed)
           : failed;
     } finally {
       if (!rollback.isMixed()) {

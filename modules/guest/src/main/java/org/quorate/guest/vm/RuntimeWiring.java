@@ -25,6 +25,7 @@ import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
+import org.quorate.model.GuestType;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
 import org.quorate.storage.node.Storages;
@@ -77,7 +78,8 @@ public final class RuntimeWiring {
     probe = HostProbe.of(settings.qemu());
     replicas = new LocalReplicas(settings, store, storages);
     lockWaiters = new LockWaiters();
-    locker = new GuestLocker(settings.lockWait(), locks, lockWaiters, replicas::takeOver);
+    locker =
+        new GuestLocker(GuestType.VM, settings.lockWait(), locks, lockWaiters, replicas::takeOver);
     processes = new QemuProcesses(settings, runFiles, store);
     activeVolumes = new ActiveVolumes(store, storages, processes);
     migrationRecords = new MigrationRecords(journal, runFiles);
@@ -89,7 +91,7 @@ public final class RuntimeWiring {
     allocationLocks = new GuestLocks(settings.locks().resolve("makings"));
 
     hasReplica = replicas::has;
-    ownership = new Ownership(quorum);
+    ownership = new Ownership(GuestType.VM, quorum);
     pci = new VfioDevices(Path.of("/sys/bus/pci"));
     postStops = new PostStopHooks(store, storages);
     exitWatcher = new ExitWatcher(postStops, locker, processes, cleanup, migrationRecords);

@@ -245,14 +245,13 @@ class RunningDisksTest {
     VolumeId memory =
         VolumeId.parse(
             node.guests.config(VM).snapshot("awake").orElseThrow().getOrDefault("vmstate", ""));
-    assertThat(node.guests.driver().status(VM).run().orElseThrow().qmpStatus())
-        .isEqualTo("running");
+    assertThat(node.guests.driver().status(VM).run().orElseThrow().runState()).isEqualTo("running");
     write("scsi0", "-P 6 1M 1M");
     for (int again = 0; again < 2; again++) {
       node.guests.snapshots().rollback(VM, "awake", Progress.SILENT);
       assertThat(node.guests.config(VM).get("lock")).contains("suspended");
       node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
-      assertThat(node.guests.driver().status(VM).run().orElseThrow().qmpStatus())
+      assertThat(node.guests.driver().status(VM).run().orElseThrow().runState())
           .isEqualTo("running");
       assertThat(node.guests.config(VM).get("lock")).isEmpty();
       read("scsi0", "-P 5 1M 1M");
@@ -319,7 +318,7 @@ class RunningDisksTest {
   }
 
   private String state() throws IOException, InterruptedException {
-    return node.guests.driver().status(VM).run().orElseThrow().qmpStatus();
+    return node.guests.driver().status(VM).run().orElseThrow().runState();
   }
 
   @Test

@@ -114,7 +114,7 @@ class RunningGuestTest {
             () -> guests.changes().set(VM, ConfigChange.set(Map.of("cores", "2")), Progress.SILENT))
         .hasMessageContaining("is locked (suspended)");
     guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
-    assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+    assertThat(guests.driver().status(VM).run().orElseThrow().runState()).isEqualTo("running");
     monitor("stop");
     monitor("o /b 0x70 0x50");
     assertThat(monitor("i /b 0x71")).contains("0x2a");
@@ -152,7 +152,7 @@ class RunningGuestTest {
         .isInstanceOf(InterruptedException.class);
     cancelling.join();
     assertThat(monitor("info migrate")).contains("cancelled");
-    assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+    assertThat(guests.driver().status(VM).run().orElseThrow().runState()).isEqualTo("running");
     assertThat(guests.config(VM).values()).doesNotContainKeys("lock", "vmstate");
     assertThat(state).doesNotExist();
   }
@@ -174,7 +174,7 @@ class RunningGuestTest {
                     .driver()
                     .hibernate(VM, Optional.of(new StorageId("nowhere")), Progress.SILENT))
         .hasMessageContaining("'nowhere'");
-    assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+    assertThat(guests.driver().status(VM).run().orElseThrow().runState()).isEqualTo("running");
     assertThat(guests.config(VM).values()).doesNotContainKeys("lock", "vmstate");
   }
 
@@ -184,7 +184,7 @@ class RunningGuestTest {
     guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     System.out.printf("start took %d ms%n", (System.nanoTime() - before) / 1_000_000);
     GuestStatus.Run run = guests.driver().status(VM).run().orElseThrow();
-    assertThat(run.qmpStatus()).isEqualTo("running");
+    assertThat(run.runState()).isEqualTo("running");
     assertThat(run.memoryBytes()).isPositive();
     assertThat(guests.consoles().serial(VM, 0)).exists();
     assertThatThrownBy(() -> guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
@@ -227,7 +227,7 @@ class RunningGuestTest {
         .hasMessageStartingWith("start failed:")
         .hasMessageContaining("lock");
     assertThat(elsewhere.driver().status(VM).word()).isEqualTo("stopped");
-    assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+    assertThat(guests.driver().status(VM).run().orElseThrow().runState()).isEqualTo("running");
   }
 
   @Test
@@ -309,7 +309,7 @@ class RunningGuestTest {
     assertThat(guests.config(VM).values().get("tpmstate0")).endsWith("size=4M");
     for (int life = 0; life < 2; life++) {
       guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
-      assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+      assertThat(guests.driver().status(VM).run().orElseThrow().runState()).isEqualTo("running");
       guests.driver().stop(VM, false, Progress.SILENT);
     }
     assertThat(dir.resolve("run/qemu-server")).isEmptyDirectory();
@@ -439,7 +439,7 @@ class RunningGuestTest {
     Program.run(List.of("kill", "-STOP", Long.toString(again)), LIMIT);
     for (int look = 0; look < 2; look++) {
       // Each connection stays in its socket's backlog, which is too small for a third.
-      assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("unknown");
+      assertThat(guests.driver().status(VM).run().orElseThrow().runState()).isEqualTo("unknown");
     }
     Guests impatient =
         new Guests(
@@ -530,7 +530,7 @@ class RunningGuestTest {
     assertThat(tap.resolve("master").toRealPath().getFileName()).hasToString(BRIDGE);
     assertThat(Files.readString(tap.resolve("address"))).startsWith("fe:24:11:");
     assertThat(Files.readString(carries)).as("others use it too").isEqualTo("9000\n");
-    assertThat(guests.driver().status(wired).run().orElseThrow().qmpStatus()).isEqualTo("running");
+    assertThat(guests.driver().status(wired).run().orElseThrow().runState()).isEqualTo("running");
     guests.driver().stop(wired, false, Progress.SILENT);
     assertThat(tap).doesNotExist();
   }
@@ -573,7 +573,7 @@ class RunningGuestTest {
     for (String machine : List.of("pc", "q35")) {
       guests.changes().set(VM, ConfigChange.set(Map.of("machine", machine)), Progress.SILENT);
       guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
-      assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+      assertThat(guests.driver().status(VM).run().orElseThrow().runState()).isEqualTo("running");
       guests.driver().stop(VM, false, Progress.SILENT);
     }
   }

@@ -79,7 +79,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
   /** The state as lists show it, after a poll. */
   private String polled() throws Exception {
     var unused = node.guests.pauses().poll(this);
-    return node.guests.driver().list().getFirst().run().orElseThrow().qmpStatus();
+    return node.guests.driver().list().getFirst().run().orElseThrow().runState();
   }
 
   private void awaitState(String state) {
@@ -158,7 +158,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
   }
 
   private String asked() throws Exception {
-    return node.guests.driver().status(VM).run().orElseThrow().qmpStatus();
+    return node.guests.driver().status(VM).run().orElseThrow().runState();
   }
 
   @Test
@@ -220,7 +220,6 @@ class PauseTrackerTest implements PauseTracker.Listener {
     start("ba0406b80024efebfe", Map.of());
     awaitState("suspended");
     node.guests.machines().pause(VM, false, false);
-    assertThat(node.guests.driver().status(VM).run().orElseThrow().qmpStatus())
-        .isEqualTo("running");
+    assertThat(node.guests.driver().status(VM).run().orElseThrow().runState()).isEqualTo("running");
   }
 }

@@ -127,7 +127,7 @@ class RunningChangeTest {
     set("scsi1", "store:iso/a.iso,media=cdrom");
     assertThat(medium("scsi1")).isEqualTo("a.iso");
     assertThat(guests.config(VM).pending().isEmpty()).isTrue();
-    assertThat(guests.driver().status(VM).run().orElseThrow().qmpStatus()).isEqualTo("running");
+    assertThat(guests.driver().status(VM).run().orElseThrow().runState()).isEqualTo("running");
   }
 
   @Test

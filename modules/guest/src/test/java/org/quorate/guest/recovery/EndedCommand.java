@@ -267,7 +267,7 @@ record EndedCommand(String name, Work before, Work work) {
 
     private void requireRunsOrEndedNow(String when) throws Exception {
       if (node.guests.driver().running(VM)) {
-        assertThat(node.guests.driver().status(VM).run().orElseThrow().qmpStatus())
+        assertThat(node.guests.driver().status(VM).run().orElseThrow().runState())
             .as(when)
             .isEqualTo("running");
         assertThat(node.wiring().runtime.processes.blocks(VM).jobs()).as(when).isEmpty();

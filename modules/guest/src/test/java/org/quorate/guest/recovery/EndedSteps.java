@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import org.quorate.guest.NoQuorumException;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -46,7 +47,8 @@ final class EndedSteps implements Progress {
   }
 
   private static NoQuorumException noQuorum() {
-    return new NoQuorumException(EndedCommand.VM, new AccessDeniedException("/etc/pve"));
+    return new NoQuorumException(
+        GuestType.VM, EndedCommand.VM, new AccessDeniedException("/etc/pve"));
   }
 
   private void change(Look change) throws IOException {

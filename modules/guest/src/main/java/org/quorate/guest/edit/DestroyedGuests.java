@@ -1,0 +1,34 @@
+package org.quorate.guest.edit;
+
+import java.io.IOException;
+import org.quorate.model.tree.GuestEntries;
+import org.quorate.storage.usage.PreallocatedDisks;
+
+/** Removes a destroyed guest's jobs, firewall rules and record of preallocated disks. */
+public final class DestroyedGuests {
+  private DestroyedGuests() {}
+
+  /**
+   * Reports what it cannot remove, and continues.
+   *
+   * @param purge also removes the guest from backup and replication jobs
+   */
+  public static void forget(GuestEntries guest, boolean purge) throws InterruptedException {
+    if (purge) {
+      guest.removeFrom("jobs.cfg", JobReferences::withoutBackupJobs);
+      guest.removeFrom("replication.cfg", JobReferences::withoutReplicationJobs);
+    }
+    try {
+      new PreallocatedDisks(guest.tree(), guest.lock()).forget(guest.vmid());
+    } catch (IOException | RuntimeException failed) {
+      guest
+          .log()
+          .warn(
+              "cannot remove the record of the disks allocated for "
+                  + guest.type().label(guest.vmid())
+                  + ": "
+                  + failed.getMessage());
+    }
+    guest.removeFile("firewall/" + guest.vmid() + ".fw");
+  }
+}

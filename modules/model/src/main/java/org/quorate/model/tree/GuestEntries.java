@@ -1,0 +1,49 @@
+package org.quorate.model.tree;
+
+import java.io.IOException;
+import org.quorate.model.GuestType;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+
+/**
+ * Removes a destroyed guest from the cluster's files. The guest is already gone, so a file that
+ * cannot be changed is only reported.
+ */
+public record GuestEntries(Tree tree, FileLock lock, GuestType type, VmId vmid, Progress log) {
+  /** Removes a guest from a file's text. */
+  public interface Edit {
+    String without(String text, VmId vmid);
+  }
+
+  /** Edits a file that several guests share; one that does not name the guest is not locked. */
+  public void removeFrom(String file, Edit edit) throws InterruptedException {
+    try {
+      String before = tree.read(file).orElse("");
+      if (!edit.without(before, vmid).equals(before)) {
+        lock.hold(
+            file,
+            () -> {
+              tree.write(file, edit.without(tree.read(file).orElse(""), vmid));
+              return null;
+            });
+        log.line("removed " + type.label(vmid) + " from " + file);
+      }
+    } catch (InterruptedException stopped) {
+      throw stopped;
+    } catch (Exception failed) {
+      log.warn("cannot remove " + type.label(vmid) + " from " + file + ": " + failed.getMessage());
+    }
+  }
+
+  /** Removes a file that belongs to the guest alone, if it exists. */
+  public void removeFile(String file) {
+    try {
+      if (tree.exists(file)) {
+        tree.remove(file);
+        log.line("removed " + file);
+      }
+    } catch (IOException failed) {
+      log.warn("cannot remove " + file + ": " + failed.getMessage());
+    }
+  }
+}
