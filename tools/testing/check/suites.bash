@@ -54,6 +54,7 @@ with_other_qemu() {
 }
 suite_guests() {
   prepare lab
+  stage "a Debian guest" bin/udev-guest # the tests' own hosts have no network to the outside
   stage "tests tagged guests" tagged_tests guests -DexcludedGroups=other-qemu
   stage "with the QEMU of the other Debian release" with_other_qemu
   stage "guests' network under ifupdown2" bin/test-guest-network "$(tagged_sources guest-network | class_names)"

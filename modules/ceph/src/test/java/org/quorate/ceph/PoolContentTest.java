@@ -44,7 +44,7 @@ class PoolContentTest {
   private void isRefused(String pool, String content) {
     assertThatThrownBy(() -> destroy(pool))
         .isInstanceOf(InvalidInput.class)
-        .hasMessageContaining("holds " + content);
+        .hasMessageContaining("contains " + content);
   }
 
   @Test

@@ -60,7 +60,7 @@ class PostCopyTest extends TwoNodes {
   void itRunsOnThereAndLeavesAsUsual() throws Exception {
     source.liveMigration().migrate(VM, NODE2, SLOW, false, progress);
 
-    assertThat(log).anyMatch(line -> line.startsWith("post-copy: "));
+    assertThat(log).anyMatch(line -> line.startsWith("switching to post-copy: "));
     assertThat(source.driver().running(VM)).isFalse();
     fills(destination);
     await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
@@ -78,7 +78,7 @@ class PostCopyTest extends TwoNodes {
         .hasMessageContaining("no quorum");
 
     quorate = true;
-    assertThat(log).anyMatch(line -> line.startsWith("post-copy: "));
+    assertThat(log).anyMatch(line -> line.startsWith("switching to post-copy: "));
     assertThat(destination.driver().running(VM)).isFalse();
     fills(source);
   }
