@@ -11,7 +11,7 @@
   </parent>
   <artifactId>api</artifactId>
   <name>Quorate api</name>
-  <description>One table of methods: REST, tickets, tasks, local socket</description>
+  <description>The method table, permission rules and transport; the daemon quorate-api</description>
   <properties>
     <!-- Key generation is too slow without the optimizing compiler. -->
     <test.jvm.speed>${test.jvm.hot}</test.jvm.speed>

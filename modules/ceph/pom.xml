@@ -11,7 +11,7 @@
   </parent>
   <artifactId>ceph</artifactId>
   <name>Quorate ceph</name>
-  <description>Building and looking after a Ceph cluster on the nodes</description>
+  <description>Setup and management of Ceph on the nodes</description>
   <dependencies>
     <dependency>
       <groupId>org.quorate</groupId>

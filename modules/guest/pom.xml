@@ -11,7 +11,7 @@
   </parent>
   <artifactId>guest</artifactId>
   <name>Quorate guest</name>
-  <description>Virtual machines: QEMU command line, QMP, lifecycle</description>
+  <description>Guests: lifecycle, disks, snapshots, migration, backup and replication</description>
   <properties>
     <!-- Many later modules wait for these tests. -->
     <test.jvms>2</test.jvms>

@@ -11,7 +11,7 @@
   </parent>
   <artifactId>model</artifactId>
   <name>Quorate model</name>
-  <description>Value types and file formats everyone speaks</description>
+  <description>Value types and file formats that all modules share</description>
   <dependencies>
     <dependency>
       <groupId>org.quorate</groupId>

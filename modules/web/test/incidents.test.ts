@@ -34,7 +34,7 @@ test('a node that was lost again was back meanwhile, also when nobody wrote that
   assert.deepEqual(losses([ledger(fenced, { history: [moment] })]).map(loss => loss.away), [true, false]);
 });
 
-test('a daemon that was started again counts anew: then the clock on the wall tells', () => {
+test('a daemon that was started again counts again: then the clock on the wall tells', () => {
   const [loss] = losses([ledger([entry('membership-lost', 0), { ...entry('lease-expired', 90_000), since_loss_ms: 10 }])]);
   assert.equal(loss.proof?.ms, 90_000);
 });

@@ -32,7 +32,7 @@ async function measure(count: number): Promise<Measured> {
         const box = document.querySelector('.tree .rows') as HTMLElement;
         const times: number[] = [];
         const began = performance.now();
-        // Asks anew at once, instead of every three seconds.
+        // Asks again at once, instead of every three seconds.
         const looks = setInterval(() => document.dispatchEvent(new Event('visibilitychange')), 500);
         let way = 40;
         const step = (now: number) => {

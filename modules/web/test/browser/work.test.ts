@@ -318,9 +318,9 @@ story('a node that has joined asks for a password once', '#/', async page => {
   await page.route('**/cluster/config/join', route => route.fulfill({ json: { data: 'UPID:node1:000004D2:00000000:6B2CFFCA:clusterjoin::root@pam:' } }));
   // The cluster knows no ticket of the node's.
   await page.route('**/tasks/*/status', route => route.fulfill({ status: 401, json: { data: null, message: 'permission denied - invalid PVE ticket' } }));
-  const anew = page.waitForEvent('load');
+  const reloaded = page.waitForEvent('load');
   await dialog(page).getByRole('button', { name: 'Join', exact: true }).click();
-  await anew;
+  await reloaded;
   await page.getByLabel('Password').waitFor();
 }, { user: 'root@pam' });
 

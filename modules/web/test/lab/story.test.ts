@@ -53,9 +53,9 @@ async function join(page: Page, information: string, node: number) {
   await dialog(page).getByLabel(/Cluster network address/).fill(`10.70.0.${node}`);
   await dialog(page).getByLabel('Redundant address (link 1)').fill(`10.70.1.${node}`);
   // Certificate and tickets are the cluster's from now on.
-  const anew = page.waitForEvent('load');
+  const reloaded = page.waitForEvent('load');
   await dialog(page).getByRole('button', { name: 'Join' }).click();
-  await anew;
+  await reloaded;
   await signIn(page);
 }
 

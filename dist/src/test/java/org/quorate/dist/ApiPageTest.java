@@ -43,7 +43,7 @@ class ApiPageTest {
     if (!current) {
       Files.writeString(PAGE, page);
     }
-    assertThat(current).as("docs/reference/api.md was outdated and is written anew").isTrue();
+    assertThat(current).as("docs/reference/api.md was outdated and has been regenerated").isTrue();
   }
 
   private static Set<String> lines(String page) {

@@ -45,7 +45,7 @@ class QuietStoryTest extends ServiceStoryTest {
     stage.rechecks = false;
     stage.rounds(2);
     assertThat(stage.status.services())
-        .as("beside a foreign manager jobs are asked for anew")
+        .as("beside a foreign manager jobs are asked for again")
         .isNotEqualTo(before.services());
   }
 }

@@ -33,7 +33,7 @@ class QuorumNotifierTest {
       assertThat(news.counting()).as("the votes are in between").isEmpty();
       news.hear(true, Set.of(1, 2));
       assertThat(told).containsExactly("true 2", "true 2");
-      assertThat(news.counting().orElseThrow()).as("to be counted anew").isNotEqualTo(before);
+      assertThat(news.counting().orElseThrow()).as("to be counted again").isNotEqualTo(before);
     }
   }
 

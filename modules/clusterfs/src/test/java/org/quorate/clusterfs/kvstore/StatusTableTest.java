@@ -41,7 +41,7 @@ class StatusTableTest {
     table = say(table, "key", new byte[0]);
     assertThat(table.of(2).values().size()).isZero();
     table = say(table, "key", "c".getBytes(UTF_8));
-    assertThat(table.of(2).values().get("key").version()).as("set anew").isZero();
+    assertThat(table.of(2).values().get("key").version()).as("set again").isZero();
   }
 
   @Test

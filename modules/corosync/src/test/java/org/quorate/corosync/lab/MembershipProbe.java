@@ -150,7 +150,7 @@ final class MembershipProbe {
       System.out.println(state);
     } while (state != null && !state.equals(expected));
     if (state == null) {
-      throw new IllegalStateException("Waited in vain for: " + expected);
+      throw new IllegalStateException("Timed out waiting for: " + expected);
     }
   }
 }

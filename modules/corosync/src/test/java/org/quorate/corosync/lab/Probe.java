@@ -263,7 +263,7 @@ final class Probe {
     while (!seen.remove(expected)) {
       String event = events.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
       if (event == null) {
-        throw new IllegalStateException("Waited in vain for: " + expected + "; seen: " + seen);
+        throw new IllegalStateException("Timed out waiting for: " + expected + "; seen: " + seen);
       }
       seen.add(event);
     }

@@ -129,7 +129,7 @@ class RunningGuestTest {
             new ConfigChange(Map.of(), List.of("lock"), List.of(), Optional.empty(), true, false),
             Progress.SILENT);
     guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
-    assertThat(state).as("an unlocked guest starts anew").doesNotExist();
+    assertThat(state).as("an unlocked guest starts again").doesNotExist();
   }
 
   @Test
