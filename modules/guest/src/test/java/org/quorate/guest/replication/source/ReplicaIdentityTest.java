@@ -78,7 +78,8 @@ class ReplicaIdentityTest extends ReplicaScenario {
     replicated();
     offline.add(NODE2);
     source.driver().destroy(VM, false, false, progress);
-    assertThat(log).anyMatch(line -> line.startsWith("WARN: the replica on node 'node2'"));
+    assertThat(log)
+        .anyMatch(line -> line.startsWith("WARN: cannot remove the replica on node 'node2'"));
     createAgain();
     assertThat(replicaOn(NODE2)).isEqualTo("none");
 
