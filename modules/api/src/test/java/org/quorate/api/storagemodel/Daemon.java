@@ -285,9 +285,10 @@ final class Daemon implements NodeForwarder, InstantSource {
   /** Whether it is an idle thread of a pool, or may be waiting for a thread that was stopped. */
   private boolean isIdle(Thread thread) {
     String stack = Arrays.toString(thread.getStackTrace());
-    // Whole gives its worker the waiting thread's name; unless that is stopped, both will go on.
+    // The worker of Uninterruptible has the waiting thread's name; unless the worker is stopped,
+    // both will go on.
     boolean goesOn =
-        stack.contains(".Whole.get(")
+        stack.contains(".Uninterruptible.get(")
             && stopped.stream().noneMatch(one -> one.getName().equals(thread.getName()));
     return stack.contains(".getTask(") || isDead() && stack.contains(".awaitDone(") && !goesOn;
   }
