@@ -6,10 +6,8 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.vm.Guests;
-import org.quorate.ha.manage.commands.HaRequests;
-import org.quorate.model.GuestType;
+import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.Progress;
-import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 
 /**
@@ -30,13 +28,10 @@ record FirstStart(boolean start, boolean managed) {
     return new FirstStart(call.flag("start", false), call.flag(MANAGED, false));
   }
 
-  void begin(Guests guests, HaRequests ha, VmId vmid, Progress log)
+  void begin(Guests guests, HaGuestRules ha, VmId vmid, Progress log)
       throws IOException, InterruptedException {
     if (managed) {
-      ServiceId sid = GuestType.VM.service(vmid);
-      ha.manage(sid, start);
-      log.line(
-          sid + " is under HA management, with requested state " + (start ? "started" : "stopped"));
+      ha.manage(vmid, start, log);
     } else if (start) {
       guests.driver().start(vmid, StartOptions.DEFAULT, log);
     }

@@ -28,11 +28,10 @@ import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.nodes.Cidr;
 import org.quorate.guest.qemu.CpuBaseline;
 import org.quorate.guest.vm.Guests;
+import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
-import org.quorate.model.Progress;
-import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.TaskBody;
 import org.quorate.storage.VolumeId;
@@ -209,7 +208,10 @@ final class MigrateMethods {
                 + vmid
                 + " is managed by HA, so its disks must be available on every node: move them first.");
       }
-      return task(call, "hamigrate", log -> request(vmid, target, log));
+      return task(
+          call,
+          "hamigrate",
+          log -> new HaGuestRules(GuestType.VM, ha).requestMigration(vmid, target, log));
     }
     return task(
         call,
@@ -261,18 +263,6 @@ final class MigrateMethods {
                 + " is migrated by the HA manager, with the settings in datacenter.cfg: omit this option.");
       }
     }
-  }
-
-  private void request(VmId vmid, NodeName target, Progress log) throws IOException {
-    ServiceId sid = GuestType.VM.service(vmid);
-    log.line("requesting HA to migrate " + sid + " to node '" + target + "'");
-    for (ServiceId other : ha.move(sid, target)) {
-      log.line(other + " is also migrated, because of a positive affinity rule");
-    }
-    log.line(
-        "the migration runs in a separate task: see 'ha-manager status' or 'ha-manager why "
-            + sid
-            + "'");
   }
 
   private MigrationOptions transferOptions(Call call, VmConfig config) {

@@ -17,10 +17,7 @@ import org.quorate.guest.StartOptions;
 import org.quorate.guest.lifecycle.StartCheck;
 import org.quorate.guest.lifecycle.StartOverrides;
 import org.quorate.guest.vm.Guests;
-import org.quorate.ha.manage.commands.HaRequests;
-import org.quorate.ha.status.RequestedState;
-import org.quorate.model.GuestType;
-import org.quorate.model.ServiceId;
+import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.TaskBody;
 
@@ -41,9 +38,9 @@ final class PowerMethods {
   private static final String OWN_LIMIT = "Has no effect: a VM start uses its own timeouts";
 
   private final Guests guests;
-  private final HaRequests ha;
+  private final HaGuestRules ha;
 
-  PowerMethods(Guests guests, HaRequests ha) {
+  PowerMethods(Guests guests, HaGuestRules ha) {
     this.guests = guests;
     this.ha = ha;
   }
@@ -180,10 +177,7 @@ final class PowerMethods {
     }
     if (!fromHa) {
       guests.ownership().requireQuorumToStart(vmid);
-    }
-    Optional<String> obstacle = fromHa ? Optional.empty() : ha.obstacle(GuestType.VM.service(vmid));
-    if (obstacle.isPresent()) {
-      throw ApiException.failed("cannot start VM " + vmid + ": " + obstacle.get());
+      ha.requireMayStart(vmid);
     }
     return task(
         call,
@@ -257,39 +251,17 @@ final class PowerMethods {
   }
 
   private boolean forHa(VmId vmid, boolean fromHa) throws IOException {
-    // HA manages the guest on the node of its configuration, not a stray instance here.
-    return !fromHa
-        && ha.steered(GuestType.VM.service(vmid))
-        && !guests.misplaced().find().containsKey(vmid);
+    return ha.delegates(vmid, fromHa, guest -> guests.misplaced().find().containsKey(guest));
   }
 
   private Object requestStart(Call call) {
-    ServiceId sid = GuestType.VM.service(call.vmid());
-    return task(
-        call,
-        "hastart",
-        log -> {
-          log.line("requesting HA to bring " + sid + " to state 'started'");
-          ha.request(sid, RequestedState.STARTED);
-          ha.delay().ifPresent(log::warn);
-        });
+    VmId vmid = call.vmid();
+    return task(call, "hastart", log -> ha.requestStart(vmid, log));
   }
 
   private Object requestStop(Call call, int timeoutSeconds) {
-    ServiceId sid = GuestType.VM.service(call.vmid());
-    return task(
-        call,
-        "hastop",
-        log -> {
-          log.line(
-              "requesting HA to stop "
-                  + sid
-                  + (timeoutSeconds == 0
-                      ? " by force"
-                      : ", by force if it has not shut down after " + timeoutSeconds + " s"));
-          ha.stop(sid, timeoutSeconds);
-          ha.delay().ifPresent(log::warn);
-        });
+    VmId vmid = call.vmid();
+    return task(call, "hastop", log -> ha.requestStop(vmid, timeoutSeconds, log));
   }
 
   private static Object task(Call call, String type, TaskBody body) {

@@ -29,6 +29,7 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.PendingChanges;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
+import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
@@ -51,6 +52,7 @@ public final class QemuMethods implements MethodSet {
 
   private final Guests guests;
   private final HaRequests ha;
+  private final HaGuestRules haRules;
   private final Predicate<ServiceId> protectedHere;
   private final Supplier<String> datacenter;
   private final GuestRegistrations registrations;
@@ -67,6 +69,7 @@ public final class QemuMethods implements MethodSet {
       GuestRegistrations registrations) {
     this.guests = guests;
     this.ha = ha;
+    this.haRules = new HaGuestRules(GuestType.VM, ha);
     this.protectedHere = protectedHere;
     this.datacenter = datacenter;
     this.registrations = registrations;
@@ -76,7 +79,7 @@ public final class QemuMethods implements MethodSet {
   public List<Method> methods() {
     List<Method> methods = new ArrayList<>(looking());
     methods.addAll(changing());
-    methods.addAll(new PowerMethods(guests, ha).methods());
+    methods.addAll(new PowerMethods(guests, haRules).methods());
     methods.addAll(new DiskMethods(guests, speed()).methods());
     methods.addAll(new SnapshotMethods(guests).methods());
     methods.addAll(new FeatureMethods(guests).methods());
@@ -86,17 +89,14 @@ public final class QemuMethods implements MethodSet {
     methods.addAll(new MachineMethods(guests).methods());
     methods.addAll(new CloudInitMethods(guests).methods());
     methods.addAll(new MigrateMethods(guests, ha, datacenter).methods());
-    methods.addAll(new MigrationTargetMethods(guests, this::mayComeUp).methods());
+    methods.addAll(
+        new MigrationTargetMethods(guests, vmid -> haRules.mayRunHere(vmid, protectedHere))
+            .methods());
     return methods;
   }
 
   private BandwidthLimit speed() {
     return new BandwidthLimit(guests, datacenter);
-  }
-
-  private boolean mayComeUp(VmId vmid) throws IOException {
-    ServiceId sid = GuestType.VM.service(vmid);
-    return ha.steered(sid) ? protectedHere.test(sid) : ha.obstacle(sid).isEmpty();
   }
 
   private List<Method> looking() {
@@ -342,7 +342,7 @@ public final class QemuMethods implements MethodSet {
 
   private Object create(Call call) throws IOException {
     if (call.optional("archive").isPresent()) {
-      return new RestoreHandler(guests, ha, registrations, speed()).start(call);
+      return new RestoreHandler(guests, haRules, registrations, speed()).start(call);
     }
     VmId vmid = call.vmid();
     Map<String, String> options = GuestOptions.given(call);
@@ -358,7 +358,7 @@ public final class QemuMethods implements MethodSet {
             log -> {
               guests.creation().create(vmid, options, log);
               registrations.add(pool, log);
-              first.begin(guests, ha, vmid, log);
+              first.begin(guests, haRules, vmid, log);
             })
         .toString();
   }
@@ -447,29 +447,13 @@ public final class QemuMethods implements MethodSet {
     return wanted;
   }
 
-  private void leaveHa(VmId vmid, boolean purge, Progress log) throws IOException {
-    if (purge) {
-      ha.forget(GuestType.VM.service(vmid))
-          .forEach(left -> log.line("removed VM " + vmid + " from " + left));
-    } else if (ha.managed(GuestType.VM.service(vmid))) {
-      throw new IOException("VM " + vmid + " was added to HA while this operation was in progress");
-    }
-  }
-
   private Object destroy(Call call) throws IOException {
     VmId vmid = call.vmid();
     boolean ignoreLock = ignoreLock(call);
     boolean unreferenced = call.flag("destroy-unreferenced-disks", false);
     boolean purge = call.flag("purge", false);
     guests.config(vmid);
-    if (ha.managed(GuestType.VM.service(vmid)) && !purge) {
-      throw ApiException.failed(
-          "VM "
-              + vmid
-              + " is managed by HA: remove it with 'ha-manager remove vm:"
-              + vmid
-              + "', or destroy it with --purge");
-    }
+    haRules.requireMayDestroy(vmid, purge);
     if (guests.driver().running(vmid)) {
       throw ApiException.failed("VM " + vmid + " is running: stop it before destroying it");
     }
@@ -481,7 +465,8 @@ public final class QemuMethods implements MethodSet {
             log -> {
               guests
                   .driver()
-                  .destroy(vmid, unreferenced, ignoreLock, () -> leaveHa(vmid, purge, log), log);
+                  .destroy(
+                      vmid, unreferenced, ignoreLock, () -> haRules.leave(vmid, purge, log), log);
               registrations.remove(vmid, purge, log);
             })
         .toString();

@@ -9,14 +9,14 @@ import org.quorate.api.Call;
 import org.quorate.guest.backup.Restores;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
-import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 
 /** Handles a create request that restores a guest from a backup. */
 record RestoreHandler(
-    Guests guests, HaRequests ha, GuestRegistrations registrations, BandwidthLimit speed) {
+    Guests guests, HaGuestRules ha, GuestRegistrations registrations, BandwidthLimit speed) {
   /** Checks what can be checked, and restores in a task. */
   Object start(Call call) throws IOException {
     if (!GuestOptions.given(call).isEmpty()) {
