@@ -121,6 +121,21 @@ public record StorageDefinition(
     return holdsImages() || content.contains("rootdir");
   }
 
+  /** Its content types, sorted and separated by commas. */
+  public String contentList() {
+    return String.join(",", new TreeSet<>(content));
+  }
+
+  /** The disk formats that it supports. */
+  public List<String> formats() {
+    return isDirectory() ? List.of("qcow2", "raw") : List.of("raw");
+  }
+
+  /** Its {@code format} option if that is one of its {@link #formats}, otherwise raw. */
+  public String defaultFormat() {
+    return option("format").filter(formats()::contains).orElse("raw");
+  }
+
   /** A boolean option; the fallback when it is absent or no boolean. */
   public boolean flag(String key, boolean fallback) {
     return option(key).flatMap(Flag::parse).orElse(fallback);

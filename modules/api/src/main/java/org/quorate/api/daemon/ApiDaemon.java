@@ -101,7 +101,8 @@ public final class ApiDaemon implements AutoCloseable {
     // Background work. It may dispatch requests, so it starts last.
     LocalGuests localGuests = new LocalGuests(guests, node.tasks()::found);
     NodeState state =
-        new NodeState(host.status(), storage.storageMethods(), node.tasks(), metrics.store());
+        new NodeState(
+            host.status(), storage.storageMethods().storageStatus(), node.tasks(), metrics.store());
     publisher =
         new StatusPublisher(
             node.scheduler(),

@@ -3,7 +3,6 @@ package org.quorate.api.daemon;
 import java.util.List;
 import java.util.Map;
 import org.quorate.api.overview.ClusterMethods;
-import org.quorate.api.storage.StorageMethods;
 import org.quorate.api.tasks.TaskMethods;
 import org.quorate.cluster.status.GuestStates;
 import org.quorate.cluster.status.StatusPublisher;
@@ -11,15 +10,16 @@ import org.quorate.host.status.HostStatus;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.StorageId;
 import org.quorate.operations.tasks.TaskList;
+import org.quorate.storage.node.StorageStatus;
 
 /** The status that this node publishes; the metric history records the same readings. */
 final class NodeState {
   private final HostStatus host;
-  private final StorageMethods storages;
+  private final StorageStatus storages;
   private final TaskList tasks;
   private final MetricStore history;
 
-  NodeState(HostStatus host, StorageMethods storages, TaskList tasks, MetricStore history) {
+  NodeState(HostStatus host, StorageStatus storages, TaskList tasks, MetricStore history) {
     this.host = host;
     this.storages = storages;
     this.tasks = tasks;

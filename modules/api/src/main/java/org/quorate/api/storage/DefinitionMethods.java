@@ -138,7 +138,7 @@ final class DefinitionMethods implements MethodSet {
     if (storage.isDirectory()) {
       row.put("path", storage.directory().toString());
     }
-    row.put("content", StorageMethods.content(storage));
+    row.put("content", storage.contentList());
     if (storage.shared()) {
       row.put("shared", 1);
     }

@@ -2,11 +2,8 @@ package org.quorate.api.storage;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.quorate.access.acl.RemovedObjects;
 import org.quorate.api.ApiException;
@@ -21,12 +18,11 @@ import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
-import org.quorate.storage.Storage;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.config.StorageFile;
-import org.quorate.storage.node.StorageCapacities;
+import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeUses;
 import org.quorate.storage.scan.Scan;
@@ -50,8 +46,7 @@ public final class StorageMethods implements MethodSet {
   static final Permission MAY_LOOK = Permission.anyOn("/storage/{storage}", MAY_SEE);
 
   private final Storages storages;
-  private final NodeName node;
-  private final StorageCapacities spaces;
+  private final StorageStatus status;
   private final StorageFile file;
   private final VolumeUses uses;
   private final PreallocatedDisks earlyDisks;
@@ -59,11 +54,15 @@ public final class StorageMethods implements MethodSet {
   public StorageMethods(
       Storages storages, NodeName node, Tree tree, FileLock lock, VolumeUses uses) {
     this.storages = storages;
-    this.node = node;
     this.file = storageFile(tree, lock);
     this.earlyDisks = new PreallocatedDisks(tree, lock);
     this.uses = uses;
-    spaces = new StorageCapacities(storages::space);
+    status = new StorageStatus(storages, node);
+  }
+
+  /** The source of these methods' usage figures; sharing it avoids duplicate storage queries. */
+  public StorageStatus storageStatus() {
+    return status;
   }
 
   /** Opens storage.cfg so that a deleted storage loses its permissions. */
@@ -125,106 +124,31 @@ public final class StorageMethods implements MethodSet {
     StorageId id = new StorageId(call.path("storage"));
     StorageConfig config = storages.config();
     Map<String, Object> row =
-        row(config.storage(id).orElseThrow(() -> ApiException.failed(config.absence(id))));
+        status.row(config.storage(id).orElseThrow(() -> ApiException.failed(config.absence(id))));
     row.remove("storage");
     return row;
   }
 
   private Object list(Call call) throws IOException {
     List<String> kinds = call.list("content");
-    return usable().stream()
+    return status.usable().stream()
         // Querying a storage's usage takes time, so those that are not shown are skipped.
         .filter(storage -> call.may("/storage/" + storage.id(), MAY_SEE))
         .filter(storage -> kinds.isEmpty() || kinds.stream().anyMatch(storage.content()::contains))
         .filter(storage -> !call.flag("enabled", false) || !storage.disabled())
         .filter(storage -> call.optional("storage").map(storage.id().value()::equals).orElse(true))
-        .filter(storage -> call.optional("target").map(to -> both(storage, to)).orElse(true))
-        .map(storage -> call.flag("format", false) ? withFormats(storage) : row(storage))
+        .filter(
+            storage ->
+                call.optional("target")
+                    .map(to -> status.isSharedWith(storage, new NodeName(to)))
+                    .orElse(true))
+        .map(storage -> call.flag("format", false) ? withFormats(storage) : status.row(storage))
         .toList();
-  }
-
-  private boolean both(StorageDefinition storage, String target) {
-    NodeName other = new NodeName(target);
-    return other.equals(node) || (storage.shared() && storage.refusal(other).isEmpty());
   }
 
   private Map<String, Object> withFormats(StorageDefinition storage) {
-    Map<String, Object> row = row(storage);
-    List<String> all = storage.isDirectory() ? List.of("qcow2", "raw") : List.of("raw");
-    String usual = storage.option("format").filter(all::contains).orElse("raw");
-    row.put("formats", Map.of("default", usual, "supported", all));
+    Map<String, Object> row = status.row(storage);
+    row.put("formats", Map.of("default", storage.defaultFormat(), "supported", storage.formats()));
     return row;
-  }
-
-  /** The rows of /cluster/resources for this node. */
-  public List<Map<String, Object>> resources() {
-    List<Map<String, Object>> out = new ArrayList<>();
-    try {
-      for (StorageDefinition storage : usable()) {
-        out.add(resource(storage));
-      }
-    } catch (IOException unreadable) {
-      return List.of();
-    }
-    return out;
-  }
-
-  private List<StorageDefinition> usable() throws IOException {
-    return storages.config().storages().stream()
-        .filter(storage -> storage.nodes().isEmpty() || storage.nodes().contains(node))
-        .toList();
-  }
-
-  private Map<String, Object> resource(StorageDefinition storage) {
-    Storage.Space space = space(storage);
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("id", "storage/" + node + "/" + storage.id());
-    out.put("type", "storage");
-    out.put("node", node.value());
-    out.put("storage", storage.id().value());
-    out.put("status", space.total() > 0 ? "available" : "unknown");
-    out.put("disk", space.used());
-    out.put("maxdisk", space.total());
-    out.put("shared", storage.shared() ? 1 : 0);
-    out.put("content", content(storage));
-    out.put("plugintype", storage.type());
-    tellAbsence(storage, space, out);
-    return out;
-  }
-
-  private Map<String, Object> row(StorageDefinition storage) {
-    Storage.Space space = space(storage);
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("storage", storage.id().value());
-    out.put("type", storage.type());
-    out.put("content", content(storage));
-    out.put("enabled", storage.disabled() ? 0 : 1);
-    out.put("shared", storage.shared() ? 1 : 0);
-    out.put("active", space.total() > 0 ? 1 : 0);
-    out.put("total", space.total());
-    out.put("used", space.used());
-    out.put("avail", space.available());
-    if (space.total() > 0) {
-      out.put("used_fraction", (double) space.used() / space.total());
-    }
-    tellAbsence(storage, space, out);
-    return out;
-  }
-
-  /** A storage that hangs or fails is reported with the seconds since it was last available. */
-  private void tellAbsence(
-      StorageDefinition storage, Storage.Space space, Map<String, Object> row) {
-    if (space.total() == 0 && !storage.disabled()) {
-      row.put("absent", spaces.absence(storage.id()).toSeconds());
-    }
-  }
-
-  static String content(StorageDefinition storage) {
-    Set<String> sorted = new TreeSet<>(storage.content());
-    return String.join(",", sorted);
-  }
-
-  private Storage.Space space(StorageDefinition storage) {
-    return storage.disabled() ? Storage.Space.NONE : spaces.of(storage);
   }
 }

@@ -1,0 +1,97 @@
+package org.quorate.storage.node;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.quorate.model.NodeName;
+import org.quorate.storage.Storage;
+import org.quorate.storage.StorageDefinition;
+
+/** The status and usage of this node's storages, as the node lists and publishes them. */
+public final class StorageStatus {
+  private final Storages storages;
+  private final NodeName node;
+  private final StorageCapacities spaces;
+
+  public StorageStatus(Storages storages, NodeName node) {
+    this.storages = storages;
+    this.node = node;
+    spaces = new StorageCapacities(storages::space);
+  }
+
+  /** Whether the target node has the same volumes on this storage as this node. */
+  public boolean isSharedWith(StorageDefinition storage, NodeName target) {
+    return target.equals(node) || (storage.shared() && storage.refusal(target).isEmpty());
+  }
+
+  /** The rows of /cluster/resources for this node. */
+  public List<Map<String, Object>> resources() {
+    List<Map<String, Object>> out = new ArrayList<>();
+    try {
+      for (StorageDefinition storage : usable()) {
+        out.add(resource(storage));
+      }
+    } catch (IOException unreadable) {
+      return List.of();
+    }
+    return out;
+  }
+
+  /** The storages that are configured for this node, including disabled ones. */
+  public List<StorageDefinition> usable() throws IOException {
+    return storages.config().storages().stream()
+        .filter(storage -> storage.nodes().isEmpty() || storage.nodes().contains(node))
+        .toList();
+  }
+
+  private Map<String, Object> resource(StorageDefinition storage) {
+    Storage.Space space = space(storage);
+    Map<String, Object> out = new LinkedHashMap<>();
+    out.put("id", "storage/" + node + "/" + storage.id());
+    out.put("type", "storage");
+    out.put("node", node.value());
+    out.put("storage", storage.id().value());
+    out.put("status", space.total() > 0 ? "available" : "unknown");
+    out.put("disk", space.used());
+    out.put("maxdisk", space.total());
+    out.put("shared", storage.shared() ? 1 : 0);
+    out.put("content", storage.contentList());
+    out.put("plugintype", storage.type());
+    tellAbsence(storage, space, out);
+    return out;
+  }
+
+  /** A storage's status and usage, as a mutable row of the node's storage list. */
+  public Map<String, Object> row(StorageDefinition storage) {
+    Storage.Space space = space(storage);
+    Map<String, Object> out = new LinkedHashMap<>();
+    out.put("storage", storage.id().value());
+    out.put("type", storage.type());
+    out.put("content", storage.contentList());
+    out.put("enabled", storage.disabled() ? 0 : 1);
+    out.put("shared", storage.shared() ? 1 : 0);
+    out.put("active", space.total() > 0 ? 1 : 0);
+    out.put("total", space.total());
+    out.put("used", space.used());
+    out.put("avail", space.available());
+    if (space.total() > 0) {
+      out.put("used_fraction", (double) space.used() / space.total());
+    }
+    tellAbsence(storage, space, out);
+    return out;
+  }
+
+  /** A storage that hangs or fails is reported with the seconds since it was last available. */
+  private void tellAbsence(
+      StorageDefinition storage, Storage.Space space, Map<String, Object> row) {
+    if (space.total() == 0 && !storage.disabled()) {
+      row.put("absent", spaces.absence(storage.id()).toSeconds());
+    }
+  }
+
+  private Storage.Space space(StorageDefinition storage) {
+    return storage.disabled() ? Storage.Space.NONE : spaces.of(storage);
+  }
+}
