@@ -1,0 +1,44 @@
+package org.quorate.cluster.config;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.FileText;
+import org.quorate.model.tree.Tree;
+
+/** The notices about the cluster's corosync.conf. */
+public final class CorosyncNotices {
+  private static final String COROSYNC = "corosync.conf";
+
+  /** How {@link CorosyncConf} begins its refusals. */
+  private static final Pattern COROSYNC_LINE =
+      Pattern.compile("corosync\\.conf line ([0-9]{1,9}): (.*)", Pattern.DOTALL);
+
+  private CorosyncNotices() {}
+
+  /** The encoding notices, and the first error that makes the file invalid. */
+  public static List<FileNotice> read(Tree tree) throws IOException {
+    FileText file = tree.file(COROSYNC).orElse(null);
+    if (file == null) {
+      return List.of();
+    }
+    List<FileNotice> notices = new ArrayList<>();
+    file.notices().forEach(notice -> notices.add(notice.in(COROSYNC)));
+    try {
+      CorosyncConf.parse(file.text());
+    } catch (InvalidInput refused) {
+      String reason = String.valueOf(refused.getMessage());
+      Matcher line = COROSYNC_LINE.matcher(reason);
+      notices.add(
+          line.matches()
+              ? new FileNotice(COROSYNC, Integer.parseInt(line.group(1)), line.group(2))
+              : new FileNotice(COROSYNC, 0, reason));
+    }
+    return List.copyOf(notices);
+  }
+}
