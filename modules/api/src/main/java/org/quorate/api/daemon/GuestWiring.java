@@ -11,6 +11,7 @@ import org.quorate.api.qemu.GuestRegistrations;
 import org.quorate.api.qemu.MigrationCluster;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.cluster.status.GuestConfigs;
+import org.quorate.cluster.status.StartQuorum;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
@@ -38,7 +39,10 @@ final class GuestWiring {
     ApiSettings api = node.settings();
     ClusterFsQuorum quorum =
         new ClusterFsQuorum(
-            new ClusterFsClient(api.clusterFsSocket(), QUORUM_LIMIT), node.cluster(), api.etcPve());
+            new StartQuorum(
+                new ClusterFsClient(api.clusterFsSocket(), QUORUM_LIMIT),
+                node.cluster(),
+                api.etcPve()));
     settings = GuestSettings.of(node.name(), api.etcPve(), api.run()).withState(api.state());
     guests =
         new Guests(

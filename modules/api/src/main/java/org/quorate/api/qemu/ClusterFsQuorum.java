@@ -1,100 +1,27 @@
 package org.quorate.api.qemu;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
-import org.quorate.clusterfs.client.ClusterFsClient;
-import org.quorate.clusterfs.client.ClusterInfo;
-import org.quorate.clusterfs.client.ClusterNode;
-import org.quorate.clusterfs.client.ClusterView;
-import org.quorate.clusterfs.client.Durability;
-import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.cluster.status.StartQuorum;
 import org.quorate.guest.Quorum;
 import org.quorate.model.NodeName;
-import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
-/** Queries quorate-clusterfs, without caching, whether /etc/pve is in sync with a majority. */
-public final class ClusterFsQuorum implements Quorum {
-  private static final String NO_QUORUM =
-      "cluster not ready - no quorum? The VM may be running on another node, and a second"
-          + " instance would corrupt its disks. 'pvecm status' shows which nodes are missing; in"
-          + " an emergency, if they are certain to be off and to stay off, 'pvecm expected 1'"
-          + " makes this node quorate on its own";
-
-  private static final String APART =
-      "quorate-clusterfs is running in local mode (--local, or not restarted since the"
-          + " node joined), so the VM may be running on another node: stop that process and run"
-          + " 'systemctl start quorate-clusterfs'";
-
-  private static final String SETTLING =
-      "the cluster membership is still forming, try again: see 'quorate clusterfs status'";
-
-  private static final View PRESENT = new View(State.PRESENT, "");
-
-  private static final View NOT_MOUNTED =
-      new View(State.SETTLING, "/etc/pve is not mounted: see 'systemctl status quorate-clusterfs'");
-
-  private final ClusterFsClient client;
-  private final Path etcPve;
-  private final PublishedStatus published;
-  private final ClusterView cluster;
-
-  public ClusterFsQuorum(ClusterFsClient client, ClusterView cluster, Path etcPve) {
-    this.client = client;
-    this.cluster = cluster;
-    this.published = new PublishedStatus(cluster);
-    this.etcPve = etcPve;
-  }
-
+/** Provides the decision of {@link StartQuorum} to the guests. */
+public record ClusterFsQuorum(StartQuorum quorum) implements Quorum {
   @Override
   public View look() {
-    try {
-      // In this order: an epoch that is open after the members were counted is theirs.
-      ClusterInfo info = client.info();
-      Durability durability = client.durability();
-      return Files.exists(etcPve.resolve(".version"))
-          ? view(info, durability, Files.exists(etcPve.resolve("corosync.conf")))
-          : NOT_MOUNTED;
-    } catch (IOException silent) {
-      return new View(State.SETTLING, String.valueOf(silent.getMessage()));
-    }
+    StartQuorum.View view = quorum.look();
+    State state =
+        switch (view.state()) {
+          case PRESENT -> State.PRESENT;
+          case SETTLING -> State.SETTLING;
+          case MISSING -> State.MISSING;
+        };
+    return new View(state, view.because());
   }
 
   @Override
   public Optional<NodeName> runsOn(VmId vmid) {
-    try {
-      ClusterInfo info = cluster.info();
-      return info.nodes().stream()
-          .filter(node -> node.member() && !node.name().equals(info.node()))
-          .map(ClusterNode::name)
-          .filter(node -> published.guests(node).containsKey(vmid.toString()))
-          .findFirst();
-    } catch (Refused away) {
-      return Optional.empty();
-    }
-  }
-
-  /**
-   * A node that has just rejoined is quorate but still shows its old files. They are in sync once
-   * the members have opened an epoch together or, if a member does not support epochs, have
-   * exchanged their files.
-   *
-   * @param member whether the files say that this node belongs to a cluster
-   */
-  static View view(ClusterInfo info, Durability durability, boolean member) {
-    if (!info.clustered()) {
-      return member ? new View(State.MISSING, APART) : PRESENT;
-    }
-    if (!info.quorate()) {
-      return new View(State.MISSING, NO_QUORUM);
-    }
-    boolean together = durability.epoch() > 0 || !durability.foreign().isEmpty();
-    if (info.synced() && durability.writable() && together) {
-      return PRESENT;
-    }
-    boolean known = !durability.writable() && !durability.because().isEmpty();
-    return new View(State.SETTLING, known ? durability.because() : SETTLING);
+    return quorum.runsOn(vmid);
   }
 }

@@ -1,0 +1,66 @@
+package org.quorate.cluster.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.quorate.cluster.status.StartQuorum.State;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.Durability;
+import org.quorate.model.NodeName;
+
+/** Tests when the files under /etc/pve are authoritative for the owner of a guest. */
+class StartQuorumTest {
+  private static final Durability OPEN = new Durability(true, true, 7, List.of(), "");
+  private static final Durability FINDING = new Durability(true, true, 0, List.of(), "");
+
+  private static ClusterInfo info(boolean clustered, boolean quorate, boolean synced) {
+    return new ClusterInfo(
+        new NodeName("node1"), 1, clustered, quorate, synced, false, "lab", 1, 1, List.of());
+  }
+
+  private static State state(ClusterInfo info, Durability durability) {
+    return StartQuorum.view(info, durability, true).state();
+  }
+
+  @Test
+  void aMemberKnowsWithQuorumAndAnOpenEpoch() {
+    assertThat(state(info(true, true, true), OPEN)).isEqualTo(State.PRESENT);
+  }
+
+  @Test
+  void withoutQuorumTheWayOutIsNamed() {
+    var view = StartQuorum.view(info(true, false, true), OPEN, true);
+    assertThat(view.state()).isEqualTo(State.MISSING);
+    assertThat(view.because()).contains("no quorum", "'pvecm status'", "'pvecm expected 1'");
+  }
+
+  @Test
+  void aNodeThatJustCameBackStillShowsItsOldFiles() {
+    assertThat(state(info(true, true, true), FINDING)).isEqualTo(State.SETTLING);
+    assertThat(state(info(true, true, false), OPEN)).isEqualTo(State.SETTLING);
+  }
+
+  @Test
+  void besideNodesThatKnowNoEpochsTheExchangeCounts() {
+    Durability foreign = new Durability(true, false, 0, List.of(2), "nodes [2] run pmxcfs");
+    assertThat(state(info(true, true, true), foreign)).isEqualTo(State.PRESENT);
+    assertThat(state(info(true, true, false), foreign)).isEqualTo(State.SETTLING);
+  }
+
+  @Test
+  void whyNothingCanBeWrittenIsTold() {
+    Durability full = new Durability(false, false, 0, List.of(), "its disk is full");
+    assertThat(StartQuorum.view(info(true, true, true), full, true).because())
+        .isEqualTo("its disk is full");
+  }
+
+  @Test
+  void aNodeForItselfDecidesAloneUnlessItsFilesNameACluster() {
+    ClusterInfo alone = info(false, true, true);
+    assertThat(StartQuorum.view(alone, FINDING, false).state()).isEqualTo(State.PRESENT);
+    var local = StartQuorum.view(alone, FINDING, true);
+    assertThat(local.state()).isEqualTo(State.MISSING);
+    assertThat(local.because()).contains("--local");
+  }
+}
