@@ -48,7 +48,10 @@ final class AclMethods implements MethodSet {
             "/access/acl",
             "Grant or revoke roles on a path.",
             Parameters.builder()
-                .required("path", Type.text(1, 512), "Where: /, /vms/100, /storage/NAME")
+                .required(
+                    "path",
+                    Type.text(1, 512),
+                    "Access control path, such as /, /vms/100 or /storage/NAME")
                 .required("roles", Type.LIST, "List of roles")
                 .optional("users", Type.LIST, "List of users")
                 .optional("groups", Type.LIST, "List of groups")

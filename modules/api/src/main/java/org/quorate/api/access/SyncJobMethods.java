@@ -52,7 +52,8 @@ final class SyncJobMethods implements MethodSet {
             options(
                     Parameters.builder()
                         .required("schedule", Type.text(128), "As 'mon..fri 02:00'")
-                        .required("realm", Type.matching("[A-Za-z][A-Za-z0-9._-]{1,31}"), "Which"))
+                        .required(
+                            "realm", Type.matching("[A-Za-z][A-Za-z0-9._-]{1,31}"), "Realm ID"))
                 .build(),
             SyncRights.OF_REALM,
             this::create),

@@ -23,7 +23,10 @@ final class BackupParameters {
             Type.oneOf("snapshot", "suspend", "stop"),
             "Backup mode: snapshot (live, the default) or stop (shut the guest down and restart"
                 + " it afterwards)")
-        .optional("compress", Type.oneOf("0", "1", "gzip", "lzo", "zstd"), "How (default: 0, not)")
+        .optional(
+            "compress",
+            Type.oneOf("0", "1", "gzip", "lzo", "zstd"),
+            "Compression algorithm (default: 0, no compression)")
         .optional(
             "bwlimit",
             Type.integer(0, Integer.MAX_VALUE),

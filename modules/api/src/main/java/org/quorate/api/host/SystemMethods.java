@@ -86,7 +86,7 @@ public final class SystemMethods implements MethodSet {
             NODE + "/status",
             "Reboot or shut down a node; its guests are shut down or migrated first.",
             Parameters.builder()
-                .required("command", Type.oneOf("reboot", "shutdown"), "Which")
+                .required("command", Type.oneOf("reboot", "shutdown"), "Power action")
                 .build(),
             Permission.on(NODE, "Sys.PowerMgmt"),
             this::power));

@@ -83,7 +83,7 @@ public final class PoolMethods implements MethodSet {
             Verb.DELETE,
             POOLS,
             "Delete an empty pool.",
-            Parameters.builder().required("poolid", NAME, "Which").build(),
+            Parameters.builder().required("poolid", NAME, "Pool ID").build(),
             PoolRights.ALLOCATE,
             this::delete),
         new Method(
@@ -114,7 +114,7 @@ public final class PoolMethods implements MethodSet {
   private static Parameters changes(boolean named) {
     Parameters.Builder changes = Parameters.builder();
     if (named) {
-      changes.required("poolid", NAME, "Which");
+      changes.required("poolid", NAME, "Pool ID");
     }
     return changes
         .optional("comment", COMMENT, "Comment")

@@ -86,7 +86,7 @@ final class AgentCommands {
                                 java.util.stream.Stream.of("ping"))
                             .sorted()
                             .toArray(String[]::new)),
-                    "What")
+                    "Guest agent command")
                 .build(),
             may(ALL),
             call -> result(call, "guest-" + call.string("command"), Map.of())));
