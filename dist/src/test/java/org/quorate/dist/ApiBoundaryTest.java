@@ -53,7 +53,6 @@ class ApiBoundaryTest {
           "qemu.RemoteTargetNode",
           "replication.RemoteReplicas",
           // Adapters between modules that must not depend on each other.
-          "bulk.HaAbsence",
           "bulk.HaBulkControl",
           "daemon.LocalGuestStates",
           "daemon.LocalGuests",
@@ -68,8 +67,6 @@ class ApiBoundaryTest {
           "daemon.ApiDaemon",
           "daemon.ApiSettings",
           "daemon.ClusterLog",
-          "daemon.ClusterMembers",
-          "daemon.HostAddresses",
           "daemon.HttpsEndpoint",
           "daemon.NodeContext");
 
@@ -96,10 +93,13 @@ class ApiBoundaryTest {
             String.join(
                 "|",
                 "java.nio.file.Files.(copy|create|delete|move|new.*(Writer|OutputStream)|set|write).*",
+                "org.quorate.host.command.HostCommands.(output|run|runToEnd)",
                 "org.quorate.model.io.DurableFile..*",
+                "org.quorate.model.process.CommandRunner.run",
                 "org.quorate.model.process.Program..*",
                 "org.quorate.model.tree.SectionFile.edit",
-                "org.quorate.model.tree.Tree.(directories|makeDirectory|move|remove|touch|write)"));
+                "org.quorate.model.tree.Tree.(directories|makeDirectory|move|remove|touch|write)",
+                "org.quorate.storage.block.ProgramRunner.(run|runToEnd)"));
     assertThat(callers(api(), changing.asMatchPredicate()))
         .containsExactlyInAnyOrderElementsOf(API_CHANGES_FILES.keySet());
   }

@@ -6,6 +6,7 @@ import java.util.function.BooleanSupplier;
 import org.quorate.guest.bulk.action.HaControl;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.status.RequestedState;
+import org.quorate.host.system.HaAbsence;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 

@@ -9,7 +9,6 @@ import org.quorate.api.Request;
 import org.quorate.api.bulk.BulkMethods;
 import org.quorate.api.bulk.ClusterBulkMethods;
 import org.quorate.api.bulk.ClusterShutdownMethods;
-import org.quorate.api.bulk.HaAbsence;
 import org.quorate.api.bulk.HaBulkControl;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.guest.bulk.action.BootStart;
@@ -19,6 +18,7 @@ import org.quorate.guest.vm.VmEvacuation;
 import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.host.command.HostCommands;
+import org.quorate.host.system.HaAbsence;
 import org.quorate.model.kernel.SystemCalls;
 
 /** Builds the actions on many guests: bulk actions, the start at boot and the cluster shutdown. */

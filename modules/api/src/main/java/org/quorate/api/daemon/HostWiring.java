@@ -19,6 +19,7 @@ import org.quorate.api.host.network.NetworkChangeMethods;
 import org.quorate.api.host.network.NetworkMethods;
 import org.quorate.api.qemu.CapabilityMethods;
 import org.quorate.api.storage.StorageMethods;
+import org.quorate.guest.qemu.InstalledQemu;
 import org.quorate.guest.vm.Guests;
 import org.quorate.host.HostModule;
 import org.quorate.host.command.HostCommands;
@@ -63,7 +64,7 @@ final class HostWiring {
         new NetworkChangeMethods(host.networkEditor(), host.networkReload()),
         new SystemMethods(host.settings()),
         new ReportMethods(host.diagnostics()),
-        new CapabilityMethods(host.commands(), node.tree()),
+        new CapabilityMethods(new InstalledQemu(host.commands(), node.tree())),
         new CpuModelMethods(node.sectionFile(CustomCpuModels.FILE)),
         new HardwareMethods(HostDevices.HERE),
         new MappingMethods(

@@ -27,6 +27,7 @@ import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.cluster.pki.NodeTls;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.host.network.HostAddresses;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;

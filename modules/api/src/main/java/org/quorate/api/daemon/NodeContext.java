@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import org.quorate.cluster.config.FileLocks;
+import org.quorate.cluster.status.ClusterMembers;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterFsView;
 import org.quorate.model.NodeName;

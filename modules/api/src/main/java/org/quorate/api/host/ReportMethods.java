@@ -2,7 +2,6 @@ package org.quorate.api.host;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -28,36 +27,6 @@ public final class ReportMethods implements MethodSet {
           "ha/resources.cfg",
           "ha/rules.cfg",
           "ha/manager_status");
-
-  /** A command, and who may read its output: callers who get the same facts from another method. */
-  private record Command(Predicate<Call> readers, List<String> argv) {
-    static Command of(Predicate<Call> readers, String... argv) {
-      return new Command(readers, List.of(argv));
-    }
-  }
-
-  private static final Predicate<Call> NODE_AUDITORS = call -> true;
-  private static final Predicate<Call> CLUSTER_AUDITORS = call -> call.may("/", "Sys.Audit");
-  private static final Predicate<Call> LOG_READERS =
-      call -> call.may("/nodes/" + call.node(), "Sys.Syslog");
-
-  private static final List<Command> COMMANDS =
-      List.of(
-          Command.of(NODE_AUDITORS, "date", "--rfc-3339=seconds"),
-          Command.of(NODE_AUDITORS, "uptime"),
-          Command.of(NODE_AUDITORS, "lscpu"),
-          Command.of(NODE_AUDITORS, "free", "--mebi"),
-          Command.of(LOG_READERS, "systemctl", "--no-pager", "--failed"),
-          Command.of(CLUSTER_AUDITORS, "corosync-quorumtool", "-s"),
-          Command.of(NODE_AUDITORS, "corosync-cfgtool", "-s"),
-          Command.of(NODE_AUDITORS, "ip", "-brief", "address"),
-          Command.of(NODE_AUDITORS, "ip", "route"),
-          Command.of(
-              CLUSTER_AUDITORS, "lsblk", "--ascii", "-o", "NAME,SIZE,TYPE,FSTYPE,MOUNTPOINT,MODEL"),
-          Command.of(CLUSTER_AUDITORS, "df", "-hT", "--local"),
-          Command.of(CLUSTER_AUDITORS, "lspci", "-nnk"),
-          Command.of(
-              LOG_READERS, "journalctl", "--boot", "--priority=err", "--lines=100", "--no-pager"));
 
   private final Diagnostics diagnostics;
 
@@ -91,13 +60,19 @@ public final class ReportMethods implements MethodSet {
     for (String file : CLUSTER_FILES) {
       file(text, "/etc/pve/" + file, ClusterFileView.content(call, file));
     }
-    for (Command command : COMMANDS) {
-      section(
-          text,
-          String.join(" ", command.argv()),
-          command.readers().test(call) ? diagnostics.run(command.argv()) : OMITTED);
+    for (Diagnostics.Command command : Diagnostics.Command.values()) {
+      section(text, command.line(), mayRead(call, command) ? diagnostics.run(command) : OMITTED);
     }
     return text.toString();
+  }
+
+  /** A command's output is shown to callers who get the same facts from another method. */
+  private static boolean mayRead(Call call, Diagnostics.Command command) {
+    return switch (command) {
+      case DATE, UPTIME, CPU, MEMORY, LINKS, ADDRESSES, ROUTES -> true;
+      case QUORUM, BLOCK_DEVICES, FILE_SYSTEMS, PCI_DEVICES -> call.may("/", "Sys.Audit");
+      case FAILED_UNITS, JOURNAL_ERRORS -> call.may("/nodes/" + call.node(), "Sys.Syslog");
+    };
   }
 
   private void file(StringBuilder text, String file, Optional<UnaryOperator<String>> view) {

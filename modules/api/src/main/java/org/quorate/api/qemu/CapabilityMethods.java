@@ -12,25 +12,19 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.guest.qemu.InstalledQemu;
 import org.quorate.guest.qemu.QemuCapabilities;
-import org.quorate.host.command.HostCommands;
-import org.quorate.model.tree.Tree;
 
 /** {@code …/capabilities/qemu}: what this node's QEMU offers to guests. */
 public final class CapabilityMethods implements MethodSet {
   private static final String PATH = "/nodes/{node}/capabilities/qemu/";
-  private static final String QEMU = "/usr/bin/qemu-system-x86_64";
-
-  private static final String MODELS = "virtual-guest/cpu-models.conf";
 
   private static final String[] MAPPING = {"Mapping.Audit", "Mapping.Use", "Mapping.Modify"};
 
-  private final HostCommands host;
-  private final Tree tree;
+  private final InstalledQemu qemu;
 
-  public CapabilityMethods(HostCommands host, Tree tree) {
-    this.host = host;
-    this.tree = tree;
+  public CapabilityMethods(InstalledQemu qemu) {
+    this.qemu = qemu;
   }
 
   @Override
@@ -107,8 +101,7 @@ public final class CapabilityMethods implements MethodSet {
     if (isForeign(call)) {
       return rows;
     }
-    String help = host.run(List.of(QEMU, "-cpu", "help"));
-    for (var type : QemuCapabilities.cpuTypes(help, tree.read(MODELS).orElse(""))) {
+    for (var type : qemu.cpuTypes()) {
       rows.add(
           Map.of("name", type.name(), "vendor", type.vendor(), "custom", type.custom() ? 1 : 0));
     }
@@ -128,7 +121,7 @@ public final class CapabilityMethods implements MethodSet {
     if (isForeign(call)) {
       return rows;
     }
-    for (var machine : QemuCapabilities.machines(host.run(List.of(QEMU, "-machine", "help")))) {
+    for (var machine : qemu.machines()) {
       rows.add(Map.of("id", machine.id(), "type", machine.chipset(), "version", machine.version()));
     }
     return rows;

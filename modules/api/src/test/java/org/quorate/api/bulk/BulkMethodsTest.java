@@ -45,6 +45,7 @@ import org.quorate.guest.vm.VmEvacuation;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.status.RequestedState;
+import org.quorate.host.system.HaAbsence;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;

@@ -21,6 +21,7 @@ import org.quorate.api.options.OptionMethods;
 import org.quorate.api.options.WakeMethods;
 import org.quorate.api.qemu.CapabilityMethods;
 import org.quorate.cluster.options.OptionStore;
+import org.quorate.guest.qemu.InstalledQemu;
 import org.quorate.host.command.HostCommands;
 import org.quorate.host.network.WakeOnLan;
 import org.quorate.host.system.Diagnostics;
@@ -43,7 +44,7 @@ class NodeToolsTest {
         new MethodTable(
             List.of(
                 new ReportMethods(new Diagnostics(root, host)),
-                new CapabilityMethods(host, tree),
+                new CapabilityMethods(new InstalledQemu(host, tree)),
                 new WakeMethods(
                     new OptionStore(tree, (file, edit) -> edit.call()), new WakeOnLan(port)),
                 new BatchMethods(() -> java.util.Objects.requireNonNull(table)),

@@ -61,6 +61,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.guest.qemu.InstalledQemu;
 import org.quorate.host.command.HostCommands;
 import org.quorate.host.disks.DiskManagement;
 import org.quorate.host.hardware.CustomCpuModels;
@@ -141,7 +142,7 @@ class EveryMethodTest {
             new SystemMethods(new SystemSettings(host, commands)),
             new NetworkChangeMethods(new NetworkEditor(network), reload),
             new ReportMethods(new Diagnostics(host, commands)),
-            new CapabilityMethods(commands, tree),
+            new CapabilityMethods(new InstalledQemu(commands, tree)),
             new BackupJobMethods(
                 new SectionFile(tree, (file, edit) -> edit.call(), "jobs.cfg"),
                 InstantSource.system()),

@@ -12,6 +12,34 @@ import org.quorate.model.io.ReadLimit;
 /** Reads files and runs commands for a support report. A failure becomes part of the text. */
 public final class Diagnostics {
 
+  /** The commands of a report, in its order. */
+  public enum Command {
+    DATE("date --rfc-3339=seconds"),
+    UPTIME("uptime"),
+    CPU("lscpu"),
+    MEMORY("free --mebi"),
+    FAILED_UNITS("systemctl --no-pager --failed"),
+    QUORUM("corosync-quorumtool -s"),
+    LINKS("corosync-cfgtool -s"),
+    ADDRESSES("ip -brief address"),
+    ROUTES("ip route"),
+    BLOCK_DEVICES("lsblk --ascii -o NAME,SIZE,TYPE,FSTYPE,MOUNTPOINT,MODEL"),
+    FILE_SYSTEMS("df -hT --local"),
+    PCI_DEVICES("lspci -nnk"),
+    JOURNAL_ERRORS("journalctl --boot --priority=err --lines=100 --no-pager");
+
+    private final String line;
+
+    Command(String line) {
+      this.line = line;
+    }
+
+    /** The command line; no argument contains a space. */
+    public String line() {
+      return line;
+    }
+  }
+
   /** A timeout, so that the report completes even on a host where commands hang. */
   private static final List<String> LIMITED = List.of("timeout", "10");
 
@@ -39,9 +67,10 @@ public final class Diagnostics {
     }
   }
 
-  public String run(List<String> command) throws InterruptedException {
+  public String run(Command command) throws InterruptedException {
     try {
-      return host.run(Stream.concat(LIMITED.stream(), command.stream()).toList());
+      return host.run(
+          Stream.concat(LIMITED.stream(), Stream.of(command.line().split(" ", -1))).toList());
     } catch (IOException failed) {
       return "(" + failed.getMessage() + ")";
     }

@@ -1,4 +1,4 @@
-package org.quorate.api.daemon;
+package org.quorate.host.network;
 
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -6,10 +6,10 @@ import java.net.SocketException;
 import java.util.List;
 
 /** The addresses under which this host can be reached, for its certificate. */
-final class HostAddresses {
+public final class HostAddresses {
   private HostAddresses() {}
 
-  static List<String> now() throws SocketException {
+  public static List<String> now() throws SocketException {
     return NetworkInterface.networkInterfaces()
         .flatMap(NetworkInterface::inetAddresses)
         .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())

@@ -1,4 +1,4 @@
-package org.quorate.api.daemon;
+package org.quorate.cluster.status;
 
 import java.util.Comparator;
 import java.util.List;
@@ -11,18 +11,18 @@ import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 
-/** What the daemon's parts need to know of the cluster's membership. */
-final class ClusterMembers {
+/** The cluster's name and current members, as this node sees them. */
+public final class ClusterMembers {
   private final ClusterFsView cluster;
   private final NodeName node;
 
-  ClusterMembers(ClusterFsView cluster, NodeName node) {
+  public ClusterMembers(ClusterFsView cluster, NodeName node) {
     this.cluster = cluster;
     this.node = node;
   }
 
   /** Empty on a standalone node, and while quorate-clusterfs restarts: logins must work then. */
-  Optional<String> clusterName() {
+  public Optional<String> clusterName() {
     try {
       return Optional.of(cluster.info().cluster()).filter(name -> !name.isEmpty());
     } catch (Refused unavailable) {
@@ -31,7 +31,7 @@ final class ClusterMembers {
   }
 
   /** The members, including this node; empty without quorum. */
-  Set<NodeName> quorate() {
+  public Set<NodeName> quorate() {
     try {
       ClusterInfo info = cluster.info();
       return info.quorate()
@@ -46,7 +46,7 @@ final class ClusterMembers {
   }
 
   /** Whether this node runs the jobs that only one node of a quorate cluster should run. */
-  boolean isFirst() {
+  public boolean isFirst() {
     return quorate().stream()
         .min(Comparator.comparing(NodeName::value))
         .filter(node::equals)
@@ -54,7 +54,7 @@ final class ClusterMembers {
   }
 
   /** The other members, with or without quorum. */
-  List<NodeName> others() {
+  public List<NodeName> others() {
     ClusterInfo info = cluster.info();
     return info.nodes().stream()
         .filter(other -> other.member() && !other.name().equals(info.node()))

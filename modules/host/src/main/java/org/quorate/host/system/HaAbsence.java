@@ -1,4 +1,4 @@
-package org.quorate.api.bulk;
+package org.quorate.host.system;
 
 import java.io.IOException;
 import java.util.List;
