@@ -40,7 +40,7 @@ public final class Pvecm implements Program {
     program.addSubcommand("add", AddCommand.spec(session, arguments));
     program.addSubcommand("link", LinkCommands.spec(session, arguments));
     KeyCommands.add(program, session, arguments);
-    program.addSubcommand("qdevice", WitnessCommands.spec(session, arguments));
+    program.addSubcommand("qdevice", QDeviceCommands.spec(session, arguments));
     QuorumCommands.add(program, session.out(), () -> ConfigurationText.of(session));
     return program;
   }

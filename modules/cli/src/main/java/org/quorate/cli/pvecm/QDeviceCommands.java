@@ -12,10 +12,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /** {@code pvecm qdevice}: the cluster's QDevice. */
-final class WitnessCommands {
+final class QDeviceCommands {
   private static final String PATH = "/cluster/config/qdevice";
 
-  private WitnessCommands() {}
+  private QDeviceCommands() {}
 
   static CommandSpec spec(CommandSession session, List<String> arguments) {
     CommandSpec device =
@@ -32,11 +32,11 @@ final class WitnessCommands {
         arguments,
         ApiCommand.of("setup", Verb.POST, PATH)
             .arguments("address")
-            .show(WitnessCommands::next)
+            .show(QDeviceCommands::next)
             .example("pvecm qdevice setup 10.0.1.100")
             .example("pvecm qdevice setup 10.0.1.100 --manual"),
         ApiCommand.of("remove", Verb.DELETE, PATH),
-        ApiCommand.of("status", Verb.GET, PATH).show(WitnessCommands::status));
+        ApiCommand.of("status", Verb.GET, PATH).show(QDeviceCommands::status));
     return device;
   }
 
