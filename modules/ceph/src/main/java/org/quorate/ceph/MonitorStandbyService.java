@@ -19,9 +19,11 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Stops and restarts this node's monitors as {@link MonitorStandby} decides. */
-public final class MonitorStandbyService implements AutoCloseable {
+public final class MonitorStandbyService {
+  /** The delay between two calls of {@link #check}. */
+  public static final Duration CHECK_INTERVAL = Duration.ofSeconds(3);
+
   private static final Logger LOG = LoggerFactory.getLogger(MonitorStandbyService.class);
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(3);
   private static final int MAX_ANSWER_BYTES = 4 << 20;
 
   /** Whether this node has Corosync quorum; throws while that is unknown. */
@@ -35,7 +37,6 @@ public final class MonitorStandbyService implements AutoCloseable {
   private final Quorum quorum;
   private final Daemons daemons;
   private final Map<String, MonitorStandby> known = new HashMap<>();
-  private final Thread thread;
 
   /**
    * @param run a directory that is empty after a boot; it records which monitors were stopped
@@ -45,27 +46,15 @@ public final class MonitorStandbyService implements AutoCloseable {
     this.marks = run;
     this.quorum = quorum;
     this.daemons = new Daemons(place);
-    thread = Thread.ofPlatform().daemon().name("ceph monitor").unstarted(this::run);
   }
 
-  public void start() {
-    thread.start();
-  }
-
-  private void run() {
-    try {
-      while (true) {
-        Thread.sleep(LOOK_EVERY);
-        try {
-          for (String id : daemons.ids(DaemonType.MONITOR)) {
-            look(id);
-          }
-        } catch (IOException failed) {
-          LOG.debug("cannot check this node's Ceph monitor", failed);
-        }
-      }
-    } catch (InterruptedException closed) {
-      LOG.debug("stopped supervising the Ceph monitors");
+  /**
+   * Checks each monitor of this node once. Calls must not overlap, and one blocks for as long as a
+   * monitor or systemd does not respond.
+   */
+  public void check() throws IOException {
+    for (String id : daemons.ids(DaemonType.MONITOR)) {
+      look(id);
     }
   }
 
@@ -129,10 +118,5 @@ public final class MonitorStandbyService implements AutoCloseable {
       }
     }
     return buffer.flip();
-  }
-
-  @Override
-  public void close() {
-    thread.interrupt();
   }
 }

@@ -1,7 +1,9 @@
 package org.quorate.api.daemon;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.quorate.api.MethodSet;
 import org.quorate.api.backup.VerifyMethods;
 import org.quorate.api.ceph.CephMethods;
@@ -14,6 +16,7 @@ import org.quorate.ceph.MonitorStandbyService;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.guest.vm.Guests;
+import org.quorate.operations.schedule.Job;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.usage.VolumeOwners;
@@ -26,6 +29,9 @@ final class StorageWiring implements AutoCloseable {
   private final StorageMethods storageMethods;
   private final CephNode ceph;
   private final MonitorStandbyService cephMonitors;
+
+  /** Set by {@link #start}. */
+  private @Nullable Job standby;
 
   StorageWiring(NodeContext node, GuestConfigs configs) {
     this.node = node;
@@ -72,11 +78,15 @@ final class StorageWiring implements AutoCloseable {
   }
 
   void start() {
-    cephMonitors.start();
+    Duration interval = MonitorStandbyService.CHECK_INTERVAL;
+    standby =
+        node.scheduler().after("ceph-monitor-standby", interval, interval, cephMonitors::check);
   }
 
   @Override
   public void close() {
-    cephMonitors.close();
+    if (standby != null) {
+      standby.close();
+    }
   }
 }
