@@ -44,6 +44,44 @@ class CodingRulesTest {
           Map.entry("Tree", "a guest's configuration, for HA recovery"),
           Map.entry("UnsignedJars", "a jar, at build time"));
 
+  /** The classes that write files without {@code DurableFile}, and why they can. */
+  private static final Map<String, String> WRITE_IN_PLACE =
+      Map.ofEntries(
+          Map.entry("AotTraining", "a temporary directory, at build time"),
+          Map.entry("BlockLayer", "an empty marker in /run"),
+          Map.entry("BootQueue", "an empty marker in /run"),
+          Map.entry("BootStart", "a marker in /run"),
+          Map.entry("CloudInit", "a record in /run"),
+          Map.entry("ConfigStore", "/etc/pve: exclusive creation reserves the guest ID"),
+          Map.entry("CopyCommands", "a stream: an exported volume"),
+          Map.entry("EfiImport", "a temporary file for qemu-img"),
+          Map.entry("HostIsolation", "kernel settings in /proc/sys"),
+          Map.entry("HostReservations", "sysfs, and a log in /run"),
+          Map.entry("IsolationReason", "an empty marker in /run"),
+          Map.entry("LockedGuests", "a record in /run"),
+          Map.entry("MigrationRecords", "an empty marker in /run"),
+          Map.entry("MonitorStandbyService", "an empty marker in /run"),
+          Map.entry("NetworkFiles", "a synced temporary copy with the original's owner and mode"),
+          Map.entry("OomScore", "a kernel setting in /proc"),
+          Map.entry("Osds", "a temporary file for ceph"),
+          Map.entry("PauseTracker", "an empty marker in /run"),
+          Map.entry("PointInTimeDisks", "a stream: the temporary copy of a disk"),
+          Map.entry("PreJoinConfigs", "/etc/pve: exclusive creation keeps an existing guest"),
+          Map.entry("QDeviceKeys", "a temporary file for the certificate tool"),
+          Map.entry("ReplicationJobs", "a log"),
+          Map.entry("Scan", "a temporary file for smbclient"),
+          Map.entry("SeedDrive", "temporary files for the ISO image"),
+          Map.entry("SiteRule", "a temporary file for crushtool"),
+          Map.entry("SoftwareTpm", "a stream: the TPM state, into its volume"),
+          Map.entry("SourceTokens", "an empty marker that exists during one run"),
+          Map.entry(
+              "SystemSettings",
+              "hosts and resolv.conf, synced: a rename would break links and bind mounts"),
+          Map.entry("TaskFiles", "task logs and their index, which are appended to"),
+          Map.entry("UnsignedJars", "a stream: a jar, at build time"),
+          Map.entry("VfioDevices", "sysfs"),
+          Map.entry("VirtiofsDaemon", "a pid file in /run"));
+
   /** The classes that start processes without {@code Program}, and why. */
   private static final Map<String, String> START_PROCESSES =
       Map.ofEntries(
@@ -66,6 +104,22 @@ class CodingRulesTest {
     assertThat(callers(installed(), renaming::contains))
         .filteredOn(name -> !name.equals("DurableFile"))
         .containsExactlyInAnyOrderElementsOf(RENAME_FILES.keySet());
+  }
+
+  /** A crash during a write in place leaves a truncated file. Use {@code DurableFile}. */
+  @Test
+  void persistentFilesAreNotWrittenInPlace() {
+    Set<String> writing =
+        Set.of(
+            "java.nio.file.Files.write",
+            "java.nio.file.Files.writeString",
+            "java.nio.file.Files.newOutputStream",
+            "java.nio.file.Files.newBufferedWriter",
+            "java.io.FileOutputStream.<init>",
+            "java.io.FileWriter.<init>");
+    assertThat(callers(installed(), writing::contains))
+        .filteredOn(name -> !name.equals("DurableFile"))
+        .containsExactlyInAnyOrderElementsOf(WRITE_IN_PLACE.keySet());
   }
 
   /** Use {@link org.quorate.model.process.Program}, which limits time and output. */

@@ -7,17 +7,20 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
 /** The daemons of this node: their directories, keys and units. */
@@ -26,6 +29,12 @@ public final class Daemons {
   private static final String USER = "ceph";
 
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
+
+  static final Set<PosixFilePermission> KEY_MODE =
+      Set.copyOf(PosixFilePermissions.fromString("rw-------"));
+
+  /** OSDs that are created in parallel write the same bootstrap key. */
+  private static final Object KEY_WRITES = new Object();
 
   private final CephNode place;
 
@@ -75,11 +84,11 @@ public final class Daemons {
 
   /** Writes a key that only the daemon reads. */
   void secret(Path file, String text) throws IOException {
-    Files.deleteIfExists(file);
-    Files.createFile(
-        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.write(file, text.getBytes(StandardCharsets.UTF_8));
-    own(file);
+    synchronized (KEY_WRITES) {
+      DurableFile.write(file, text.getBytes(StandardCharsets.UTF_8), KEY_MODE);
+      own(file);
+      DurableFile.sync(file); // the new owner must survive a power failure too
+    }
   }
 
   /** Changes a file's owner to the Ceph user; without that user, the daemons run as root. */

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.config.CephConfig;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import tools.jackson.databind.JsonNode;
 
@@ -155,8 +156,10 @@ public final class Monitors {
               "mon",
               "allow *"));
       run(List.of("ceph-authtool", monitors.toString(), "--import-keyring", admin.toString()));
-      Files.writeString(place.monitorKey(), ReadLimit.DEFAULT.readString(monitors));
-      Files.writeString(place.adminKey(), ReadLimit.DEFAULT.readString(admin));
+      DurableFile.writeReplicated(
+          place.monitorKey(), ReadLimit.DEFAULT.readBytes(monitors), Daemons.KEY_MODE);
+      DurableFile.writeReplicated(
+          place.adminKey(), ReadLimit.DEFAULT.readBytes(admin), Daemons.KEY_MODE);
     } finally {
       Daemons.delete(scratch);
     }

@@ -1,12 +1,14 @@
 package org.quorate.cluster.qdevice;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.host.system.Services;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
 import org.quorate.operations.schedule.Scheduler;
@@ -53,7 +55,7 @@ public final class QDeviceReconciler {
       boolean taken = ours && ReadLimit.DEFAULT.readString(marker).equals(fingerprint);
       if (!taken) {
         keys.take(shared.get().authority(), shared.get().bundle());
-        Files.writeString(marker, fingerprint);
+        DurableFile.write(marker, fingerprint.getBytes(StandardCharsets.UTF_8));
         services.restart(SERVICE);
         LOG.info("this node now uses the cluster's QDevice");
       } else if (!begun) {

@@ -1,12 +1,13 @@
 package org.quorate.cluster.qdevice;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -38,7 +39,7 @@ public final class QDeviceStandby {
       return conf;
     }
     if (votes.isPresent() && !even && !conf.witnessAlgorithm().equals(FORCED)) {
-      Files.writeString(address, votes.get() + "\n");
+      DurableFile.writeReplicated(address, (votes.get() + "\n").getBytes(StandardCharsets.UTF_8));
       notes.add(
           "the QDevice "
               + votes.get()

@@ -3,10 +3,12 @@ package org.quorate.cluster.qdevice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -32,8 +34,9 @@ public record SharedQDeviceKeys(byte[] authority, byte[] bundle) {
 
   void write(Path directory) throws IOException {
     Files.createDirectories(directory);
-    Files.write(directory.resolve(AUTHORITY), authority);
-    Files.write(directory.resolve(BUNDLE), bundle);
+    DurableFile.writeReplicated(directory.resolve(AUTHORITY), authority);
+    DurableFile.writeReplicated(
+        directory.resolve(BUNDLE), bundle, PosixFilePermissions.fromString("rw-------"));
   }
 
   static void remove(Path directory) throws IOException {

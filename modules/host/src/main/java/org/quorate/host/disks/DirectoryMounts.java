@@ -1,6 +1,7 @@
 package org.quorate.host.disks;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import org.quorate.host.command.HostCommands;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.config.StorageFile;
 
@@ -93,8 +95,7 @@ public final class DirectoryMounts {
               type.equals("xfs")
                   ? List.of("mkfs.xfs", "-m", "uuid=" + uuid, disk.name())
                   : List.of("mkfs.ext4", "-q", "-U", uuid.toString(), disk.name()));
-          Files.createDirectories(units);
-          Files.writeString(unit(name), text(name, uuid, type));
+          DurableFile.write(unit(name), text(name, uuid, type).getBytes(StandardCharsets.UTF_8));
           host.run(List.of("systemctl", "daemon-reload"));
           host.run(List.of("udevadm", "settle", "--timeout=30"));
           host.run(List.of("systemctl", "enable", "--now", unit(name).getFileName().toString()));

@@ -12,6 +12,7 @@ import java.util.Optional;
 import org.quorate.host.command.HostCommands;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.tree.TextDigest;
 
@@ -92,6 +93,7 @@ public final class SystemSettings {
   /** Written in place: containers and resolvconf reference these files through links and mounts. */
   private void replace(String name, String text) throws IOException {
     Files.writeString(file(name), text);
+    DurableFile.sync(file(name));
   }
 
   public void setTimeZone(String zone) throws IOException, InterruptedException {

@@ -181,6 +181,11 @@ public final class DurableFile {
     }
   }
 
+  /** As {@link #stage}, for a caller that syncs the file and its directory itself. */
+  public static Staged stageUnsynced(Path file, Path temporary, byte[] content) throws IOException {
+    return new Staged(file, temporary, false).fill(content);
+  }
+
   /** Replaces a file in {@code /etc/pve}. */
   public static void writeReplicated(Path file, byte[] content) throws IOException {
     try (Staged staged = stageReplicated(file, content)) {
@@ -207,7 +212,7 @@ public final class DurableFile {
   /** As {@link #stageReplicated(Path, byte[])}, with a temporary file of the caller's choice. */
   public static Staged stageReplicated(Path file, Path temporary, byte[] content)
       throws IOException {
-    return new Staged(file, temporary, false).fill(content);
+    return stageUnsynced(file, temporary, content);
   }
 
   /** Flushes a file or directory to disk. */

@@ -1,6 +1,7 @@
 package org.quorate.storage.directory;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
@@ -112,8 +114,21 @@ public final class DirectoryFiles {
     if (text.isEmpty()) {
       Files.deleteIfExists(file);
     } else {
-      Files.writeString(file, text);
+      replace(file, text.getBytes(StandardCharsets.UTF_8));
     }
+  }
+
+  /**
+   * Other nodes may write the same file on a shared storage, so the temporary name is unique. Some
+   * network file systems cannot sync a directory, which {@link Fsync} tolerates.
+   */
+  private static void replace(Path file, byte[] content) throws IOException {
+    Path temporary = PartialFile.hiddenSibling(file);
+    try (DurableFile.Staged staged = DurableFile.stageUnsynced(file, temporary, content)) {
+      Fsync.sync(temporary);
+      staged.commit();
+    }
+    Fsync.syncName(file);
   }
 
   /** Sets or clears a backup's protection against removal. */

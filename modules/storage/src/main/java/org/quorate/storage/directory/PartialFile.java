@@ -47,23 +47,20 @@ public final class PartialFile implements Closeable {
   }
 
   static PartialFile of(VolumeId id, Path target) throws IOException {
-    ProcessHandle me = ProcessHandle.current();
-    Path hidden =
-        target.resolveSibling(
-            ".incoming-"
-                + host()
-                + "-"
-                + me.pid()
-                + "-"
-                + started(me)
-                + "-"
-                + COUNT.incrementAndGet());
+    Path hidden = hiddenSibling(target);
     return new PartialFile(
         id,
         target,
         hidden,
         FileChannel.open(
             hidden, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode(id)));
+  }
+
+  /** A temporary name that is unique among all nodes and that {@link #sweep} recognizes. */
+  static Path hiddenSibling(Path target) {
+    ProcessHandle me = ProcessHandle.current();
+    return target.resolveSibling(
+        ".incoming-" + host() + "-" + me.pid() + "-" + started(me) + "-" + COUNT.incrementAndGet());
   }
 
   /** A backup contains a guest's disks, so like them it must not be world-readable. */

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +79,29 @@ class DirectoryFilesTest {
         .hasMessageContaining("not configured for content type 'vztmpl'");
     assertThat(StorageConfig.parse("dir: s1\n\tpath /a\n\tcontent-dirs iso=../b\n").notices())
         .hasSize(1);
+  }
+
+  @Test
+  void notesAreReplacedAndTheirTemporaryFileIsNoVolume() throws IOException {
+    files = of("content backup,snippets\n\tcontent-dirs snippets=dump");
+    String name = "vzdump-qemu-100-2026_12_19-18_00_00.vma.zst";
+    VolumeId id = VolumeId.parse("store:backup/" + name);
+    Path dump = Files.createDirectories(dir.resolve("dump"));
+    Path backup = Files.createFile(dump.resolve(name));
+    Path notes = dump.resolve(name + ".notes");
+    files.note(id, "old");
+    Path reader = Files.createLink(dir.resolve("reader"), notes);
+    files.note(id, "new");
+    assertThat(reader).hasContent("old");
+    assertThat(notes).hasContent("new");
+    try (Stream<Path> all = Files.list(dump)) {
+      assertThat(all).containsExactlyInAnyOrder(backup, notes);
+    }
+
+    List<StoredFile> snippets = files.list(Content.SNIPPETS);
+    Files.createFile(PartialFile.hiddenSibling(notes));
+    assertThat(files.list(Content.BACKUP)).extracting(StoredFile::id).containsExactly(id);
+    assertThat(files.list(Content.SNIPPETS)).isEqualTo(snippets);
   }
 
   @Test
