@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.quorate.model.GuestType;
 
 /**
  * Enforces the architecture: module dependencies point one way, and state machines have no side
@@ -131,6 +132,31 @@ class ArchitectureTest {
           // The sealed type of both managers' questions carries the LRM's job.
           new Edge("org.quorate.ha.Question", "org.quorate.ha.lrm.LrmCommand"));
 
+  /** The classes of {@code guest} that apply to any type of guest. */
+  private static final DescribedPredicate<JavaClass> ANY_GUEST =
+      resideInAnyPackage("org.quorate.guest", "org.quorate.guest.files")
+          .or(within("org.quorate.guest.migration.MigrationOptions"))
+          .or(within("org.quorate.guest.migration.StreamOptions"))
+          .or(within("org.quorate.guest.migration.TargetStorages"));
+
+  /** Bulk actions, start at boot, the cluster shutdown, backup jobs and the status publisher. */
+  private static final DescribedPredicate<JavaClass> MANY_GUESTS =
+      resideInAnyPackage("org.quorate.guest.bulk..", "org.quorate.guest.backup.job..")
+          .or(within("org.quorate.cluster.status.StatusPublisher"))
+          .or(within("org.quorate.api.bulk.ClusterShutdownMethods"))
+          .or(
+              describe(
+                  "LocalGuestStates",
+                  type -> topLevel(type).getSimpleName().equals("LocalGuestStates")));
+
+  /** Their remaining dependencies on QEMU. An entry that is not needed fails the test. */
+  private static final List<Edge> QEMU_EXEMPTIONS =
+      List.of(
+          // Telling a misplaced guest from a migrating one needs the records of live migration.
+          new Edge(
+              "org.quorate.api.daemon.LocalGuestStates",
+              "org.quorate.guest.runtime.MisplacedGuests"));
+
   /** A dependency between two top-level classes, including their nested ones. */
   private record Edge(String from, String to) {}
 
@@ -191,16 +217,40 @@ class ArchitectureTest {
   /** Every other package of {@code guest} counts as specific to QEMU, including new ones. */
   @Test
   void theTopPackageOfGuestDoesNotDependOnQemu() {
-    DescribedPredicate<JavaClass> shared =
-        resideInAnyPackage("org.quorate.guest", "org.quorate.guest.files")
-            .or(within("org.quorate.guest.migration.MigrationOptions"))
-            .or(within("org.quorate.guest.migration.StreamOptions"))
-            .or(within("org.quorate.guest.migration.TargetStorages"));
     noClasses()
-        .that(shared)
+        .that(ANY_GUEST)
         .should()
-        .dependOnClassesThat(resideInAnyPackage("org.quorate.guest..").and(not(shared)))
+        .dependOnClassesThat(resideInAnyPackage("org.quorate.guest..").and(not(ANY_GUEST)))
         .check(QUORATE);
+  }
+
+  @Test
+  void workOnManyGuestsDoesNotDependOnQemu() {
+    DescribedPredicate<JavaClass> qemu =
+        resideInAnyPackage("org.quorate.guest..").and(not(ANY_GUEST)).and(not(MANY_GUESTS));
+    assertThat(
+            QUORATE.that(MANY_GUESTS).stream()
+                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                .filter(use -> qemu.test(use.getTargetClass()))
+                .map(
+                    use ->
+                        new Edge(
+                            topLevel(use.getOriginClass()).getName(),
+                            topLevel(use.getTargetClass()).getName()))
+                .distinct())
+        .containsExactlyInAnyOrderElementsOf(QEMU_EXEMPTIONS);
+  }
+
+  /** The type comes from the driver or the configuration store. */
+  @Test
+  void workOnManyGuestsNamesNoGuestType() {
+    for (GuestType type : GuestType.values()) {
+      noClasses()
+          .that(MANY_GUESTS)
+          .should()
+          .accessField(GuestType.class, type.name())
+          .check(QUORATE);
+    }
   }
 
   @TestFactory

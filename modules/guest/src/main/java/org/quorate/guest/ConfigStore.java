@@ -67,6 +67,11 @@ public class ConfigStore<C extends GuestConfig> {
     this.catalogs = new ReplicaCatalogs(nodes, node);
   }
 
+  /** The type of the guests in this store. */
+  public GuestType type() {
+    return type;
+  }
+
   /** The identities of replicated guests, which follow every change made here. */
   public ReplicaCatalogs catalogs() {
     return catalogs;

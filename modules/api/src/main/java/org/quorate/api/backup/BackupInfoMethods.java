@@ -14,6 +14,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
+import org.quorate.guest.backup.Backups;
 import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.guest.backup.job.BackupJobList;
@@ -114,7 +115,7 @@ public final class BackupInfoMethods implements MethodSet {
   }
 
   private Map<String, Object> disk(Drive drive) {
-    Optional<String> reason = BackupCoverage.exclusion(drive);
+    Optional<String> reason = Backups.exclusion(drive);
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("id", drive.key());
     row.put("name", drive.volume().map(VolumeId::toString).or(drive::device).orElse(""));

@@ -19,15 +19,16 @@ import org.quorate.api.Request;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.Startup;
 import org.quorate.guest.bulk.action.BulkActions;
 import org.quorate.guest.bulk.action.GuestSelection;
 import org.quorate.guest.bulk.shutdown.ClusterShutdown;
 import org.quorate.guest.bulk.shutdown.ShutdownOrder;
 import org.quorate.guest.bulk.shutdown.StartDependency;
-import org.quorate.guest.config.Startup;
-import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.order.OrderFile;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.Tree;
@@ -40,7 +41,7 @@ public final class ClusterShutdownMethods implements MethodSet {
   private static final String POWER = "Sys.PowerMgmt";
 
   private final BulkActions guests;
-  private final VmConfigStore configs;
+  private final ConfigStore<?> configs;
   private final ClusterShutdownMark mark;
   private final Supplier<ClusterInfo> cluster;
   private final Tree tree;
@@ -51,7 +52,7 @@ public final class ClusterShutdownMethods implements MethodSet {
    */
   public ClusterShutdownMethods(
       BulkActions guests,
-      VmConfigStore configs,
+      ConfigStore<?> configs,
       ClusterShutdownMark mark,
       Supplier<ClusterInfo> cluster,
       Tree tree,
@@ -150,11 +151,14 @@ public final class ClusterShutdownMethods implements MethodSet {
     SortedMap<NodeName, Boolean> online = new TreeMap<>();
     info.nodes().forEach(node -> online.put(node.name(), node.member()));
     online.put(info.node(), true);
+    GuestType type = configs.type();
     SortedMap<VmId, NodeName> homes = configs.everywhere();
     Map<VmId, Startup> startups = new HashMap<>();
-    homes.forEach((vmid, node) -> startups.put(vmid, ShutdownOrder.startup(tree, node, vmid)));
+    homes.forEach(
+        (vmid, node) -> startups.put(vmid, ShutdownOrder.startup(tree, type, node, vmid)));
     OrderFile order = OrderFile.parse(tree.read(OrderFile.PATH).orElse(""));
-    return new ClusterShutdown.Inventory(info.node(), online, homes, startups, dependencies(order));
+    return new ClusterShutdown.Inventory(
+        info.node(), online, type, homes, startups, dependencies(order));
   }
 
   static List<StartDependency> dependencies(OrderFile order) {

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.backup.Backups;
 import org.quorate.guest.blocks.StorageDaemon;
@@ -265,7 +266,7 @@ final class GuestScenarios {
                   .backups()
                   .take(
                       VM,
-                      new Backups.Request(STORE, "", 0),
+                      new BackupOptions(STORE, "", 0),
                       LocalDateTime.of(2026, 1, 1, 0, 0),
                       Progress.SILENT);
         },

@@ -15,10 +15,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
+import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
@@ -102,14 +104,6 @@ public final class Backups {
     this.activeVolumes = activeVolumes;
   }
 
-  /**
-   * The options of a backup.
-   *
-   * @param compression {@code zstd} or {@code zlib}; empty for none
-   * @param bytesPerSecond the bandwidth limit; 0 for none
-   */
-  public record Request(StorageId storage, String compression, long bytesPerSecond) {}
-
   /** A disk that is included in the backup. */
   private record Disk(String key, Volume volume, Image image, boolean seen) {}
 
@@ -118,7 +112,7 @@ public final class Backups {
    *
    * @param now on this node's clock; names the backup
    */
-  public VolumeId take(VmId vmid, Request request, LocalDateTime now, Progress progress)
+  public VolumeId take(VmId vmid, BackupOptions request, LocalDateTime now, Progress progress)
       throws IOException, InterruptedException {
     DirectoryFiles files = storages.files(request.storage());
     Running backup = lock(vmid);
@@ -241,7 +235,8 @@ public final class Backups {
     return disks;
   }
 
-  private void save(VmId vmid, VmConfig config, Request request, Target target, Progress progress)
+  private void save(
+      VmId vmid, VmConfig config, BackupOptions request, Target target, Progress progress)
       throws IOException, InterruptedException {
     List<Disk> disks = disks(config, progress);
     Map<String, PartialFile> aside = new HashMap<>();
@@ -350,7 +345,12 @@ public final class Backups {
   }
 
   private static void write(
-      BlockLayer blocks, String node, Disk disk, Request request, Target target, Progress progress)
+      BlockLayer blocks,
+      String node,
+      Disk disk,
+      BackupOptions request,
+      Target target,
+      Progress progress)
       throws IOException, InterruptedException {
     IntConsumer percent = DiskCopy.percent(disk.key(), progress);
     new CompressedCopy(blocks, target.file(), request.compression(), request.bytesPerSecond())
@@ -382,5 +382,18 @@ public final class Backups {
   /** Whether a backup has locked the configuration. */
   public static boolean isLocked(VmConfig config) {
     return config.get("lock").filter(ConfigLock.BACKUP::equals).isPresent();
+  }
+
+  /** Why backups leave out the drive; empty if they include it. */
+  public static Optional<String> exclusion(Drive drive) {
+    if (drive.cdrom()) {
+      return Optional.of("CD-ROM drives are not backed up");
+    }
+    if (drive.volume().isEmpty()) {
+      return Optional.of("not a storage volume");
+    }
+    return drive.properties().flag("backup", true)
+        ? Optional.empty()
+        : Optional.of("excluded by backup=0");
   }
 }

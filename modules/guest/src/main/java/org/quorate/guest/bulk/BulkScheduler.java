@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
-import org.quorate.guest.config.Startup;
+import org.quorate.guest.Startup;
 import org.quorate.model.VmId;
 
 /**

@@ -3,6 +3,7 @@ package org.quorate.guest.config;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.apache.commons.codec.digest.Sha2Crypt;
+import org.quorate.guest.Startup;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;

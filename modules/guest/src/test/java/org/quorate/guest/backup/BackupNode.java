@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.guest.BackupLog;
+import org.quorate.guest.BackupOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.vm.GuestWiring;
@@ -67,7 +68,7 @@ final class BackupNode {
 
   Path backUp(VmId vmid, String storage, Progress log) throws Exception {
     now = now.plusSeconds(1);
-    Backups.Request request = new Backups.Request(new StorageId(storage), "", 0);
+    BackupOptions request = new BackupOptions(new StorageId(storage), "", 0);
     return wiring.runtime.storages.path(guests.backups().take(vmid, request, now, log));
   }
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
@@ -81,7 +82,7 @@ class BackupsTest {
   }
 
   private Path saved(String compression) throws Exception {
-    Backups.Request request = new Backups.Request(new StorageId("store"), compression, 0);
+    BackupOptions request = new BackupOptions(new StorageId("store"), compression, 0);
     VolumeId made = node.guests.backups().take(VM, request, NOW, Progress.SILENT);
     assertThat(made).hasToString("store:backup/vzdump-qemu-900102-2026_12_19-18_00_07.tar");
     assertThat(node.guests.config(VM).get("lock")).isEmpty();

@@ -20,10 +20,10 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
-import org.quorate.guest.backup.Backups;
 import org.quorate.guest.backup.Restores;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.disk.Reassignment;
@@ -53,7 +53,7 @@ class EndedCommandsTest {
     Path cfg = dir.resolve("saved/pve/storage.cfg");
     Files.writeString(cfg, Files.readString(cfg).replace("images", "images,backup"));
     node.create(VM, Map.of("scsi0", "store:0.01,format=qcow2", "ide2", "store:cloudinit"));
-    Backups.Request request = new Backups.Request(new StorageId("store"), "zstd", 0);
+    BackupOptions request = new BackupOptions(new StorageId("store"), "zstd", 0);
     archive =
         node.wiring()
             .runtime

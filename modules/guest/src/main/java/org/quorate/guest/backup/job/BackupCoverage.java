@@ -1,15 +1,13 @@
 package org.quorate.guest.backup.job;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
-import org.quorate.guest.config.Drive;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
 
-/** Which guests and disks the backup jobs cover. */
+/** Which guests the backup jobs cover. */
 public final class BackupCoverage {
   private final BackupJobList jobs;
   private final Function<String, List<VmId>> pools;
@@ -53,18 +51,5 @@ public final class BackupCoverage {
     } catch (InvalidInput broken) {
       return false;
     }
-  }
-
-  /** Why backups leave out the drive; empty if they include it. */
-  public static Optional<String> exclusion(Drive drive) {
-    if (drive.cdrom()) {
-      return Optional.of("CD-ROM drives are not backed up");
-    }
-    if (drive.volume().isEmpty()) {
-      return Optional.of("not a storage volume");
-    }
-    return drive.properties().flag("backup", true)
-        ? Optional.empty()
-        : Optional.of("excluded by backup=0");
   }
 }

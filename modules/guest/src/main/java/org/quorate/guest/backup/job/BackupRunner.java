@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.quorate.guest.BackupOptions;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.StartOptions;
-import org.quorate.guest.backup.Backups;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -31,7 +31,7 @@ public final class BackupRunner {
   /** Writes the backup archive of one guest of the driver's type. */
   @FunctionalInterface
   public interface Archiver {
-    VolumeId take(VmId vmid, Backups.Request options, LocalDateTime time, Progress progress)
+    VolumeId take(VmId vmid, BackupOptions options, LocalDateTime time, Progress progress)
         throws IOException, InterruptedException;
   }
 
@@ -161,8 +161,8 @@ public final class BackupRunner {
     }
     try {
       LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());
-      Backups.Request how =
-          new Backups.Request(request.storage(), request.compression(), request.bytesPerSecond());
+      BackupOptions how =
+          new BackupOptions(request.storage(), request.compression(), request.bytesPerSecond());
       VolumeId made = archiver.take(vmid, how, now.withNano(0), progress);
       files.note(made, request.notes(names(vmid)));
       if (request.kept()) {

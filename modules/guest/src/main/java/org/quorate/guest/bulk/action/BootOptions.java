@@ -3,7 +3,7 @@ package org.quorate.guest.bulk.action;
 import java.io.IOException;
 import java.util.Optional;
 import org.quorate.guest.GuestDriver;
-import org.quorate.guest.config.Startup;
+import org.quorate.guest.Startup;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;

@@ -14,7 +14,8 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
-import org.quorate.guest.config.Startup;
+import org.quorate.guest.Startup;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -32,12 +33,14 @@ public final class ClusterShutdown {
    * The cluster when the shutdown begins.
    *
    * @param online whether each node is a member
+   * @param type the type of all guests
    * @param homes the node of each guest
    * @param rules HA's start order
    */
   public record Inventory(
       NodeName self,
       SortedMap<NodeName, Boolean> online,
+      GuestType type,
       Map<VmId, NodeName> homes,
       Map<VmId, Startup> startups,
       List<StartDependency> rules) {}
@@ -143,7 +146,7 @@ public final class ClusterShutdown {
   private void shutDownGuests() throws InterruptedException {
     Map<VmId, Startup> reachable = new HashMap<>(cluster.startups());
     reachable.keySet().removeIf(vmid -> paused.stream().noneMatch(node -> isOn(node, vmid)));
-    List<SortedSet<VmId>> stages = ShutdownOrder.stages(reachable, cluster.rules());
+    List<SortedSet<VmId>> stages = ShutdownOrder.stages(cluster.type(), reachable, cluster.rules());
     for (int stage = 0; stage < stages.size(); stage++) {
       log.line(
           "stage %d of %d: VM %s".formatted(stage + 1, stages.size(), list(stages.get(stage))));

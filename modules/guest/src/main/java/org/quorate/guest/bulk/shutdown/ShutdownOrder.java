@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.quorate.guest.config.Startup;
+import org.quorate.guest.Startup;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -47,16 +47,15 @@ public final class ShutdownOrder {
    *
    * @param rules without cycles
    */
-  static List<SortedSet<VmId>> stages(Map<VmId, Startup> guests, List<StartDependency> rules) {
+  static List<SortedSet<VmId>> stages(
+      GuestType type, Map<VmId, Startup> guests, List<StartDependency> rules) {
     ShutdownOrder order = new ShutdownOrder(rules);
-    guests.forEach((vmid, startup) -> order.guests.put(GuestType.VM.service(vmid), startup));
+    guests.forEach((vmid, startup) -> order.guests.put(type.service(vmid), startup));
     SortedMap<Place, SortedSet<VmId>> stages =
         new TreeMap<>(
             Comparator.comparingLong(Place::order).thenComparingInt(Place::depth).reversed());
     for (VmId vmid : guests.keySet()) {
-      stages
-          .computeIfAbsent(order.place(GuestType.VM.service(vmid)), any -> new TreeSet<>())
-          .add(vmid);
+      stages.computeIfAbsent(order.place(type.service(vmid)), any -> new TreeSet<>()).add(vmid);
     }
     return new ArrayList<>(stages.values());
   }
@@ -86,9 +85,9 @@ public final class ShutdownOrder {
   }
 
   /** A guest's {@code startup} option. The guest's own node warns if it cannot be read. */
-  public static Startup startup(Tree tree, NodeName node, VmId vmid) {
+  public static Startup startup(Tree tree, GuestType type, NodeName node, VmId vmid) {
     try {
-      return tree.read(GuestType.VM.configPath(node, vmid))
+      return tree.read(type.configPath(node, vmid))
           .flatMap(text -> GuestConfig.parse(text).get("startup"))
           .map(Startup::parse)
           .orElse(Startup.UNSAID);

@@ -1,0 +1,11 @@
+package org.quorate.guest;
+
+import org.quorate.model.StorageId;
+
+/**
+ * The options of a backup.
+ *
+ * @param compression {@code zstd} or {@code zlib}; empty for none
+ * @param bytesPerSecond the bandwidth limit; 0 for none
+ */
+public record BackupOptions(StorageId storage, String compression, long bytesPerSecond) {}
