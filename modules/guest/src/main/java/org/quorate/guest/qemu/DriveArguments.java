@@ -82,7 +82,7 @@ final class DriveArguments {
   }
 
   /**
-   * @param ioUring whether the host is known to have io_uring
+   * @param ioUring whether io_uring may be used on the host
    */
   static Map<String, Object> options(Drive drive, Image image, boolean ioUring) {
     PropertyString p = drive.properties();
@@ -105,7 +105,7 @@ final class DriveArguments {
     // Native I/O needs a file without the host's cache, which a CD image is read through.
     p.get("aio")
         .or(() -> drive.cdrom() ? Optional.empty() : defaultAio(image, direct, ioUring))
-        .filter(aio -> image.isLocal())
+        .filter(aio -> image.isLocal() && (ioUring || !aio.equals("io_uring")))
         .filter(aio -> !drive.cdrom() || !aio.equals("native"))
         .ifPresent(aio -> options.put("file.aio", aio));
     options.putAll(image.options(drive.cdrom()));

@@ -38,13 +38,40 @@ record HostLimits(VmId vmid, Options options, Host host) {
     if (options.get(ForcedCpu.KEY).isEmpty()) {
       options.get("cpu").map(Cpu::parse).flatMap(cpu -> cpu(cpu, kvm)).ifPresent(unmet::add);
     }
-    for (Drive drive : Drive.seen(options.values())) {
-      boolean wanted = drive.properties().get("aio").filter("io_uring"::equals).isPresent();
-      if (wanted && !drive.isEmpty() && !host.features().ioUring()) {
-        unmet.add(drive.key() + ": io_uring is not available on this node: remove aio=io_uring");
-      }
+    if (!host.features().ioUring()) {
+      wantingIoUring()
+          .forEach(
+              key ->
+                  unmet.add(key + ": io_uring is not available on this node: remove aio=io_uring"));
     }
     return unmet.stream().map(reason -> new HostRequirement("", reason)).toList();
+  }
+
+  /**
+   * With io_uring, QEMU 7.2 never completes a read that ends beyond the end of an image file if the
+   * kernel answers it immediately. QEMU 10.0 does; the versions between them are untested.
+   */
+  boolean usesIoUring() {
+    return host.features().ioUring() && !host.version().isBefore(10, 0);
+  }
+
+  /** A warning for each disk whose {@code aio=io_uring} is replaced. */
+  List<String> ioUringWarnings() {
+    if (!host.features().ioUring() || usesIoUring()) {
+      return List.of();
+    }
+    String warning =
+        ": aio=io_uring has no effect before QEMU 10.0, because it can hang QEMU 7.2: the disk"
+            + " uses aio=threads";
+    return wantingIoUring().stream().map(key -> key + warning).toList();
+  }
+
+  private List<String> wantingIoUring() {
+    return Drive.seen(options.values()).stream()
+        .filter(drive -> !drive.isEmpty())
+        .filter(drive -> drive.properties().get("aio").filter("io_uring"::equals).isPresent())
+        .map(Drive::key)
+        .toList();
   }
 
   /** The series of QEMU that the guest was created with, unless this host's is older. */

@@ -217,6 +217,7 @@ public final class QemuCommand {
     }
     uefi.ifPresent(firmware -> firmware.add(line, images));
     Optional<Tpm> tpm = tpm(images);
+    warnings.addAll(limits.ioUringWarnings());
     DriveArguments blocks =
         new DriveArguments(
             line,
@@ -224,7 +225,7 @@ public final class QemuCommand {
             options.get("scsihw").orElse("lsi"),
             machine.q35(),
             bootOrder,
-            host.features().ioUring());
+            limits.usesIoUring());
     for (Drive drive : drives) {
       blocks.add(drive);
     }

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.Quorum;
@@ -95,6 +97,17 @@ class RunningGuestTest {
 
   private String monitor(String line) throws Exception {
     return guests.machines().monitor(VM, line);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", ",aio=io_uring"})
+  void aReadAtTheEndOfAnImageFileCompletes(String aio) throws Exception {
+    Files.write(dir.resolve("store/images/100/vm-100-disk-9.raw"), new byte[1000]);
+    String disk = "store:100/vm-100-disk-9.raw,cache=writeback" + aio;
+    guests.changes().set(VM, ConfigChange.set(Map.of("virtio1", disk)), Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    assertThat(monitor("qemu-io drive-virtio1 \"read 512 512\"")).isBlank();
+    assertThat(guests.driver().status(VM).run().orElseThrow().runState()).isEqualTo("running");
   }
 
   @Test

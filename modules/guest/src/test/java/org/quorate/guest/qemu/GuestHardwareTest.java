@@ -156,4 +156,21 @@ class GuestHardwareTest {
     assertThat(build(values(file), without).argv()).noneMatch(word -> word.contains("aio="));
     assertThat(refusals(file + ",aio=io_uring", without)).hasSize(1);
   }
+
+  @Test
+  void anOldQemuNeverUsesIoUring() {
+    Host old = host("7.2.22", true).with(HostFeatures.SERVER);
+    String file = "scsi0: local:100/vm-100-disk-0.raw";
+    LaunchSpec byDefault = build(values(file), old);
+    LaunchSpec explicit = build(values(file + ",aio=io_uring"), old);
+    assertThat(byDefault.argv())
+        .noneMatch(word -> word.contains("aio="))
+        .isEqualTo(explicit.argv());
+    assertThat(byDefault.warnings()).isEmpty();
+    assertThat(explicit.warnings())
+        .singleElement()
+        .asString()
+        .startsWith("scsi0: aio=io_uring has no effect");
+    assertThat(build(values(file + ",aio=io_uring"), SERVER).warnings()).isEmpty();
+  }
 }
