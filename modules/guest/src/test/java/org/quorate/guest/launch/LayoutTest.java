@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +78,24 @@ class LayoutTest extends TwoNodes {
     assertThat(source.config(VM).values()).containsKey("net0");
     source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
     assertThat(hasStandardBuses(destination)).isFalse();
+  }
+
+  /** Until its firmware has run, as during a reboot, the buses behind bridges have no numbers. */
+  @ParameterizedTest
+  @ValueSource(strings = {"7.2.22", "7.2.0"})
+  void pluggedDevicesMigrateBeforeTheFirmwareHasNumberedTheBuses(String version) throws Exception {
+    byte[] halt = new byte[1 << 16];
+    Arrays.fill(halt, (byte) 0xf4);
+    Path firmware = Files.write(dir.resolve("halt.bin"), halt);
+    source.driver().stop(VM, false, progress);
+    createdWith(version);
+    set(source, Map.of("machine", "q35", "args", "-bios " + firmware));
+    source.driver().start(VM, StartOptions.DEFAULT, progress);
+    set(source, Map.of("net0", "virtio"));
+    set(source, Map.of("virtio9", "store:0.001"));
+    assertThat(source.config(VM).values()).as("%s", log).containsKeys("net0", "virtio9");
+    source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
+    assertThat(destination.driver().running(VM)).isTrue();
   }
 
   @Test

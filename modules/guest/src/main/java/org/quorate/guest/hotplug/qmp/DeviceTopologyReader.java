@@ -16,6 +16,7 @@ import tools.jackson.databind.JsonNode;
 public final class DeviceTopologyReader {
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final String DEVICES = "/machine/peripheral";
+  private static final String BRIDGE = "pci.1";
 
   private DeviceTopologyReader() {}
 
@@ -23,10 +24,7 @@ public final class DeviceTopologyReader {
   public static RunningHardware of(List<String> argv, QmpClient qmp)
       throws IOException, InterruptedException {
     RunningHardware started = RunningHardware.of(argv);
-    Map<String, String> places = new TreeMap<>();
-    for (JsonNode root : qmp.execute("query-pci", LIMIT)) {
-      collect(root.path("devices"), root(started), places);
-    }
+    Map<String, String> places = places(qmp, root(started));
     boolean asStarted =
         started.arrangement().layout() == Layout.STANDARD // every device is in its own slot
             || places.keySet().stream()
@@ -62,8 +60,7 @@ public final class DeviceTopologyReader {
       String id = device.path("name").asString("");
       if (id.matches("net[0-9]{1,2}")
           && device.path("type").asString("").equals("child<virtio-net-pci>")) {
-        Map<String, String> property = Map.of("path", DEVICES + "/" + id, "property", "host_mtu");
-        int mtu = qmp.execute("qom-get", property, LIMIT).asInt(0);
+        int mtu = get(qmp, DEVICES + "/" + id, "host_mtu").asInt(0);
         if (mtu > 0) {
           mtus.put(id, mtu);
         }
@@ -76,21 +73,41 @@ public final class DeviceTopologyReader {
     return hardware.machine().contains("q35") ? "pcie.0" : "pci.0";
   }
 
-  private static void collect(JsonNode devices, String bus, Map<String, String> places) {
-    for (JsonNode device : devices) {
-      String id = device.path("qdev_id").asString("");
-      if (!id.isEmpty()) {
-        places.put(
-            id,
-            bus
-                + "/0x"
-                + Integer.toHexString(device.path("slot").asInt())
-                + "."
-                + device.path("function").asInt());
-      }
-      if (id.equals("pci.1")) {
-        collect(device.at("/pci_bridge/devices"), id, places);
+  /** The places of the devices with an ID on the root bus and behind the first bridge. */
+  private static Map<String, String> places(QmpClient qmp, String rootBus)
+      throws IOException, InterruptedException {
+    Map<String, String> places = new TreeMap<>();
+    for (JsonNode root : qmp.execute("query-pci", LIMIT)) {
+      for (JsonNode device : root.path("devices")) {
+        String id = device.path("qdev_id").asString("");
+        if (!id.isEmpty()) {
+          places.put(
+              id, place(rootBus, device.path("slot").asInt(), device.path("function").asInt()));
+        }
       }
     }
+    if (places.containsKey(BRIDGE)) {
+      // query-pci omits a bridge's devices until the guest's firmware has numbered its bus.
+      String bus = DEVICES + "/" + BRIDGE + "/" + BRIDGE;
+      for (JsonNode link : qmp.execute("qom-list", Map.of("path", bus), LIMIT)) {
+        String name = link.path("name").asString("");
+        String device = name.startsWith("child[") ? get(qmp, bus, name).asString("") : "";
+        if (device.startsWith(DEVICES + "/")) {
+          int address = get(qmp, device, "addr").asInt();
+          places.put(
+              device.substring(DEVICES.length() + 1), place(BRIDGE, address >> 3, address & 7));
+        }
+      }
+    }
+    return places;
+  }
+
+  private static String place(String bus, int slot, int function) {
+    return bus + "/0x" + Integer.toHexString(slot) + "." + function;
+  }
+
+  private static JsonNode get(QmpClient qmp, String path, String property)
+      throws IOException, InterruptedException {
+    return qmp.execute("qom-get", Map.of("path", path, "property", property), LIMIT);
   }
 }
