@@ -60,6 +60,12 @@ class EvacuationTest extends HaStory {
   }
 
   @Test
+  void aNodeThatHasLeftIsNotShownAsActive() throws IOException {
+    offline.add("node1");
+    assertThat(lrm("active").get("status").toString()).startsWith("node1 (offline, ");
+  }
+
+  @Test
   void theOrderNamesWhoWillNotLeave() throws IOException {
     Map<String, Object> answer = row(call(Verb.POST, ENABLE, Map.of("action", "enable")));
     assertThat(answer.get("staying").toString())

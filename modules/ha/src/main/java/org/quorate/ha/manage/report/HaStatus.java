@@ -51,6 +51,9 @@ public final class HaStatus {
   /** A timestamp further in the future means that two nodes' clocks differ. */
   private static final long DRIFT_SECONDS = 2;
 
+  /** The state of a manager whose node has left the cluster since its last, recent status. */
+  private static final String OFFLINE = "offline";
+
   private static final DateTimeFormatter CTIME =
       DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.ENGLISH);
 
@@ -153,7 +156,7 @@ public final class HaStatus {
 
   private Map<String, Object> master(NodeName master, ManagerStatus status) {
     long seen = seen(Heartbeat.MANAGER, master, status.timestampSeconds());
-    String state = isIdle(status) ? "idle" : age(seen).orElse("active");
+    String state = isIdle(status) ? "idle" : age(seen).orElse(hasLeft(master) ? OFFLINE : "active");
     Map<String, Object> row =
         row("master", "master", master, master + " (" + state + ", " + time(seen) + ")");
     row.put("timestamp", seen);
@@ -225,7 +228,10 @@ public final class HaStatus {
                     node.name() + " (" + text + ")"));
   }
 
-  private static String word(NodeName node, LrmStatus lrm, ManagerStatus status) {
+  private String word(NodeName node, LrmStatus lrm, ManagerStatus status) {
+    if (hasLeft(node)) {
+      return OFFLINE;
+    }
     return switch (lrm.state()) {
       case WAIT_FOR_AGENT_LOCK ->
           status.active(node) == 0 && !status.unresponsive().contains(node)
@@ -233,6 +239,10 @@ public final class HaStatus {
               : "wait_for_agent_lock";
       case ACTIVE, MAINTENANCE, LOST_AGENT_LOCK -> lrm.state().text();
     };
+  }
+
+  private boolean hasLeft(NodeName node) {
+    return cluster.node(node).filter(known -> !known.member()).isPresent();
   }
 
   private long seen(Heartbeat sign, NodeName node, long fileSeconds) {
