@@ -27,7 +27,7 @@ class FenceCommandsTest {
                     0.2, "passed", 0, "warning", "it lies")));
     assertThat(terminal.run("quorate", "fence", "test", "node2")).isEqualTo(1);
     assertThat(terminal.shown())
-        .isEqualTo("node2 bmc: power off in 0.2 s (lying)\nwarning: it lies\n");
+        .isEqualTo("node2 bmc: power off, answered in 0.2 s (lying)\nwarning: it lies\n");
     assertThat(terminal.run("quorate", "fence", "test", "node2", "--output-format", "json"))
         .isEqualTo(1);
     assertThat(terminal.shown()).contains("\"state\":\"lying\"");

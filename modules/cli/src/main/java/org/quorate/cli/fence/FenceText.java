@@ -24,7 +24,7 @@ final class FenceText {
         .println(
             COLUMNS.formatted(
                 "NODE",
-                "SWITCH",
+                "DEVICE",
                 "AGENT",
                 "PRIO",
                 "STATE",
@@ -90,7 +90,7 @@ final class FenceText {
           switch (power) {
             case "" -> "not queried";
             case "unknown" -> "power unknown, " + Rows.text(row, "detail");
-            default -> "power " + power + " in " + Rows.text(row, "seconds") + " s";
+            default -> "power " + power + ", answered in " + Rows.text(row, "seconds") + " s";
           };
       session
           .out()

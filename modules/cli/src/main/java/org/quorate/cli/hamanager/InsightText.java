@@ -23,7 +23,11 @@ final class InsightText {
     }
     Object node = why.get("node");
     String place = node == null ? "" : " on " + node;
-    session.out().println(why.get("sid") + place + ", state " + why.get("state"));
+    Object state = why.get("state");
+    session
+        .out()
+        .println(
+            why.get("sid") + place + ("not managed".equals(state) ? ", " : ", state ") + state);
     section(session, "because", list(why, "because"));
     section(session, "rules", list(why, "rules"));
     section(

@@ -25,6 +25,8 @@ final class DemoCommand extends LabCommand {
   public Integer call() throws Exception {
     LabPlan plan = new BringUp(paths, progress()).up(Optional.empty(), false);
     new Demo(plan, paths, progress()).run(crash ? HostFault.CRASH : HostFault.POWER_CUT);
+    progress().say("The lab keeps running until './lab down'. Its web consoles:");
+    UpCommand.showConsoles(plan, paths, progress());
     return 0;
   }
 }

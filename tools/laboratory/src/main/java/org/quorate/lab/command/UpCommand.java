@@ -3,6 +3,7 @@ package org.quorate.lab.command;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.lab.plan.LabNode;
+import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.report.Progress;
 import org.quorate.lab.setup.BringUp;
@@ -41,10 +42,14 @@ final class UpCommand extends LabCommand {
     Progress progress = progress();
     LabPlan plan = new BringUp(paths, progress).up(Optional.ofNullable(nodes), fresh, !apart);
     progress.say("The lab is up after %.1f s.".formatted((System.nanoTime() - startNs) / 1e9));
+    showConsoles(plan, paths, progress);
+    return 0;
+  }
+
+  static void showConsoles(LabPlan plan, LabPaths paths, Progress progress) {
     for (LabNode node : plan.nodes()) {
       progress.say("  %s  https://127.0.0.1:%d".formatted(node.name(), node.hostPort()));
     }
     progress.say("The root password is in " + paths.passwordFile() + ".");
-    return 0;
   }
 }
