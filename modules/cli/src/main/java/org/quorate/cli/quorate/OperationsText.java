@@ -56,18 +56,39 @@ final class OperationsText {
     lines.add(
         OPERATION.formatted(
             Rows.text(operation, "kind"),
-            Rows.text(operation, "phase"),
+            phase(operation),
             Rows.text(operation, "state"),
             Rows.text(operation, "subject")));
     if (operation.containsKey("upid")) {
       lines.add("  task: " + Rows.text(operation, "upid"));
     }
-    if (operation.get("allocated") instanceof List<?> allocated) {
-      allocated.forEach(resource -> lines.add("  allocated: " + resource));
+    if (operation.get("allocated") instanceof List<?> volumes && !volumes.isEmpty()) {
+      // The record does not distinguish new volumes from those that they replace.
+      volumes.forEach(volume -> lines.add("  volume: " + volume));
+      if (isAllocation(operation)) {
+        lines.add("  if interrupted: only volumes that no VM configuration references are removed");
+      }
     }
     if (operation.containsKey("error")) {
       lines.add("  last error: " + Rows.text(operation, "error"));
     }
+  }
+
+  private static boolean isAllocation(Map<?, ?> operation) {
+    return Rows.text(operation, "kind").equals("disk-allocation");
+  }
+
+  /** The stored phases of an allocation name what a rollback removes, not what is being done. */
+  private static String phase(Map<?, ?> operation) {
+    String stored = Rows.text(operation, "phase");
+    if (!isAllocation(operation)) {
+      return stored;
+    }
+    return switch (stored) {
+      case "guest" -> "creating VM";
+      case "disks" -> "disk change";
+      default -> stored;
+    };
   }
 
   private static String status(Map<?, ?> job, ZoneId zone) {

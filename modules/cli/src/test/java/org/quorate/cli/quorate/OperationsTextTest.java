@@ -18,7 +18,7 @@ class OperationsTextTest {
             "subject",
             "105",
             "phase",
-            "allocating",
+            "disks",
             "state",
             "waiting",
             "upid",
@@ -38,9 +38,10 @@ class OperationsTextTest {
                 Map.of("operations", List.of(operation), "jobs", jobs), ZoneOffset.UTC))
         .containsExactly(
             "OPERATION                  PHASE        STATE       SUBJECT",
-            "disk-allocation            allocating   waiting     105",
+            "disk-allocation            disk change  waiting     105",
             "  task: UPID:x",
-            "  allocated: nas:105/vm-105-disk-0.raw",
+            "  volume: nas:105/vm-105-disk-0.raw",
+            "  if interrupted: only volumes that no VM configuration references are removed",
             "  last error: storage 'nas' is offline",
             "",
             "JOB                         INTERVAL  LAST RUN             STATUS",
