@@ -395,7 +395,7 @@ final class GuestScenarios {
         },
         (node, phase) -> {
           assertThat(node.settings.run()).isEmptyDirectory();
-          assertThat(node.findings).containsExactly(VM + ": it is stopped");
+          assertThat(node.findings).containsExactly(VM + ": VM " + VM + " is stopped");
         });
   }
 

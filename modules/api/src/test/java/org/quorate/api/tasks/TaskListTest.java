@@ -141,11 +141,12 @@ class TaskListTest {
     assertThat(status(lost).get("exitstatus")).isEqualTo("unexpected status");
     assertThat(status(done).get("exitstatus")).isEqualTo("OK");
     tasks.found(new VmId(100), "it runs");
-    tasks.found(new VmId(101), "it is stopped");
+    tasks.found(new VmId(100), "VM 100 is stopped");
+    tasks.found(new VmId(101), "VM 101 is stopped");
     tasks.report(done, "undone");
     assertThat(Files.readString(directory.resolve("0").resolve(lost.toString())))
         .startsWith("began\ninterrupted: quorate-api stopped")
-        .endsWith("\nVM 100: it runs\n");
+        .endsWith("\nVM 100: it runs\nVM 100 is stopped\n");
     assertThat(status(lost).get("exitstatus")).isEqualTo("unexpected status");
     assertThat(directory.resolve("0").resolve(done.toString())).hasContent("began\nTASK OK");
     assertThat(tasks.archive())

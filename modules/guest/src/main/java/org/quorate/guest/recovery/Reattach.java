@@ -81,12 +81,12 @@ public record Reattach(
       Optional<QemuProcess> process = processes.find(vmid);
       if (process.isPresent()) {
         log.info("VM {} is running with PID {}", vmid, process.get().pid());
-        findings.line("it is running");
+        findings.line("VM " + vmid + " is running");
         releaseQemu(vmid, findings);
         exitWatcher.expect(vmid, process.get());
       } else {
         cleanup.afterExit(vmid);
-        findings.line("it is stopped");
+        findings.line("VM " + vmid + " is stopped");
       }
       removeSourceTokens(vmid);
     } catch (Refused busy) {
@@ -134,9 +134,11 @@ public record Reattach(
     return switch (lock) {
       case ConfigLock.MIGRATE -> "its migration has ended, and it is unlocked";
       case ConfigLock.BACKUP -> "its backup was aborted, and it is unlocked";
-      case "suspended" -> "it is hibernated; resume it with 'qm resume " + vmid + "'";
+      case "suspended" -> "VM " + vmid + " is hibernated; resume it with 'qm resume " + vmid + "'";
       default ->
-          "it is still locked ("
+          "VM "
+              + vmid
+              + " is still locked ("
               + lock
               + "): check its state with 'qm config "
               + vmid

@@ -112,10 +112,12 @@ public final class TaskList implements Tasks {
 
   /** Logs to a guest's interrupted tasks what recovery found or rolled back. */
   public void found(VmId vmid, String what) {
+    String guest = "VM " + vmid;
+    String line = what.startsWith(guest + " ") ? what : guest + ": " + what;
     for (Upid task : interrupted) {
       if (task.id().equals(vmid.toString())
           || task.id().isEmpty() && ABOUT_MANY.contains(task.type())) {
-        addLine(task, "VM " + vmid + ": " + what);
+        addLine(task, line);
       }
     }
   }
