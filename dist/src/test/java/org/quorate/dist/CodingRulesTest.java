@@ -87,6 +87,7 @@ class CodingRulesTest {
       Map.ofEntries(
           Map.entry("AgentRunner", "a fence agent has its own environment and kill sequence"),
           Map.entry("BesideCommands", "the child uses the caller's terminal"),
+          Map.entry("BoundProcesses", "starts the programs that end with the daemon"),
           Map.entry("VirtiofsDaemon", "virtiofsd outlives the daemon"),
           Map.entry("HostProgram", "qm and pct must survive a restart of quorate-ha"),
           Map.entry("IpmiSession", "ipmitool stays logged in between commands"),

@@ -329,7 +329,7 @@ public final class Backups {
     String format = disk.volume().format().word();
     List<String> argv = new ArrayList<>(List.of("qemu-img", "convert", "-U", "-f", format));
     argv.addAll(List.of("-O", format, disk.image().fileName(), to.path().toString()));
-    Program.Result result = Program.run(argv, STATE_COPY_TIMEOUT);
+    Program.Result result = Program.of(argv).endWithDaemon().run(STATE_COPY_TIMEOUT);
     if (result.exitCode() != 0) {
       throw new IOException("cannot copy " + disk.key() + ": " + result.errors());
     }

@@ -9,6 +9,7 @@ import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.quorate.model.process.BoundProcesses;
 import org.quorate.model.process.OomScore;
 
 /** One run of qemu-img or qemu-io, without a time limit: its duration grows with the disk. */
@@ -33,7 +34,7 @@ final class QemuTool {
   private QemuTool() {}
 
   /**
-   * Runs the tool to its end. An interrupt kills it.
+   * Runs the tool to its end. An interrupt or the daemon's exit kills it.
    *
    * @param percent receives the progress that {@code -p} prints
    * @throws IOException when it exits with an error, or prints one
@@ -50,7 +51,7 @@ final class QemuTool {
     List<String> command = Stream.concat(launcher.stream(), argv.stream()).toList();
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("LC_ALL", "C");
-    Process process = OomScore.reset(builder.start());
+    Process process = OomScore.reset(BoundProcesses.start(builder));
     try {
       process.getOutputStream().close();
       QemuTool run = new QemuTool();

@@ -94,10 +94,10 @@ public record RebuiltBitmap(BlockLayer blocks, String node, DiskSize size, Path 
       from = parts.nextSetBit(to);
     }
     Program.Result written =
-        Program.run(
-            List.of("qemu-io", "-t", "unsafe", "-f", "qcow2", file),
-            commands.toString(),
-            Program.NO_LIMIT);
+        Program.of(List.of("qemu-io", "-t", "unsafe", "-f", "qcow2", file))
+            .input(commands.toString())
+            .endWithDaemon()
+            .run(Program.NO_LIMIT);
     if (written.exitCode() != 0) {
       throw new IOException("qemu-io: " + written.errors());
     }

@@ -126,6 +126,10 @@ public final class StorageDaemon implements AutoCloseable {
       // often.
       if (process.isPresent() && !QemuProcess.awaitEnd(process.get(), QUIT)) {
         process.get().destroyForcibly();
+        if (!QemuProcess.awaitEnd(process.get(), QUIT)) {
+          log.warn(
+              "process {} has not exited after SIGKILL: check its storage", process.get().pid());
+        }
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();

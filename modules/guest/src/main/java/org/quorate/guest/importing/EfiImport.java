@@ -65,7 +65,7 @@ public final class EfiImport {
       argv.addAll(List.of("qemu-img", "convert", "-O", "raw"));
       argv.addAll(source);
       argv.add(copy.toString());
-      Program.Result result = Program.run(argv, LIMIT);
+      Program.Result result = Program.of(argv).endWithDaemon().run(LIMIT);
       if (result.exitCode() != 0) {
         throw new IOException(drive.key() + ": cannot read the EFI variables: " + result.errors());
       }

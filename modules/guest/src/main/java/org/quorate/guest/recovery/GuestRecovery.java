@@ -20,10 +20,10 @@ import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.snapshot.Snapshots;
 import org.quorate.guest.volume.Allocation;
-import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.Recovery;
 import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;
@@ -88,7 +88,8 @@ public record GuestRecovery(
 
   private void register(ReattachBarrier barrier, Reports reports) {
     journal.register(Reattach.KIND, (operation, log) -> reattach(operation, barrier, reports));
-    journal.register(Allocation.KIND, barrier.before(reports.of(allocations::recover)));
+    journal.register(
+        Allocation.KIND, afterHelpers(barrier.before(reports.of(allocations::recover))));
     journal.register(ReassignmentRecord.KIND, barrier.before(reports.of(reassignment::recover)));
     journal.register(Snapshots.KIND, barrier.before(reports.of(changes::recover)));
     journal.register(Clones.TEMPLATE_CONVERSION, barrier.before(reports.of(changes::recover)));
@@ -100,10 +101,11 @@ public record GuestRecovery(
     journal.register(IncomingQemu.UNLOCK, (operation, log) -> migrations.recoverLock(operation));
     for (Side side : Side.values()) {
       journal.register(
-          side.kind(), (operation, log) -> migrationDisks.recover(side, operation, log));
+          side.kind(),
+          afterHelpers((operation, log) -> migrationDisks.recover(side, operation, log)));
     }
     journal.register(StorageDaemon.KIND, (operation, log) -> StorageDaemon.recover(run, operation));
-    journal.register(LocalReplicas.KIND, this::recoverReplica);
+    journal.register(LocalReplicas.KIND, afterHelpers(replicas::recover));
     journal.register(StorageRecovery.KIND, storages::recover);
   }
 
@@ -118,11 +120,14 @@ public record GuestRecovery(
     }
   }
 
-  /** A QEMU tool of the previous daemon may still write to the replica's files. */
-  private Outcome recoverReplica(Operation operation, Progress log)
-      throws IOException, InterruptedException {
-    return journal.list(StorageDaemon.KIND).isEmpty()
-        ? replicas.recover(operation, log)
-        : Outcome.RETRY;
+  /**
+   * A QEMU tool of the previous daemon may still use the volumes that the recovery frees or
+   * changes.
+   */
+  private Recovery afterHelpers(Recovery recovery) {
+    return (operation, log) ->
+        journal.list(StorageDaemon.KIND).isEmpty()
+            ? recovery.recover(operation, log)
+            : Outcome.RETRY;
   }
 }

@@ -52,6 +52,7 @@ public final class Program {
   private String input = "";
   private ReadLimit outputLimit = new ReadLimit(MAX_OUTPUT_BYTES);
   private boolean inheritOomScore;
+  private boolean endWithDaemon;
 
   private Program(List<String> argv) {
     builder = new ProcessBuilder(argv);
@@ -93,6 +94,14 @@ public final class Program {
     return this;
   }
 
+  /**
+   * Kills the program when the daemon exits, for one that copies a volume: {@link BoundProcesses}.
+   */
+  public Program endWithDaemon() {
+    endWithDaemon = true;
+    return this;
+  }
+
   /** Runs {@code argv} with an empty standard input; see {@link #run(Duration)}. */
   public static Result run(List<String> argv, Duration limit)
       throws IOException, InterruptedException {
@@ -113,7 +122,8 @@ public final class Program {
    */
   public Result run(Duration limit) throws IOException, InterruptedException {
     String name = builder.command().getFirst();
-    Process process = inheritOomScore ? builder.start() : OomScore.reset(builder.start());
+    Process started = endWithDaemon ? BoundProcesses.start(builder) : builder.start();
+    Process process = inheritOomScore ? started : OomScore.reset(started);
     try {
       if (input.isEmpty()) {
         process.getOutputStream().close();

@@ -106,7 +106,7 @@ record LvmWipe(VolumeGroup group, NodeName node) {
       // The kernel writes zeros itself where the device has no command for it.
       group
           .programs()
-          .runToEnd(
+          .runBound(
               List.of(
                   "blkdiscard",
                   "--zeroout",

@@ -17,19 +17,24 @@ public interface ProgramRunner {
       new ProgramRunner() {
         @Override
         public String run(List<String> argv) throws IOException {
-          return run(argv, LIMIT);
+          return run(argv.getFirst(), Program.of(argv), LIMIT);
         }
 
         @Override
         public String runToEnd(List<String> argv) throws IOException {
-          return run(argv, Program.NO_LIMIT);
+          return run(argv.getFirst(), Program.of(argv), Program.NO_LIMIT);
         }
 
-        private String run(List<String> argv, Duration limit) throws IOException {
-          Program.Result result = Uninterruptible.get(() -> Program.run(argv, limit));
+        @Override
+        public String runBound(List<String> argv) throws IOException {
+          return run(argv.getFirst(), Program.of(argv).endWithDaemon(), Program.NO_LIMIT);
+        }
+
+        private String run(String name, Program program, Duration limit) throws IOException {
+          Program.Result result = Uninterruptible.get(() -> program.run(limit));
           if (result.exitCode() != 0) {
             throw new IOException(
-                argv.getFirst() + " failed: " + result.errors().replaceAll("\\s*\\R\\s*", "; "));
+                name + " failed: " + result.errors().replaceAll("\\s*\\R\\s*", "; "));
           }
           return result.output();
         }
@@ -49,5 +54,10 @@ public interface ProgramRunner {
    */
   default String runToEnd(List<String> argv) throws IOException {
     return run(argv);
+  }
+
+  /** As {@link #runToEnd}, but killed when the daemon exits: for work that the next one repeats. */
+  default String runBound(List<String> argv) throws IOException {
+    return runToEnd(argv);
   }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.Quoted;
+import org.quorate.model.process.BoundProcesses;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeChanges;
 
@@ -70,7 +71,7 @@ record ZfsChanges(ProgramRunner programs, String volume) implements VolumeChange
     List<Process> pipeline = List.of();
     try {
       pipeline =
-          ProcessBuilder.startPipeline(
+          BoundProcesses.startPipeline(
               List.of(
                   new ProcessBuilder("zfs", "send", "-i", volume + OURS + name, volume + "@" + NOW)
                       .redirectError(ProcessBuilder.Redirect.DISCARD),

@@ -53,7 +53,7 @@ record DiskFile(VolumeId id, Path path) {
   /** Initializes it as a reflink copy of another file. */
   void share(Path other) throws IOException, InterruptedException {
     List<String> argv = List.of("cp", "--reflink=auto", other.toString(), path.toString());
-    require("clone", argv, Program.run(argv, Program.NO_LIMIT));
+    require("clone", argv, Program.of(argv).endWithDaemon().run(Program.NO_LIMIT));
     Fsync.sync(path);
   }
 

@@ -30,7 +30,7 @@ final class ReflinkSnapshots implements VolumeSnapshots {
   static void copy(Path from, Path to) throws IOException, InterruptedException {
     String how = Files.getFileStore(from).type().equals("btrfs") ? "always" : "auto";
     List<String> argv = List.of("cp", "--reflink=" + how, from.toString(), to.toString());
-    Program.Result result = Program.run(argv, Program.NO_LIMIT);
+    Program.Result result = Program.of(argv).endWithDaemon().run(Program.NO_LIMIT);
     if (result.exitCode() != 0) {
       throw new IOException("cannot copy '" + from + "': " + result.errors());
     }

@@ -219,15 +219,22 @@ final class ReplicaFiles implements ReplicaStore {
   public void mark(ReplicaDisk disk, String bitmap) throws IOException {
     if (disk.format() == DiskFormat.QCOW2) {
       String path = storages.image(disk.volume()).topFileName();
-      run(List.of("qemu-img", "bitmap", "--add", "-g", "65536", path, bitmap), "");
+      // It changes the metadata of a complete replica, so it may outlive the daemon.
+      run(
+          "qemu-img",
+          Program.of(List.of("qemu-img", "bitmap", "--add", "-g", "65536", path, bitmap)));
     }
   }
 
   private static String run(List<String> argv, String input) throws IOException {
+    return run(argv.getFirst(), Program.of(argv).input(input).endWithDaemon());
+  }
+
+  private static String run(String name, Program program) throws IOException {
     try {
-      Program.Result result = Program.run(argv, input, Program.NO_LIMIT);
+      Program.Result result = program.run(Program.NO_LIMIT);
       if (result.exitCode() != 0) {
-        throw new IOException(argv.getFirst() + ": " + result.errors());
+        throw new IOException(name + ": " + result.errors());
       }
       return result.output();
     } catch (InterruptedException stopped) {
