@@ -149,6 +149,7 @@ public final class BulkMethods implements MethodSet {
       throw ApiException.parameter("target", "The target is the source node.");
     }
     actions.requireQuorum();
+    target.ifPresent(guests.migrationConditions()::requireOnline);
     boolean copies = call.flag("with-local-disks", false);
     return task(call, "migrateall", log -> actions.migrateAll(selection, target, copies, log));
   }

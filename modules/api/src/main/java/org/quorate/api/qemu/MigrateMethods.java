@@ -309,7 +309,7 @@ final class MigrateMethods {
     MigrationPreconditions conditions = guests.migrationConditions();
     List<String> allowed = new ArrayList<>();
     Map<String, Object> refused = new TreeMap<>();
-    for (NodeName node : conditions.others()) {
+    for (NodeName node : conditions.allOthers()) {
       if (call.optional("target").map(node.value()::equals).orElse(true)) {
         List<String> why = conditions.reasons(vmid, config, node, guests.driver().running(vmid));
         if (why.isEmpty()) {

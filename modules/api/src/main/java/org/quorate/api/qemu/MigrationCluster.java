@@ -55,6 +55,13 @@ public final class MigrationCluster implements Cluster {
   }
 
   @Override
+  public Set<NodeName> nodes() {
+    Set<NodeName> nodes = new TreeSet<>();
+    info().ifPresent(info -> info.nodes().forEach(node -> nodes.add(node.name())));
+    return nodes;
+  }
+
+  @Override
   public Optional<String> address(NodeName node) {
     return info()
         .flatMap(info -> info.node(node))

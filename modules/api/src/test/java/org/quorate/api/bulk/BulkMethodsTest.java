@@ -274,6 +274,17 @@ class BulkMethodsTest {
   }
 
   @Test
+  void anOfflineTargetIsRefused() throws Exception {
+    create(100);
+    assertThatThrownBy(() -> call("migrateall", Map.of("target", "node2")))
+        .hasMessage("node 'node2' is not online: see 'pvecm status'");
+    others.put(new NodeName("node2"), List.of());
+    create(101, "lock", "backup");
+    call("migrateall", Map.of("target", "node2"));
+    assertThat(log).contains("1 VM remains on this node");
+  }
+
+  @Test
   void afterABootThoseWithOnbootStartOnceInOrderAndOnlyWithQuorum() throws Exception {
     create(100, "onboot", "1");
     create(101, "onboot", "1", "startup", "order=1");
@@ -384,6 +395,7 @@ class BulkMethodsTest {
     await().atMost(LIMIT).until(() -> clusterLog.size() == 6);
     guests.driver().stop(new VmId(100), false, Progress.SILENT);
     guests.driver().shutdown(new VmId(101), Duration.ZERO, false, false, Progress.SILENT);
+    others.put(new NodeName("node2"), List.of());
     guests
         .offlineMigration()
         .handOver(new VmId(102), new NodeName("node2"), false, Progress.SILENT);

@@ -28,11 +28,14 @@ import org.quorate.api.Permission;
 import org.quorate.api.Target;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.UserId;
 import org.quorate.model.tree.Tree;
@@ -43,6 +46,7 @@ import org.quorate.testing.Seeds;
 /** Tests stopped guests through the API; tasks run synchronously. */
 class QemuMethodsTest {
   private static final NodeName NODE = new NodeName("node1");
+  private static final NodeName NODE2 = new NodeName("node2");
   private static final String GUESTS = "/nodes/node1/qemu";
 
   @TempDir Path dir;
@@ -58,6 +62,36 @@ class QemuMethodsTest {
   private final List<String> log = new ArrayList<>();
   private final Tasks tasks = new TasksAtOnce(NODE, log);
 
+  private final Set<NodeName> online = new HashSet<>(Set.of(NODE));
+
+  /** A cluster with node2, which answers no calls. */
+  private final class TwoNodeCluster implements Cluster {
+    @Override
+    public boolean quorate() {
+      return true;
+    }
+
+    @Override
+    public Set<NodeName> online() {
+      return online;
+    }
+
+    @Override
+    public Set<NodeName> nodes() {
+      return Set.of(NODE, NODE2);
+    }
+
+    @Override
+    public Optional<String> address(NodeName node) {
+      return Optional.empty();
+    }
+
+    @Override
+    public TargetNode target(NodeName node) {
+      throw new Refused("node '" + node + "' does not answer");
+    }
+  }
+
   @BeforeEach
   void aNode() throws IOException {
     Assumptions.assumeTrue(
@@ -68,7 +102,8 @@ class QemuMethodsTest {
     guests =
         new Guests(
             GuestSettings.of(NODE, dir.resolve("pve"), dir.resolve("run")),
-            new Storages(cfg, NODE));
+            new Storages(cfg, NODE),
+            new TwoNodeCluster());
     ha =
         new HaRequests() {
           @Override
@@ -465,7 +500,30 @@ class QemuMethodsTest {
   }
 
   @Test
+  void noGuestIsPutOnAnOfflineNode() {
+    create(Map.of());
+    String refusal = "node 'node2' is not online: see 'pvecm status'";
+    String migrate = GUESTS + "/100/migrate";
+    assertThatThrownBy(() -> call(Verb.POST, migrate, Map.of("target", "node2")))
+        .hasMessage(refusal);
+    assertThatThrownBy(() -> call(Verb.POST, migrate, Map.of("target", "node9")))
+        .hasMessage("no such cluster node 'node9': see 'pvecm nodes'");
+    assertThatThrownBy(() -> call(Verb.POST, migrate, Map.of("target", "node1")))
+        .hasMessage("VM 100 is already on node 'node1'");
+    assertThat(map(migrate))
+        .containsEntry("allowed_nodes", List.of())
+        .containsEntry("not_allowed_nodes", Map.of("node2", Map.of("reasons", List.of(refusal))));
+    assertThatThrownBy(
+            () -> call(Verb.POST, GUESTS + "/100/clone", Map.of("newid", "101", "target", "node2")))
+        .isInstanceOfSatisfying(
+            ApiException.class,
+            refused -> assertThat(refused.errors().get("target")).contains("is not online"));
+    assertThat(dir.resolve("pve/nodes/node2")).doesNotExist();
+  }
+
+  @Test
   void aManagedGuestIsMovedByHa() {
+    online.add(NODE2);
     create(Map.of());
     managed.add(ServiceId.parse("vm:100"));
     assertThat(call(Verb.POST, GUESTS + "/100/migrate", Map.of("target", "node2")))
@@ -488,6 +546,7 @@ class QemuMethodsTest {
 
   @Test
   void whileHaIsDisarmedWithIgnoreItsGuestsAreTheAdministrators() {
+    online.add(NODE2);
     create(Map.of("net0", "virtio,bridge=nobr9"));
     managed.add(ServiceId.parse("vm:100"));
     leftAlone = true;
@@ -508,6 +567,7 @@ class QemuMethodsTest {
 
   @Test
   void anUnusedDiskThatTheTargetCannotReachKeepsItsGuestHere() throws IOException {
+    online.add(NODE2);
     Path cfg = dir.resolve("pve/storage.cfg");
     Files.writeString(
         cfg, "dir: pool\n\tpath " + dir.resolve("pool") + "\n\tshared 1\n\tnodes node1\n");
@@ -520,6 +580,7 @@ class QemuMethodsTest {
 
   @Test
   void whatKeepsAGuestHereIsSaid() {
+    online.add(NODE2);
     create(Map.of("virtio0", "local:0.01"));
     Map<String, Object> answer = map(GUESTS + "/100/migrate");
     assertThat(answer)
@@ -529,7 +590,7 @@ class QemuMethodsTest {
     assertThat(answer.get("local_disks")).asString().contains("local:100/vm-100-disk-0.raw");
     Map<String, String> there = Map.of("target", "node2", "online", "1");
     assertThat(call(Verb.POST, GUESTS + "/100/migrate", there)).asString().contains(":qmigrate:");
-    assertThat(log).last().isEqualTo("TASK ERROR: node 'node2' does not exist");
+    assertThat(log).last().isEqualTo("TASK ERROR: node 'node2' does not answer");
     Map<String, String> plain = Map.of("target", "node2", "migration_type", "insecure");
     assertThat(call(Verb.POST, GUESTS + "/100/migrate", plain)).asString().contains(":qmigrate:");
     MethodTable forAll =

@@ -58,7 +58,8 @@ final class NodeEvacuation {
         .forEach(vmid -> log.warn("VM " + vmid + " is not on this node"));
     BulkRunner.run(BulkScheduler.toStart(leaving, workers), vmid -> move(vmid, target, log), log);
     long left = driver.local().stream().filter(selection::has).count();
-    log.line(left == 0 ? "no VMs remain on this node" : left + " VMs remain on this node");
+    String remaining = left == 1 ? "1 VM remains" : left + " VMs remain";
+    log.line((left == 0 ? "no VMs remain" : remaining) + " on this node");
   }
 
   private boolean move(VmId vmid, Optional<NodeName> target, Progress log)

@@ -192,6 +192,9 @@ public final class MigrationPreconditions {
   public List<String> reasons(
       VmId vmid, VmConfig config, NodeName target, boolean running, boolean copies)
       throws IOException {
+    if (!cluster.online().contains(target)) {
+      return List.of(notOnline(target));
+    }
     List<String> reasons = new ArrayList<>();
     if (running) {
       for (String device : localDevices(config)) {
@@ -281,6 +284,13 @@ public final class MigrationPreconditions {
   /** Whether it is a host disk that is not marked as shared. */
   private static boolean isOnlyHere(Drive drive) {
     return drive.device().isPresent() && !drive.properties().flag("shared", false);
+  }
+
+  /** The other nodes of the cluster, online or not. */
+  public SortedSet<NodeName> allOthers() {
+    SortedSet<NodeName> others = new TreeSet<>(cluster.nodes());
+    others.remove(settings.node());
+    return others;
   }
 
   /** The other online nodes. */
@@ -401,15 +411,7 @@ public final class MigrationPreconditions {
       throws IOException {
     VmConfig config = store.require(vmid);
     ConfigLock.requireUnlocked(vmid, config, ignoreLock);
-    if (target.equals(settings.node())) {
-      throw new Refused("VM " + vmid + " is already on node '" + target + "'");
-    }
-    if (!cluster.online().contains(target)) {
-      throw new Refused(
-          cluster.address(target).isPresent()
-              ? "node '" + target + "' is not online: see 'pvecm status'"
-              : "no such cluster node '" + target + "': see 'pvecm nodes'");
-    }
+    requireTarget(vmid, target);
     if (!cluster.quorate()) {
       throw new Refused("the cluster has no quorum: see 'pvecm status'");
     }
@@ -421,6 +423,27 @@ public final class MigrationPreconditions {
     } else {
       requireReachableDisks(vmid, config, target);
     }
+  }
+
+  /** Refuses a target that is this node, or is not online. */
+  public void requireTarget(VmId vmid, NodeName target) {
+    if (target.equals(settings.node())) {
+      throw new Refused("VM " + vmid + " is already on node '" + target + "'");
+    }
+    requireOnline(target);
+  }
+
+  /** A guest on an offline node can be neither started nor migrated until that node returns. */
+  public void requireOnline(NodeName target) {
+    if (!cluster.online().contains(target)) {
+      throw new Refused(notOnline(target));
+    }
+  }
+
+  private String notOnline(NodeName target) {
+    return cluster.nodes().contains(target) || cluster.address(target).isPresent()
+        ? "node '" + target + "' is not online: see 'pvecm status'"
+        : "no such cluster node '" + target + "': see 'pvecm nodes'";
   }
 
   private void requireWelcome(VmId vmid, NodeName target, Predicate<String> counts) {

@@ -38,7 +38,12 @@ public interface Cluster {
   /** The members. */
   Set<NodeName> online();
 
-  /** A node's address in the cluster's network; empty for unknown nodes. */
+  /** All nodes of the cluster, including those that are offline. */
+  default Set<NodeName> nodes() {
+    return online();
+  }
+
+  /** The address that a node announces, normally that of its host name; empty if it is unknown. */
   Optional<String> address(NodeName node);
 
   /** The client for a target node. */

@@ -107,6 +107,7 @@ public final class OfflineMigration {
       if (processes.find(vmid).isPresent()) {
         throw new Refused("VM " + vmid + " is running: shut it down for an offline migration");
       }
+      conditions.requireTarget(vmid, target);
       if (replicas.has(vmid)) { // taking the lock could not promote the replica
         incompleteFailover.handOver(vmid, target, progress);
         return;

@@ -1,0 +1,36 @@
+package org.quorate.guest.migration.offline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.TwoNodes;
+import org.quorate.model.VmId;
+
+/** A stopped guest is never handed to a node that cannot start it or hand it back. */
+class OfflineTargetTest extends TwoNodes {
+  private static final VmId STOPPED = new VmId(200);
+
+  @ParameterizedTest
+  @ValueSource(strings = {"store", "own"})
+  void anOfflineTargetIsRefused(String storage) throws Exception {
+    source.creation().create(STOPPED, Map.of("virtio0", storage + ":0.001"), progress);
+    offline.add(NODE2);
+    String refusal = "node 'node2' is not online: see 'pvecm status'";
+
+    assertThatThrownBy(() -> source.driver().migrateOffline(STOPPED, NODE2, TERMS, false, progress))
+        .hasMessage(refusal);
+    assertThatThrownBy(() -> source.offlineMigration().handOver(STOPPED, NODE2, false, progress))
+        .hasMessage(refusal);
+    assertThatThrownBy(
+            () -> source.offlineMigration().handOverForHa(STOPPED, NODE2, false, progress))
+        .hasMessage(refusal);
+    assertThat(source.configs().everywhere()).containsEntry(STOPPED, NODE1);
+
+    offline.clear();
+    source.driver().migrateOffline(STOPPED, NODE2, TERMS, false, progress);
+    assertThat(source.configs().everywhere()).containsEntry(STOPPED, NODE2);
+  }
+}
