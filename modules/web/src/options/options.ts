@@ -28,7 +28,7 @@ export const settings = (): Setting[] => [
       { value: 'freeze', label: t('freeze: wait for the node to return') },
     ],
   },
-  { key: 'migration', part: 'network', label: t('Migration network'), placeholder: '10.0.2.0/24', hint: t('Default: the first cluster network.') },
+  { key: 'migration', part: 'network', label: t('Migration network'), placeholder: '10.0.2.0/24', hint: t('Default: the address of the target’s host name.') },
   { key: 'bwlimit', label: t('Bandwidth limits, KiB/s'), placeholder: 'migration=500000,clone=200000' },
   { key: 'max_workers', label: t('Max. workers per bulk action'), placeholder: '4' },
   { key: 'mac_prefix', label: t('MAC address prefix'), placeholder: 'BC:24:11' },

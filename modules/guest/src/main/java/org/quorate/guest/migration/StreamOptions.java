@@ -18,7 +18,7 @@ public record StreamOptions(
     boolean encrypted,
     boolean postCopy,
     boolean multifd) {
-  /** The default: uncompressed, over the cluster network. */
+  /** The default: uncompressed, to the address of the target's host name. */
   public static final StreamOptions USUAL = new StreamOptions(Optional.empty(), false, true, false);
 
   /** Options without a multifd offer. */

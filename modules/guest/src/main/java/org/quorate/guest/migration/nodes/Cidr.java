@@ -60,7 +60,7 @@ public record Cidr(InetAddress base, int bits) {
     return base.getHostAddress() + "/" + bits;
   }
 
-  /** This node's address in the requested network, or in the cluster network. */
+  /** This node's address in the requested network, or else the address of its host name. */
   public static String localAddress(NodeName node, Cluster cluster, Optional<String> network)
       throws IOException {
     if (network.isEmpty()) {
