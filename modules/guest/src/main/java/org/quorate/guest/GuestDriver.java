@@ -31,6 +31,9 @@ public interface GuestDriver {
   /** The guests whose configuration is on this node. */
   SortedSet<VmId> local() throws IOException;
 
+  /** The node that has the guest's configuration; empty if the guest does not exist. */
+  Optional<NodeName> owner(VmId vmid) throws IOException;
+
   /** The guests that run on this node, wherever their configuration is. */
   SortedSet<VmId> runningHere() throws IOException;
 

@@ -87,8 +87,7 @@ public final class BackupMethods implements MethodSet {
     List<VmId> elsewhere = new ArrayList<>(request.guests());
     elsewhere.removeAll(chosen);
     if (chosen.isEmpty() && !elsewhere.isEmpty()) {
-      throw ApiException.failed(
-          "VM " + elsewhere.getFirst() + " is not on this node: run vzdump on its node");
+      throw ApiException.failed(backups.whyOmitted(elsewhere.getFirst()));
     }
     return call.tasks()
         .start(
@@ -96,7 +95,9 @@ public final class BackupMethods implements MethodSet {
             request.guests().size() == 1 ? request.guests().getFirst().toString() : "",
             call.user(),
             log -> {
-              elsewhere.forEach(vmid -> log.line("INFO: VM " + vmid + " is not on this node"));
+              for (VmId vmid : elsewhere) {
+                log.line("INFO: " + backups.whyOmitted(vmid));
+              }
               backups.run(
                   request,
                   chosen,

@@ -157,7 +157,26 @@ class BackupMethodsTest {
     assertThatThrownBy(() -> call(Verb.POST, VZDUMP, Map.of("vmid", "100", "dumpdir", "/tmp")))
         .hasMessageContaining("specify --storage");
     assertThatThrownBy(() -> call(Verb.POST, VZDUMP, Map.of("vmid", "999")))
-        .hasMessageContaining("999 is not on this node");
+        .hasMessage("VM 999 does not exist");
+  }
+
+  @Test
+  void theNodeOfAGuestThatIsElsewhereIsNamed() throws IOException {
+    Path there = Files.createDirectories(dir.resolve("pve/nodes/node2/qemu-server"));
+    Files.writeString(there.resolve("200.conf"), "memory: 16\n");
+    assertThatThrownBy(() -> call(Verb.POST, VZDUMP, Map.of("vmid", "200")))
+        .hasMessage("VM 200 is on node 'node2': run vzdump there");
+    call(Verb.POST, VZDUMP, Map.of("vmid", "101,200,999"));
+    assertThat(log)
+        .contains(
+            "INFO: VM 200 is on node 'node2': run vzdump there", "INFO: VM 999 does not exist")
+        .endsWith("TASK OK");
+  }
+
+  @Test
+  void theSizeOfASmallArchiveIsNotRoundedToZero() {
+    call(Verb.POST, VZDUMP, Map.of("vmid", "101"));
+    assertThat(log).anyMatch(line -> line.matches("INFO: archive file size: [1-9][0-9.]* KiB"));
   }
 
   @Test

@@ -37,6 +37,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.DiskCopy;
+import org.quorate.model.ByteSize;
 import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -132,7 +133,7 @@ public final class Backups {
         try (DurableWrites named = DurableWrites.toNew(storages.path(archive.id()).toString())) {
           named.confirm();
         }
-        progress.line("archive file size: " + (channel.size() >> 20) + " MiB");
+        progress.line("archive file size: " + ByteSize.text(channel.size()));
         return archive.id();
       }
     } finally {

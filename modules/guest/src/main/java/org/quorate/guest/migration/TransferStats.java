@@ -1,6 +1,6 @@
 package org.quorate.guest.migration;
 
-import java.util.Locale;
+import org.quorate.model.ByteSize;
 
 /**
  * The progress of a stream, as the source's QEMU reports it.
@@ -29,8 +29,7 @@ public record TransferStats(
   /** The status after the connection failed in that phase: neither side has the whole guest. */
   public static final String TORN = "postcopy-paused";
 
-  private static final double KIB = 1024;
-  private static final double MIB = KIB * KIB;
+  private static final double MIB = 1024 * 1024;
 
   /** Whether it waits for the disks to be finished. */
   public boolean waitsForDisks() {
@@ -52,18 +51,32 @@ public record TransferStats(
     };
   }
 
+  /** QEMU reports no figures while it sets the stream up. */
+  public boolean hasFigures() {
+    return totalBytes > 0;
+  }
+
+  /** The log line for a raised downtime limit. It names no cause: only the passes are counted. */
+  public String raisedDowntimeLine(int limitMs) {
+    return "migration has not converged in pass "
+        + rounds
+        + " through the VM's memory, raising the downtime limit to "
+        + limitMs
+        + " ms";
+  }
+
   /** A line for the task's log. */
   public String line() {
     return "migration "
         + status
         + ", transferred "
-        + size(transferredBytes)
+        + ByteSize.text(transferredBytes)
         + " of "
-        + size(totalBytes)
+        + ByteSize.text(totalBytes)
         + " VM-state, remaining "
-        + size(remainingBytes)
+        + ByteSize.text(remainingBytes)
         + ", "
-        + size((long) bytesPerSecond())
+        + ByteSize.text((long) bytesPerSecond())
         + "/s"
         + left();
   }
@@ -79,7 +92,7 @@ public record TransferStats(
       return "";
     }
     if (nearer <= 0) {
-      return ", dirty rate " + size(dirtiedBytes) + "/s";
+      return ", dirty rate " + ByteSize.text(dirtiedBytes) + "/s";
     }
     return ", about " + Math.max(1, Math.round(remainingBytes / nearer)) + " s left";
   }
@@ -88,20 +101,9 @@ public record TransferStats(
   public String summary() {
     double seconds = Math.max(1, totalMs) / 1000.0;
     return "average migration speed: "
-        + size((long) (transferredBytes / seconds))
+        + ByteSize.text((long) (transferredBytes / seconds))
         + "/s - downtime "
         + downtimeMs
         + " ms";
-  }
-
-  private static String size(long bytes) {
-    double value = bytes;
-    int unit = 0;
-    while (value >= KIB && unit < 4) {
-      value /= KIB;
-      unit++;
-    }
-    String name = new String[] {"B", "KiB", "MiB", "GiB", "TiB"}[unit];
-    return String.format(Locale.ROOT, "%.1f %s", value, name);
   }
 }

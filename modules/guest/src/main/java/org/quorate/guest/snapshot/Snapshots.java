@@ -166,7 +166,8 @@ public final class Snapshots {
           store.writeWithRetry(vmid, done ? taken : config);
         }
       }
-      progress.line("created snapshot '" + name + "' of " + volumes.size() + " disks");
+      String disks = volumes.size() == 1 ? "1 disk" : volumes.size() + " disks";
+      progress.line("created snapshot '" + name + "' of " + disks);
     }
   }
 

@@ -43,6 +43,11 @@ public final class QemuDriver implements GuestDriver {
   }
 
   @Override
+  public Optional<NodeName> owner(VmId vmid) throws IOException {
+    return Optional.ofNullable(wiring.runtime.store.everywhere().get(vmid));
+  }
+
+  @Override
   public SortedSet<VmId> runningHere() throws IOException {
     SortedSet<VmId> known = new TreeSet<>(wiring.runtime.processes.started());
     known.addAll(wiring.runtime.store.local());

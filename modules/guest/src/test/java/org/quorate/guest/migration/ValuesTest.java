@@ -34,6 +34,14 @@ class ValuesTest {
     assertThat(transfer.sending()).isEqualTo(StreamState.ACTIVE);
   }
 
+  @Test
+  void aRaisedDowntimeLimitIsNotBlamedOnTheGuest() {
+    assertThat(sending(1 << 20, 944.4, 0).raisedDowntimeLine(200))
+        .isEqualTo(
+            "migration has not converged in pass 3 through the VM's memory, raising the downtime"
+                + " limit to 200 ms");
+  }
+
   private static TransferStats sending(long remainingBytes, double mbps, long dirtiedBytes) {
     return new TransferStats(
         "active", "", 107_374_182, remainingBytes, 2L << 30, mbps, dirtiedBytes, 3, 0, 1_000);

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -77,6 +78,28 @@ class SnapshotsTest {
 
   private VmConfig config() throws IOException {
     return node.guests.config(VM);
+  }
+
+  @Test
+  void theLogCountsTheDisks() throws Exception {
+    List<String> log = new ArrayList<>();
+    Progress progress =
+        new Progress() {
+          @Override
+          public void line(String text) {
+            log.add(text);
+          }
+
+          @Override
+          public void warn(String text) {
+            log.add(text);
+          }
+        };
+    node.guests.snapshots().take(VM, "two", "", progress);
+    node.guests.changes().set(VM, ConfigChange.delete("scsi1"), Progress.SILENT);
+    node.guests.snapshots().take(VM, "one", "", progress);
+    assertThat(log)
+        .contains("created snapshot 'two' of 2 disks", "created snapshot 'one' of 1 disk");
   }
 
   @Test

@@ -116,6 +116,18 @@ public final class BackupRunner {
     return all;
   }
 
+  /** Why a run on this node omits a guest that its request names. */
+  public String whyOmitted(VmId vmid) throws IOException {
+    String guest = driver.type().label(vmid);
+    Optional<NodeName> owner = driver.owner(vmid);
+    if (owner.isEmpty()) {
+      return guest + " does not exist";
+    }
+    return owner.get().equals(node)
+        ? guest + " is excluded by --node or --exclude"
+        : guest + " is on node '" + owner.get() + "': run vzdump there";
+  }
+
   /** Which backups the caller of a run may remove. */
   @FunctionalInterface
   public interface Prunable {
@@ -143,7 +155,13 @@ public final class BackupRunner {
       }
     }
     if (failed > 0) {
-      throw new IOException("job errors: " + failed + " of " + chosen.size() + " guests failed");
+      throw new IOException(
+          "job errors: "
+              + failed
+              + " of "
+              + chosen.size()
+              + (chosen.size() == 1 ? " guest" : " guests")
+              + " failed");
     }
   }
 

@@ -151,7 +151,10 @@ public final class DevicePlugger {
     long has = slots.stream().filter(slot -> slot.has("qom-path")).count();
     for (int next = (int) has; next < wanted; next++) {
       if (next >= slots.size()) {
-        throw new IOException("the VM was started with a maximum of " + slots.size() + " vCPUs");
+        throw new IOException(
+            "the VM was started with a maximum of "
+                + slots.size()
+                + (slots.size() == 1 ? " vCPU" : " vCPUs"));
       }
       JsonNode slot = slots.get(next);
       StringBuilder line = new StringBuilder("device_add ");

@@ -251,7 +251,7 @@ final class OutgoingMemory {
 
   private void show(TransferStats transfer, SendingQemu qemu)
       throws IOException, InterruptedException {
-    if (System.nanoTime() - lineNanos >= LINE_EVERY.toNanos()) {
+    if (transfer.hasFigures() && System.nanoTime() - lineNanos >= LINE_EVERY.toNanos()) {
       lineNanos = System.nanoTime();
       progress.line(transfer.line());
     }
@@ -262,8 +262,7 @@ final class OutgoingMemory {
     if (allowed > downtimeMs) {
       downtimeMs = allowed;
       if (allowed > options.downtimeMs()) {
-        progress.line(
-            "high dirty page rate, raising the migration downtime limit: " + allowed + " ms");
+        progress.line(transfer.raisedDowntimeLine(allowed));
       }
       qemu.downtime(allowed);
     }
