@@ -96,6 +96,34 @@ class PveshTest {
     assertThat(refused("pvesh", "get", "/nodes", "--noborder", "maybe")).contains("noborder: type");
   }
 
+  private static List<String> table(List<Map<String, Object>> rows) {
+    return shown((verb, path, parameters) -> rows, "pvesh", "get", "/x", "--noborder", "--noheader")
+        .lines()
+        .map(line -> line.strip().replaceAll(" +", " "))
+        .toList();
+  }
+
+  @Test
+  void numbersSortAsNumbers() {
+    assertThat(table(List.of(Map.of("vmid", 1000), Map.of("vmid", 200), Map.of("vmid", -1))))
+        .containsExactly("-1", "200", "1000");
+    assertThat(table(List.of(Map.of("mem", 1L << 30), Map.of("mem", 2L << 20))))
+        .containsExactly("2.00 MiB", "1.00 GiB");
+    assertThat(table(List.of(Map.of("id", "qemu/1000"), Map.of("id", "qemu/200"))))
+        .containsExactly("qemu/200", "qemu/1000");
+  }
+
+  @Test
+  void logsTasksAndHistoriesKeepTheOrderOfTheServer() {
+    assertThat(table(List.of(Map.of("n", 2, "t", "b"), Map.of("n", 10, "t", "a"))))
+        .containsExactly("2 b", "10 a");
+    for (String key : List.of("time", "timestamp", "upid")) {
+      assertThat(table(List.of(Map.of("msg", "b", key, 0), Map.of("msg", "a", key, 0))))
+          .as(key)
+          .containsExactly("b 0", "a 0");
+    }
+  }
+
   @Test
   void yamlSaysWhatJsonSays() {
     assertThat(shown("pvesh", "get", "/version", "--output-format", "yaml"))

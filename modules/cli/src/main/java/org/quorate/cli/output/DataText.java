@@ -11,6 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Formats any API response as text: rows as a table, an object as a table of keys and values. */
 public final class DataText {
+  /**
+   * Rows with one of these keys are log lines, events, samples, tasks or snapshots. Their order is
+   * part of the answer; all other rows are sorted by their first column.
+   */
+  private static final Set<String> SEQUENCE_KEYS =
+      Set.of("n", "time", "timestamp", "upid", "snaptime");
+
   private final int columns;
   private final TextStyle style;
 
@@ -42,11 +49,11 @@ public final class DataText {
     Set<String> keys = new LinkedHashSet<>();
     rows.forEach(row -> ((Map<?, ?>) row).keySet().forEach(key -> keys.add(key.toString())));
     List<String> sorted = new ArrayList<>(keys.stream().sorted().toList());
+    boolean keepOrder = sorted.isEmpty() || sorted.stream().anyMatch(SEQUENCE_KEYS::contains);
     List<List<String>> cells = new ArrayList<>();
-    for (Object row : rows) {
-      cells.add(sorted.stream().map(key -> cell(key, ((Map<?, ?>) row).get(key))).toList());
+    for (Map<?, ?> row : keepOrder ? Rows.of(rows) : Rows.by(sorted.getFirst(), rows)) {
+      cells.add(sorted.stream().map(key -> cell(key, row.get(key))).toList());
     }
-    cells.sort((a, b) -> a.getFirst().compareTo(b.getFirst()));
     return new Table(sorted, cells).text(columns, style);
   }
 

@@ -1,7 +1,6 @@
 package org.quorate.cli.output;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +22,10 @@ public final class Rows {
     return rows;
   }
 
-  /** By the text of one value. */
+  /** Sorted by one value; numbers sort as numbers, also within text. */
   public static List<Map<?, ?>> by(String key, @Nullable Object answer) {
     List<Map<?, ?>> rows = of(answer);
-    rows.sort(Comparator.comparing(row -> text(row, key)));
+    rows.sort((a, b) -> NaturalOrder.compare(a.get(key), b.get(key)));
     return rows;
   }
 
