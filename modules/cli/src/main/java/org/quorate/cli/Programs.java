@@ -24,6 +24,7 @@ import org.quorate.cli.qm.Qm;
 import org.quorate.cli.quorate.Quorate;
 import org.quorate.cli.schema.Program;
 import org.quorate.cli.schema.ShortOptions;
+import org.quorate.cli.schema.Suggestions;
 import org.quorate.model.InvalidInput;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -107,8 +108,9 @@ public final class Programs implements CommandLines {
 
   private static int usageError(CommandSession session, CommandLine.ParameterException wrong) {
     session.err().println(wrong.getMessage());
-    CommandLine.UnmatchedArgumentException.printSuggestions(
-        wrong, new PrintWriter(session.err(), true, StandardCharsets.UTF_8));
+    if (wrong instanceof CommandLine.UnmatchedArgumentException unmatched) {
+      Suggestions.of(unmatched).ifPresent(session.err()::println);
+    }
     session
         .err()
         .println("See '" + wrong.getCommandLine().getCommandSpec().qualifiedName() + " --help'.");

@@ -199,6 +199,27 @@ class ProgramsTest {
     assertThat(terminal.called).isEmpty();
   }
 
+  private static List<String> suggested(String command) {
+    Terminal terminal = terminal((verb, path, parameters) -> null);
+    assertThat(terminal.run(command.split(" ", -1))).isEqualTo(255);
+    List<String> lines = terminal.complained().lines().toList();
+    return lines.subList(1, lines.size() - 1);
+  }
+
+  @Test
+  void onlyCloseNamesAreSuggested() {
+    assertThat(suggested("qm strat 1")).containsExactly("Did you mean: qm start?");
+    assertThat(suggested("qm lsit")).containsExactly("Did you mean: qm list?");
+    assertThat(suggested("qm shut 1")).containsExactly("Did you mean: qm shutdown?");
+    assertThat(suggested("pvesh gte /")).containsExactly("Did you mean: pvesh get?");
+    assertThat(suggested("ha-manager rules lits"))
+        .containsExactly("Did you mean: ha-manager rules list?");
+    assertThat(suggested("qm create 100 --nmae=x")).containsExactly("Did you mean: --name?");
+    assertThat(suggested("qm strawberry")).isEmpty();
+    assertThat(suggested("qm create 100 --national x")).isEmpty();
+    assertThat(suggested("qm create 100 name")).isEmpty();
+  }
+
   @Test
   void optionsMayBeShortenedAsLongAsOneIsMeant() {
     Terminal terminal = terminal((verb, path, parameters) -> null);
