@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.util.function.Supplier;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
+import org.quorate.corosync.quorum.VoteInfo;
 import org.quorate.corosync.quorum.VoteQuorum;
 import org.quorate.corosync.status.ClusterStatus;
 import org.quorate.corosync.status.FailureText;
@@ -74,6 +75,8 @@ public final class QuorumCommands {
               requireQuorumKept(before, votes);
               try (VoteQuorum corosync = VoteQuorum.connect()) {
                 corosync.setExpected(votes);
+              } catch (InvalidInput refused) {
+                throw withVotesPresent(refused, before.votes());
               }
               int now = StatusReader.read().votes().highestExpected();
               if (now != votes) {
@@ -99,6 +102,11 @@ public final class QuorumCommands {
     spec.addPositional(
         Options.argument(0, "votes", "The expected votes of the cluster, 1 or more."));
     return spec;
+  }
+
+  /** Adds the number that Corosync would accept to its refusal. */
+  static InvalidInput withVotesPresent(InvalidInput refused, VoteInfo votes) {
+    return new InvalidInput(refused.getMessage() + ". Votes present: " + votes.totalVotes());
   }
 
   private static void requireQuorumKept(ClusterStatus status, int expected) {
