@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
@@ -31,6 +32,7 @@ public final class DirectoryFiles {
   private static final int MAX_NAME = 200;
 
   private final StorageDefinition definition;
+  private final NodeName node;
   private final Path root;
   private final DirectoryLayout layout;
 
@@ -41,7 +43,8 @@ public final class DirectoryFiles {
     void require(VolumeId file) throws IOException;
   }
 
-  public DirectoryFiles(StorageDefinition definition, Guard guard) {
+  public DirectoryFiles(StorageDefinition definition, NodeName node, Guard guard) {
+    this.node = node;
     this.guard = guard;
     this.definition = definition;
     this.root = definition.directory().normalize();
@@ -154,7 +157,9 @@ public final class DirectoryFiles {
     requireContent(content(id));
     if (find(id).filter(StoredFile::kept).isPresent()) {
       throw new InvalidInput(
-          "backup '" + id + "' is protected: set 'protected' to 0 first, with 'pvesh set'");
+          ("backup '%s' is protected: remove the protection first with"
+                  + " 'pvesh set /nodes/%s/storage/%s/content/%s --protected 0'")
+              .formatted(id, node, id.storage(), id));
     }
     guard.require(id);
   }

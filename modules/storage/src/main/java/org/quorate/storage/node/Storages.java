@@ -374,7 +374,7 @@ public final class Storages {
               + (definition.isDirectory() ? " on a node whose kernel cannot mount it" : ""));
     }
     mounts.require(definition);
-    return new DirectoryFiles(definition, guard()::requireNoDisk);
+    return new DirectoryFiles(definition, node, guard()::requireNoDisk);
   }
 
   /**
@@ -437,7 +437,7 @@ public final class Storages {
     if (!definition.isDirectory()) {
       storage(id).recover();
     } else if (definition.refusal(node).isEmpty()) {
-      new DirectoryFiles(definition, guard()::requireNoDisk).sweep();
+      new DirectoryFiles(definition, node, guard()::requireNoDisk).sweep();
     }
   }
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.storage.Content;
 import org.quorate.storage.StorageConfig;
@@ -33,7 +34,8 @@ class DirectoryFilesTest {
 
   private DirectoryFiles of(String more) {
     StorageConfig config = StorageConfig.parse("dir: store\n\tpath " + dir + "\n\t" + more + "\n");
-    return new DirectoryFiles(config.storage(new StorageId("store")).orElseThrow(), file -> {});
+    return new DirectoryFiles(
+        config.storage(new StorageId("store")).orElseThrow(), new NodeName("node2"), file -> {});
   }
 
   private void write(PartialFile to, String text) throws IOException {
@@ -114,7 +116,10 @@ class DirectoryFilesTest {
     StoredFile backup = files.find(id).orElseThrow();
     assertThat(backup.notes()).isEqualTo("before the\nupdate");
     assertThat(backup.format()).isEqualTo("vma.zst");
-    assertThatThrownBy(() -> files.delete(id)).hasMessageContaining("is protected");
+    assertThatThrownBy(() -> files.delete(id))
+        .hasMessageContaining("is protected")
+        .hasMessageContaining(
+            "'pvesh set /nodes/node2/storage/store/content/" + id + " --protected 0'");
     files.keep(id, false);
     files.delete(id);
     assertThat(dump).isEmptyDirectory();
