@@ -19,6 +19,13 @@ test('counters become rates, and a new start no negative one', () => {
   assert.deepEqual(samples.of('qemu/7'), []);
 });
 
+test('a counter that was unknown gives no rate', () => {
+  const samples = new Samples();
+  samples.add([{ id: 'qemu/100', cpu: 0.5, mem: 1 }], 10);
+  samples.add([{ id: 'qemu/100', cpu: 0.5, mem: 1, diskread: 9e9 }], 13);
+  assert.deepEqual(samples.of('qemu/100').map(({ diskread }) => diskread), [undefined]);
+});
+
 test('a storage of each node is as full as the fullest', () => {
   const row = (node: string, storage: string, disk: number, shared = 0) => ({ id: `storage/${node}/${storage}`, type: 'storage', node, storage, status: 'available', disk, maxdisk: 10, shared, content: 'images,iso', plugintype: 'dir' }) as Resource;
   const places = placesIn([row('a', 'local', 2), row('b', 'local', 9), row('a', 'big', 1, 1), { id: 'node/a', type: 'node' } as Resource]);

@@ -49,7 +49,10 @@ export class Samples {
       }
       const seconds = before ? time - before.time : 0;
       // A counter that decreased was reset by a restart of the guest's process.
-      const rate = (key: Counter) => (row[key] === undefined || seconds <= 0 ? undefined : Math.max(0, row[key] - (before?.row[key] ?? 0)) / seconds);
+      const rate = (key: Counter) => {
+        const [from, to] = [before?.row[key], row[key]];
+        return from === undefined || to === undefined ? undefined : Math.max(0, to - from) / seconds;
+      };
       const own = this.series.get(row.id) ?? [];
       if (before) {
         own.push({ time, cpu: row.cpu, mem: row.mem, used: row.type === 'storage' ? row.disk : undefined, netin: rate('netin'), netout: rate('netout'), diskread: rate('diskread'), diskwrite: rate('diskwrite') });

@@ -31,6 +31,7 @@ public record GuestStatus(
    *     respond; if it was not queried, the last known state, or empty
    * @param cpu usage since the last sample, as a fraction of all the guest's CPUs
    * @param memoryBytes host memory in use
+   * @param disks as the process last reported them; empty if it has not, or no longer responds
    */
   public record Run(
       long pid,
@@ -40,8 +41,12 @@ public record GuestStatus(
       long memoryBytes,
       long netInBytes,
       long netOutBytes,
-      long diskReadBytes,
-      long diskWriteBytes) {}
+      Optional<DiskTraffic> disks) {}
+
+  /**
+   * The bytes that a guest has read from and written to all its disks since its process started.
+   */
+  public record DiskTraffic(long readBytes, long writtenBytes) {}
 
   /** {@code running} or {@code stopped}. */
   public String word() {

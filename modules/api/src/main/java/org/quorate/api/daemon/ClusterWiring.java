@@ -23,6 +23,7 @@ import org.quorate.cluster.removal.NodeCleanup;
 import org.quorate.cluster.status.ChangeCounter;
 import org.quorate.cluster.status.ClusterResources;
 import org.quorate.cluster.status.GuestConfigs;
+import org.quorate.guest.monitor.StatusReader;
 import org.quorate.host.network.WakeOnLan;
 
 /**
@@ -60,7 +61,11 @@ final class ClusterWiring {
                 NodeReports.configuration(https::askAt)),
             node.clusterLog()::error);
     resources =
-        new ClusterResources(node.cluster(), configs, () -> ClusterMethods.pools(users.file()));
+        new ClusterResources(
+            node.cluster(),
+            configs,
+            () -> ClusterMethods.pools(users.file()),
+            StatusReader::firstDiskBytes);
     changes = new ChangeCounter(node.clock().millis());
   }
 

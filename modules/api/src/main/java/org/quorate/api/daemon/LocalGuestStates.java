@@ -51,8 +51,12 @@ record LocalGuestStates(GuestDriver driver, MisplacedGuests misplaced, MetricSto
     out.put("mem", run.memoryBytes());
     out.put("netin", run.netInBytes());
     out.put("netout", run.netOutBytes());
-    out.put("diskread", run.diskReadBytes());
-    out.put("diskwrite", run.diskWriteBytes());
+    run.disks()
+        .ifPresent(
+            disks -> {
+              out.put("diskread", disks.readBytes());
+              out.put("diskwrite", disks.writtenBytes());
+            });
     return out;
   }
 

@@ -18,7 +18,7 @@ final class GuestRows {
    * @param owner the node that has its configuration; empty if none has
    */
   static Map<String, Object> misplaced(VmId vmid, Optional<NodeName> owner) {
-    GuestStatus.Run run = new GuestStatus.Run(0, Duration.ZERO, "", 0, 0, 0, 0, 0, 0);
+    GuestStatus.Run run = new GuestStatus.Run(0, Duration.ZERO, "", 0, 0, 0, 0, Optional.empty());
     Map<String, Object> row =
         row(
             new GuestStatus(
@@ -56,15 +56,28 @@ final class GuestRows {
     row.put("maxmem", guest.maxMemoryBytes());
     row.put("maxdisk", guest.maxDiskBytes());
     row.put("disk", 0);
-    GuestStatus.Run stopped = new GuestStatus.Run(0, Duration.ZERO, "stopped", 0, 0, 0, 0, 0, 0);
+    GuestStatus.Run stopped =
+        new GuestStatus.Run(
+            0,
+            Duration.ZERO,
+            "stopped",
+            0,
+            0,
+            0,
+            0,
+            Optional.of(new GuestStatus.DiskTraffic(0, 0)));
     GuestStatus.Run run = guest.run().orElse(stopped);
     row.put("uptime", run.uptime().toSeconds());
     row.put("cpu", run.cpu());
     row.put("mem", Math.min(run.memoryBytes(), guest.maxMemoryBytes()));
     row.put("netin", run.netInBytes());
     row.put("netout", run.netOutBytes());
-    row.put("diskread", run.diskReadBytes());
-    row.put("diskwrite", run.diskWriteBytes());
+    run.disks()
+        .ifPresent(
+            disks -> {
+              row.put("diskread", disks.readBytes());
+              row.put("diskwrite", disks.writtenBytes());
+            });
     row.put("qmpstatus", run.runState().isEmpty() ? guest.word() : run.runState());
     guest.reason().ifPresent(reason -> row.put("status-reason", reason));
     if (guest.run().isPresent()) {

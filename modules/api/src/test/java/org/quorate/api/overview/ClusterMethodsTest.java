@@ -31,6 +31,7 @@ import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.guest.monitor.StatusReader;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
@@ -71,7 +72,7 @@ class ClusterMethodsTest {
             List.of(
                 new ClusterMethods(
                     new FakeCluster(),
-                    new ClusterResources(new FakeCluster(), etcPve),
+                    new ClusterResources(new FakeCluster(), etcPve, StatusReader::firstDiskBytes),
                     new GuestConfigs(etcPve),
                     () -> UserFile.parse(""))));
   }
@@ -85,7 +86,7 @@ class ClusterMethodsTest {
         "n2/quorate-guests-waiting",
         "{\"101\":{\"status\":\"stopped\",\"status-reason\":\"waiting\"}}");
     List<Map<String, Object>> rows =
-        new ClusterResources(new FakeCluster(), etcPve)
+        new ClusterResources(new FakeCluster(), etcPve, StatusReader::firstDiskBytes)
             .guestRows().stream()
                 .sorted(Comparator.comparing(row -> String.valueOf(row.get("id"))))
                 .toList();
@@ -98,6 +99,31 @@ class ClusterMethodsTest {
         .containsEntry("status-reason", "waiting");
     assertThat(new PublishedStatus(new FakeCluster()).state(new NodeName("n1"), new VmId(100)))
         .contains(new GuestState("running", "io-error", Optional.of("full")));
+  }
+
+  @Test
+  void aGuestsRowAgreesWithItsCurrentStatus() throws IOException {
+    guest(
+        "n1",
+        100,
+        "memory: 96\nide2: st:iso/a.iso,media=cdrom,size=5M\nscsi0: st:100/vm-100-disk-0.raw,size=1G\n");
+    guest("n1", 103, "memory: 96\n");
+    guest("n1", 104, "scsi0: st:104/vm-104-disk-0.raw,size=2G\n");
+    published.put(
+        "n1/quorate-guests",
+        """
+        {"100":{"status":"running","mem":203325440},
+         "103":{"status":"running","mem":5,"diskread":0,"diskwrite":340480}}
+        """);
+    List<Map<String, Object>> rows =
+        new ClusterResources(new FakeCluster(), etcPve, StatusReader::firstDiskBytes).guestRows();
+    assertThat(row(rows, "qemu/100").get("mem")).isEqualTo(96L << 20);
+    assertThat(row(rows, "qemu/100").get("diskread")).isNull();
+    assertThat(row(rows, "qemu/100").get("diskwrite")).isNull();
+    assertThat(row(rows, "qemu/103").get("diskwrite")).isEqualTo(340480);
+    assertThat(row(rows, "qemu/104").get("diskwrite")).as("stopped").isEqualTo(0);
+    assertThat(row(rows, "qemu/100").get("maxdisk")).isEqualTo(1L << 30);
+    assertThat(row(rows, "qemu/104").get("maxdisk")).isEqualTo(2L << 30);
   }
 
   private void guest(String node, int id, String config) throws IOException {
@@ -244,7 +270,10 @@ class ClusterMethodsTest {
                 new ClusterMethods(
                     new FakeCluster(),
                     new ClusterResources(
-                        new FakeCluster(), configs, () -> ClusterMethods.pools(users)),
+                        new FakeCluster(),
+                        configs,
+                        () -> ClusterMethods.pools(users),
+                        StatusReader::firstDiskBytes),
                     configs,
                     () -> users)));
     Caller tenant = new Caller(UserId.parse("anna@pve"), "192.0.2.9", null, null, false);

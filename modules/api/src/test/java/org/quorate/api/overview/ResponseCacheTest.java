@@ -24,6 +24,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.guest.monitor.StatusReader;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 
@@ -55,7 +56,7 @@ final class ResponseCacheTest {
             List.of(
                 new ClusterMethods(
                     cluster,
-                    new ClusterResources(cluster, etcPve),
+                    new ClusterResources(cluster, etcPve, StatusReader::firstDiskBytes),
                     guests,
                     () -> UserFile.parse(""))),
             user -> Optional.of(new SeesOne("/vms/101")));

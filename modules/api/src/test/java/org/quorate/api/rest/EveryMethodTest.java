@@ -61,6 +61,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.guest.monitor.StatusReader;
 import org.quorate.guest.qemu.InstalledQemu;
 import org.quorate.host.command.HostCommands;
 import org.quorate.host.disks.DiskManagement;
@@ -105,7 +106,10 @@ class EveryMethodTest {
     AccessStore users = new AccessStore(tree, (file, edit) -> edit.call(), InstantSource.system());
     ClusterResources resources =
         new ClusterResources(
-            new OneNode(), new GuestConfigs(etcPve), () -> ClusterMethods.pools(users.file()));
+            new OneNode(),
+            new GuestConfigs(etcPve),
+            () -> ClusterMethods.pools(users.file()),
+            StatusReader::firstDiskBytes);
     Files.createDirectories(etcPve.resolve("priv"));
     Files.writeString(etcPve.resolve("priv/ceph.client.admin.keyring"), "[client.admin]\n");
     Files.writeString(

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +31,10 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class ClusterResources {
   private static final List<String> METRICS =
-      List.of(
-          "cpu", "mem", "disk", "uptime", "netin", "netout", "diskread", "diskwrite", "memhost");
+      List.of("cpu", "mem", "disk", "uptime", "netin", "netout", "memhost");
+
+  /** Omitted if unknown: after a false 0, the next value would look like a burst of traffic. */
+  private static final List<String> DISK_COUNTERS = List.of("diskread", "diskwrite");
 
   private static final Map<String, Object> UNKNOWN = Map.of("status", "unknown");
 
@@ -43,15 +46,25 @@ public final class ClusterResources {
   private final GuestConfigs guests;
   private final Path managerStatus;
   private final Supplier<List<Pool>> pools;
+  private final ToLongFunction<Map<String, String>> vmDiskBytes;
 
   /** The rows of the last query; replaced by each. */
   private volatile GuestRowCache known = new GuestRowCache();
 
-  public ClusterResources(ClusterView cluster, Path etcPve) {
-    this(cluster, new GuestConfigs(etcPve), List::of);
+  public ClusterResources(
+      ClusterView cluster, Path etcPve, ToLongFunction<Map<String, String>> vmDiskBytes) {
+    this(cluster, new GuestConfigs(etcPve), List::of, vmDiskBytes);
   }
 
-  public ClusterResources(ClusterView cluster, GuestConfigs guests, Supplier<List<Pool>> pools) {
+  /**
+   * @param vmDiskBytes gives {@code maxdisk} from a VM's options
+   */
+  public ClusterResources(
+      ClusterView cluster,
+      GuestConfigs guests,
+      Supplier<List<Pool>> pools,
+      ToLongFunction<Map<String, String>> vmDiskBytes) {
+    this.vmDiskBytes = vmDiskBytes;
     this.pools = pools;
     this.cluster = cluster;
     this.published = new PublishedStatus(cluster);
@@ -119,9 +132,19 @@ public final class ClusterResources {
     out.put("template", config.isTemplate() ? 1 : 0);
     out.put("maxcpu", cores(guest));
     out.put("maxmem", config.memoryBytes());
-    out.put("maxdisk", 0);
+    out.put(
+        "maxdisk", guest.type() == GuestType.VM ? vmDiskBytes.applyAsLong(config.settings()) : 0L);
     for (String metric : METRICS) {
       out.put(metric, state.getOrDefault(metric, 0));
+    }
+    // Nodes publish the memory of the process, which includes QEMU's own.
+    if (state.get("mem") instanceof Number used && used.longValue() > config.memoryBytes()) {
+      out.put("mem", config.memoryBytes());
+    }
+    for (String counter : DISK_COUNTERS) {
+      if (state.containsKey(counter) || "stopped".equals(out.get("status"))) {
+        out.put(counter, state.getOrDefault(counter, 0));
+      }
     }
     for (String text : List.of("lock", "tags")) {
       String value = config.get(text, "");

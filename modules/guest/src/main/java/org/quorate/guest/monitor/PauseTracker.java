@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuestStatus.DiskTraffic;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
@@ -82,6 +83,8 @@ public final class PauseTracker {
   /** When each guest was last resumed, until it is seen running or has ended. */
   private final Map<VmId, Long> resumedNanos = new ConcurrentHashMap<>();
 
+  private final DiskCounters disks = new DiskCounters();
+
   /** The guests that had a QEMU at the last {@link #poll}. */
   private Set<VmId> ran = Set.of();
 
@@ -108,6 +111,11 @@ public final class PauseTracker {
     return Optional.ofNullable(seen.get(vmid))
         .filter(last -> last.pid() == process.pid())
         .map(Observation::standstill);
+  }
+
+  /** The disk traffic at the last query of this QEMU; empty if that failed. */
+  Optional<DiskTraffic> diskTraffic(VmId vmid, QemuProcess process) {
+    return disks.known(vmid, process.pid());
   }
 
   /** Queries QEMU and caches the result. */
@@ -138,6 +146,7 @@ public final class PauseTracker {
     for (Map<VmId, ?> known : List.of(seen, reported, resumedNanos)) {
       known.keySet().retainAll(running.keySet());
     }
+    disks.retain(running.keySet());
     List<Thread> threads = new ArrayList<>();
     running.forEach(
         (vmid, process) ->
@@ -154,6 +163,7 @@ public final class PauseTracker {
     try {
       if (migrationRecords.has(vmid)) { // a migration owns the run state, and needs the monitor
         seen.remove(vmid);
+        disks.forget(vmid);
         return;
       }
       Optional<Diagnosis> found = diagnose(vmid, process);
@@ -197,6 +207,7 @@ public final class PauseTracker {
     String state;
     SortedMap<String, Boolean> failed = new TreeMap<>();
     try (QmpClient qmp = processes.qmp(vmid, LIMIT)) {
+      disks.read(vmid, process.pid(), qmp, LIMIT);
       state = state(qmp);
       if (state.equals(PauseState.IO_ERROR)) {
         for (JsonNode block : qmp.execute("query-block", LIMIT)) {
@@ -209,6 +220,9 @@ public final class PauseTracker {
           }
         }
       }
+    } catch (IOException noAnswer) {
+      disks.forget(vmid);
+      throw noAnswer;
     }
     if (state.equals("running")) {
       seen.remove(vmid);

@@ -19,7 +19,6 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
-import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
@@ -28,15 +27,11 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.DiskSize;
-import tools.jackson.databind.JsonNode;
 
 /** Reads the status of guests. */
 public final class StatusReader {
   /** A shorter sampling interval gives no useful CPU usage. */
   private static final long MIN_SAMPLE_NANOS = 500_000_000L;
-
-  /** The timeout of a status query to a hung QEMU. */
-  private static final Duration ASK_LIMIT = Duration.ofSeconds(2);
 
   /** Enough attempts even for a configuration that is replaced constantly. */
   private static final int LOOKS = 5;
@@ -157,7 +152,7 @@ public final class StatusReader {
         agent(config),
         number(config, "sockets") * number(config, "cores"),
         memory(config),
-        firstDisk(config),
+        firstDiskBytes(config.values()),
         Optional.empty());
   }
 
@@ -177,17 +172,9 @@ public final class StatusReader {
       throws IOException, InterruptedException {
     Taps.Traffic traffic = taps.traffic(vmid);
     String state = standstills.known(vmid, process).map(PauseState::state).orElse("");
-    long read = 0;
-    long written = 0;
     if (ask) {
       try {
         state = standstills.ask(vmid, process).map(PauseState::state).orElse("running");
-        try (QmpClient qmp = nodeProcesses.qmp(vmid, ASK_LIMIT)) {
-          for (JsonNode block : qmp.execute("query-blockstats", ASK_LIMIT)) {
-            read += block.path("stats").path("rd_bytes").asLong(0);
-            written += block.path("stats").path("wr_bytes").asLong(0);
-          }
-        }
       } catch (IOException | InvalidInput noAnswer) {
         state = "unknown";
       }
@@ -201,8 +188,7 @@ public final class StatusReader {
         process.residentBytes(),
         traffic.in(),
         traffic.out(),
-        read,
-        written);
+        standstills.diskTraffic(vmid, process));
   }
 
   private double cpu(VmId vmid, QemuProcess process, int cpus) {
@@ -251,9 +237,10 @@ public final class StatusReader {
     }
   }
 
-  private static long firstDisk(VmConfig config) {
+  /** The size of the first disk in a VM's options; 0 if it has none, or a drive is invalid. */
+  public static long firstDiskBytes(Map<String, String> options) {
     try {
-      return Drive.seen(config.values()).stream()
+      return Drive.seen(new TreeMap<>(options)).stream()
           .filter(drive -> !drive.cdrom())
           .flatMap(drive -> drive.properties().get("size").stream())
           .mapToLong(size -> DiskSize.parse(size).bytes())

@@ -103,6 +103,20 @@ class PauseTrackerTest implements PauseTracker.Listener {
 
   @Test
   @Tag(Suite.GUESTS)
+  void listsShowTheDiskTrafficOfTheLastPoll() throws Exception {
+    start(WRITER, Map.of());
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> {
+              assertThat(polled()).isEqualTo("running");
+              assertThat(node.guests.driver().list().getFirst().run().orElseThrow().disks())
+                  .hasValueSatisfying(disks -> assertThat(disks.writtenBytes()).isPositive());
+            });
+  }
+
+  @Test
+  @Tag(Suite.GUESTS)
   void aFullStorageIsNamedAndTheGuestResumesWhenItHasRoom() throws Exception {
     pausedByAFullStorage();
     assertThat(polled()).isEqualTo("io-error");

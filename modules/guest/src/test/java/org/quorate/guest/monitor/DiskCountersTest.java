@@ -1,0 +1,29 @@
+package org.quorate.guest.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.quorate.guest.GuestStatus.DiskTraffic;
+import org.quorate.model.VmId;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Disk traffic is either what this QEMU reported, or unknown. */
+class DiskCountersTest {
+  private static final VmId VM = new VmId(100);
+
+  @Test
+  void aReadingCoversAllDisksAndEndsWithItsProcess() {
+    DiskCounters counters = new DiskCounters();
+    assertThat(counters.known(VM, 7)).isEmpty();
+    String blocks =
+        """
+        [{"stats":{"rd_bytes":1,"wr_bytes":20}},{"stats":{"rd_bytes":2,"wr_bytes":30}}]
+        """;
+    counters.record(VM, 7, JsonMapper.shared().readTree(blocks));
+    assertThat(counters.known(VM, 7)).contains(new DiskTraffic(3, 50));
+    assertThat(counters.known(VM, 8)).isEmpty();
+    counters.retain(Set.of());
+    assertThat(counters.known(VM, 7)).isEmpty();
+  }
+}
