@@ -23,7 +23,9 @@ test('a counter that was unknown gives no rate', () => {
   const samples = new Samples();
   samples.add([{ id: 'qemu/100', cpu: 0.5, mem: 1 }], 10);
   samples.add([{ id: 'qemu/100', cpu: 0.5, mem: 1, diskread: 9e9 }], 13);
-  assert.deepEqual(samples.of('qemu/100').map(({ diskread }) => diskread), [undefined]);
+  samples.add([{ id: 'qemu/100', cpu: 0.5, mem: 1, diskread: 0 }], 16);
+  samples.add([{ id: 'qemu/100', cpu: 0.5, mem: 1, diskread: 9e9 }], 19);
+  assert.deepEqual(samples.of('qemu/100').map(({ diskread }) => diskread), [undefined, 0, undefined]);
 });
 
 test('a storage of each node is as full as the fullest', () => {

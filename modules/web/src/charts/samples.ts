@@ -51,7 +51,9 @@ export class Samples {
       // A counter that decreased was reset by a restart of the guest's process.
       const rate = (key: Counter) => {
         const [from, to] = [before?.row[key], row[key]];
-        return from === undefined || to === undefined ? undefined : Math.max(0, to - from) / seconds;
+        // The disk counters are 0 while they are unknown, so the step from 0 is no traffic.
+        const unknown = from === 0 && to !== 0 && key.startsWith('disk');
+        return from === undefined || to === undefined || unknown ? undefined : Math.max(0, to - from) / seconds;
       };
       const own = this.series.get(row.id) ?? [];
       if (before) {

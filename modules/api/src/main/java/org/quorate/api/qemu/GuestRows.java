@@ -57,27 +57,16 @@ final class GuestRows {
     row.put("maxdisk", guest.maxDiskBytes());
     row.put("disk", 0);
     GuestStatus.Run stopped =
-        new GuestStatus.Run(
-            0,
-            Duration.ZERO,
-            "stopped",
-            0,
-            0,
-            0,
-            0,
-            Optional.of(new GuestStatus.DiskTraffic(0, 0)));
+        new GuestStatus.Run(0, Duration.ZERO, "stopped", 0, 0, 0, 0, Optional.empty());
     GuestStatus.Run run = guest.run().orElse(stopped);
     row.put("uptime", run.uptime().toSeconds());
     row.put("cpu", run.cpu());
     row.put("mem", Math.min(run.memoryBytes(), guest.maxMemoryBytes()));
     row.put("netin", run.netInBytes());
     row.put("netout", run.netOutBytes());
-    run.disks()
-        .ifPresent(
-            disks -> {
-              row.put("diskread", disks.readBytes());
-              row.put("diskwrite", disks.writtenBytes());
-            });
+    // Clients expect both keys in every row.
+    row.put("diskread", run.disks().map(GuestStatus.DiskTraffic::readBytes).orElse(0L));
+    row.put("diskwrite", run.disks().map(GuestStatus.DiskTraffic::writtenBytes).orElse(0L));
     row.put("qmpstatus", run.runState().isEmpty() ? guest.word() : run.runState());
     guest.reason().ifPresent(reason -> row.put("status-reason", reason));
     if (guest.run().isPresent()) {

@@ -118,8 +118,7 @@ class ClusterMethodsTest {
     List<Map<String, Object>> rows =
         new ClusterResources(new FakeCluster(), etcPve, StatusReader::firstDiskBytes).guestRows();
     assertThat(row(rows, "qemu/100").get("mem")).isEqualTo(96L << 20);
-    assertThat(row(rows, "qemu/100").get("diskread")).isNull();
-    assertThat(row(rows, "qemu/100").get("diskwrite")).isNull();
+    assertThat(row(rows, "qemu/100").get("diskread")).as("unknown").isEqualTo(0);
     assertThat(row(rows, "qemu/103").get("diskwrite")).isEqualTo(340480);
     assertThat(row(rows, "qemu/104").get("diskwrite")).as("stopped").isEqualTo(0);
     assertThat(row(rows, "qemu/100").get("maxdisk")).isEqualTo(1L << 30);

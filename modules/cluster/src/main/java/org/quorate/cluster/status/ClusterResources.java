@@ -31,10 +31,8 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class ClusterResources {
   private static final List<String> METRICS =
-      List.of("cpu", "mem", "disk", "uptime", "netin", "netout", "memhost");
-
-  /** Omitted if unknown: after a false 0, the next value would look like a burst of traffic. */
-  private static final List<String> DISK_COUNTERS = List.of("diskread", "diskwrite");
+      List.of(
+          "cpu", "mem", "disk", "uptime", "netin", "netout", "diskread", "diskwrite", "memhost");
 
   private static final Map<String, Object> UNKNOWN = Map.of("status", "unknown");
 
@@ -140,11 +138,6 @@ public final class ClusterResources {
     // Nodes publish the memory of the process, which includes QEMU's own.
     if (state.get("mem") instanceof Number used && used.longValue() > config.memoryBytes()) {
       out.put("mem", config.memoryBytes());
-    }
-    for (String counter : DISK_COUNTERS) {
-      if (state.containsKey(counter) || "stopped".equals(out.get("status"))) {
-        out.put(counter, state.getOrDefault(counter, 0));
-      }
     }
     for (String text : List.of("lock", "tags")) {
       String value = config.get(text, "");
