@@ -38,9 +38,17 @@ class ClusterShutdownLabTest {
             .check();
   }
 
-  /** The guest's node is first, so that its guest has no reason to fail over. */
+  /**
+   * The guest's node is first, so that its guest has no reason to fail over. Unlike systemd, the
+   * lab starts quorate-ha before quorate-api is ready, and HA would prefer a node where it is.
+   */
   private static void powerReturns() {
-    List.of(NODE2, NODE1, NODE3).forEach(FAULTS::powerOn);
+    FAULTS.powerOn(NODE2);
+    LAB.waitFor(
+        "quorate-api on the guest's node",
+        NODE2,
+        () -> LAB.shell.command(NODE2, "test", "-S", "/run/quorate/api.sock").run().ok());
+    List.of(NODE1, NODE3).forEach(FAULTS::powerOn);
     FAULTS.awaitAllMembers();
   }
 
