@@ -109,7 +109,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
         .atMost(LIMIT)
         .untilAsserted(
             () -> {
-              assertThat(polled()).isEqualTo("running");
+              assertThat(polled()).as("not paused").isEmpty();
               assertThat(node.guests.driver().list().getFirst().run().orElseThrow().disks())
                   .hasValueSatisfying(disks -> assertThat(disks.writtenBytes()).isPositive());
             });
