@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this kernel's device-mapper tables equal to a volume group's metadata.
@@ -13,6 +15,8 @@ import java.util.Optional;
  * belong to another guest. Devices are compared by UUID, and reloaded with each activation.
  */
 record LvmActivation(VolumeGroup group) {
+  private static final Logger LOG = LoggerFactory.getLogger(LvmActivation.class);
+
   /** One row of {@code dmsetup info}. */
   private record Mapping(String name, boolean open, String uuid) {}
 
@@ -30,14 +34,26 @@ record LvmActivation(VolumeGroup group) {
     group.programs().run(List.of("lvchange", "--activate", "y", "--ignoreactivationskip", name));
   }
 
-  /** Deactivates a volume unless a process has it open. */
+  /**
+   * Deactivates a volume unless a process has it open. udev opens a device after each write to
+   * probe it, and on a busy host it can hold it for longer than LVM's own retries last.
+   */
   void deactivateIfUnused(LogicalVolume volume) throws IOException {
     try {
       deactivate(volume);
     } catch (IOException failed) {
+      awaitUdev();
       if (mapping(volume).filter(Mapping::open).isEmpty()) {
-        throw failed;
+        deactivate(volume);
       }
+    }
+  }
+
+  private void awaitUdev() {
+    try {
+      group.programs().run(List.of("udevadm", "settle", "--timeout", "30"));
+    } catch (IOException busy) {
+      LOG.warn("udev has not settled: {}", busy.getMessage());
     }
   }
 

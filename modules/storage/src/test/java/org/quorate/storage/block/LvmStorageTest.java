@@ -41,6 +41,9 @@ class LvmStorageTest {
   /** The program at which the daemon dies; empty for none. */
   private String diesAt = "";
 
+  /** Whether udev has all devices open; it closes them when it settles. */
+  private boolean udevProbes;
+
   @BeforeEach
   void host() throws IOException {
     if (Boolean.getBoolean("quorate.test.host")) {
@@ -60,7 +63,14 @@ class LvmStorageTest {
             throw new IOException("killed");
           }
           called.add((locked > 0 ? "locked " : "") + String.join(" ", argv));
-          return host.run(argv);
+          udevProbes &= !argv.getFirst().equals("udevadm");
+          if (udevProbes && called.getLast().startsWith("lvchange --activate n")) {
+            throw new IOException("Logical volume in use");
+          }
+          String output = host.run(argv);
+          return udevProbes && argv.getFirst().equals("dmsetup")
+              ? output.replace(":0:", ":1:")
+              : output;
         };
     BlockStorage.Exclusion lock =
         new BlockStorage.Exclusion() {
@@ -129,6 +139,16 @@ class LvmStorageTest {
     storage.activate(foreign("vm-101-disk-1"));
     assertThat(field("autoactivation", "vm-101-disk-1")).isEmpty();
     assertThat(field("autoactivation", "swap")).isEqualTo("enabled");
+  }
+
+  @Test
+  void aVolumeThatUdevProbesIsDeactivatedAfterwards() throws Exception {
+    Storage storage = lvm("\tshared 1\n");
+    VolumeId disk = storage.allocate(VM, DiskFormat.RAW, SIZE).id();
+    storage.activate(disk);
+    udevProbes = true;
+    storage.deactivate(disk);
+    assertThat(field("lv_active", disk.name())).isEmpty();
   }
 
   @Test
