@@ -60,7 +60,6 @@ class ApiBoundaryTest {
           "qemu.FirstStart",
           "qemu.GuestRegistrations",
           "qemu.MigrationObstacles",
-          "qemu.ClusterFsQuorum",
           "qemu.RestoreHandler",
           // The daemon, and its counterpart on a Proxmox VE host.
           "beside.BesideProxmoxVe",

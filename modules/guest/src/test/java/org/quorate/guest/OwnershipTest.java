@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorate.guest.Quorum.State;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
@@ -26,6 +25,8 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.Quorum;
+import org.quorate.model.tree.Quorum.State;
 import org.quorate.storage.node.Storages;
 
 /** A guest starts only on the node that the cluster's current files name. Uses a real QEMU. */

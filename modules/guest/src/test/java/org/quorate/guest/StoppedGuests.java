@@ -14,6 +14,7 @@ import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.Quorum;
 import org.quorate.storage.node.Storages;
 
 /**

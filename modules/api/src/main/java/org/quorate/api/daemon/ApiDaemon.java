@@ -100,9 +100,7 @@ public final class ApiDaemon implements AutoCloseable {
 
     // Background work. It may dispatch requests, so it starts last.
     LocalGuests localGuests = new LocalGuests(guests, node.tasks()::found);
-    NodeState state =
-        new NodeState(
-            host.status(), storage.storageMethods().storageStatus(), node.tasks(), metrics.store());
+    NodeState state = new NodeState(host.status(), storage.status(), node.tasks(), metrics.store());
     publisher =
         new StatusPublisher(
             node.scheduler(),
@@ -217,7 +215,6 @@ public final class ApiDaemon implements AutoCloseable {
   public void close() throws IOException {
     node.scheduler().close();
     node.journal().close();
-    storage.close();
     watch.close();
     metrics.close();
     local.close();

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import org.quorate.api.MethodSet;
 import org.quorate.api.console.ConsoleTickets;
-import org.quorate.api.qemu.ClusterFsQuorum;
 import org.quorate.api.qemu.ConsoleMethods;
 import org.quorate.api.qemu.GuestRegistrations;
 import org.quorate.api.qemu.MigrationCluster;
@@ -37,12 +36,9 @@ final class GuestWiring {
   GuestWiring(NodeContext node, Storages storages) {
     this.node = node;
     ApiSettings api = node.settings();
-    ClusterFsQuorum quorum =
-        new ClusterFsQuorum(
-            new StartQuorum(
-                new ClusterFsClient(api.clusterFsSocket(), QUORUM_LIMIT),
-                node.cluster(),
-                api.etcPve()));
+    StartQuorum quorum =
+        new StartQuorum(
+            new ClusterFsClient(api.clusterFsSocket(), QUORUM_LIMIT), node.cluster(), api.etcPve());
     settings = GuestSettings.of(node.name(), api.etcPve(), api.run()).withState(api.state());
     guests =
         new Guests(

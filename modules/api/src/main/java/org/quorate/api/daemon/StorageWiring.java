@@ -3,7 +3,6 @@ package org.quorate.api.daemon;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.quorate.api.MethodSet;
 import org.quorate.api.backup.VerifyMethods;
 import org.quorate.api.ceph.CephMethods;
@@ -16,22 +15,19 @@ import org.quorate.ceph.MonitorStandbyService;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.guest.vm.Guests;
-import org.quorate.operations.schedule.Job;
 import org.quorate.storage.block.ProgramRunner;
+import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.usage.VolumeOwners;
 
 /** Builds the storages of this node and the management of Ceph. */
-final class StorageWiring implements AutoCloseable {
+final class StorageWiring {
   private final NodeContext node;
   private final Storages storages;
   private final VolumeOwners owners;
   private final StorageMethods storageMethods;
   private final CephNode ceph;
   private final MonitorStandbyService cephMonitors;
-
-  /** Set by {@link #start}. */
-  private @Nullable Job standby;
 
   StorageWiring(NodeContext node, GuestConfigs configs) {
     this.node = node;
@@ -61,8 +57,8 @@ final class StorageWiring implements AutoCloseable {
     return storages;
   }
 
-  StorageMethods storageMethods() {
-    return storageMethods;
+  StorageStatus status() {
+    return storageMethods.storageStatus();
   }
 
   DaemonSafetyCheck cephSafety() {
@@ -79,14 +75,6 @@ final class StorageWiring implements AutoCloseable {
 
   void start() {
     Duration interval = MonitorStandbyService.CHECK_INTERVAL;
-    standby =
-        node.scheduler().after("ceph-monitor-standby", interval, interval, cephMonitors::check);
-  }
-
-  @Override
-  public void close() {
-    if (standby != null) {
-      standby.close();
-    }
+    node.scheduler().after("ceph-monitor-standby", interval, interval, cephMonitors::check);
   }
 }

@@ -9,12 +9,12 @@ import org.quorate.api.replication.RemoteReplicas;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
-import org.quorate.guest.Quorum;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
+import org.quorate.model.tree.Quorum;
 
 /**
  * The cluster as a migration needs it; while membership is unknown, this node counts as standalone.

@@ -13,29 +13,13 @@ import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.Quorum;
 
 /**
  * Decides whether this node may start guests: only while its /etc/pve is in sync with a majority.
  * It queries quorate-clusterfs without caching.
  */
-public final class StartQuorum {
-  /** Whether the files under /etc/pve can be trusted. */
-  public enum State {
-    /** They are in sync with a majority. */
-    PRESENT,
-    /** Not yet in sync, or no response: retry. */
-    SETTLING,
-    /** This node has no quorum, or its files are not the cluster's. */
-    MISSING
-  }
-
-  /**
-   * The result of one query.
-   *
-   * @param because why the state is not {@link State#PRESENT}, with the remedy; otherwise empty
-   */
-  public record View(State state, String because) {}
-
+public final class StartQuorum implements Quorum {
   private static final String NO_QUORUM =
       "cluster not ready - no quorum? The VM may be running on another node, and a second"
           + " instance would corrupt its disks. 'pvecm status' shows which nodes are missing; in"
@@ -67,7 +51,7 @@ public final class StartQuorum {
     this.etcPve = etcPve;
   }
 
-  /** Queries the current state. */
+  @Override
   public View look() {
     try {
       // In this order: an epoch that is open after the members were counted is theirs.
@@ -81,7 +65,7 @@ public final class StartQuorum {
     }
   }
 
-  /** Another member that reported running the guest within the last few seconds. */
+  @Override
   public Optional<NodeName> runsOn(VmId vmid) {
     try {
       ClusterInfo info = cluster.info();

@@ -2,12 +2,17 @@ package org.quorate.cluster.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.quorate.cluster.status.StartQuorum.State;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.clusterfs.client.ClusterFsView;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.Durability;
 import org.quorate.model.NodeName;
+import org.quorate.model.tree.Quorum.State;
 
 /** Tests when the files under /etc/pve are authoritative for the owner of a guest. */
 class StartQuorumTest {
@@ -62,5 +67,13 @@ class StartQuorumTest {
     var local = StartQuorum.view(alone, FINDING, true);
     assertThat(local.state()).isEqualTo(State.MISSING);
     assertThat(local.because()).contains("--local");
+  }
+
+  @Test
+  void anUnreachableDaemonIsQueriedAgain(@TempDir Path dir) {
+    ClusterFsClient absent = new ClusterFsClient(dir.resolve("none.sock"), Duration.ofSeconds(1));
+    var view = new StartQuorum(absent, new ClusterFsView(absent), dir).look();
+    assertThat(view.state()).isEqualTo(State.SETTLING);
+    assertThat(view.because()).contains("cannot connect to quorate-clusterfs");
   }
 }

@@ -1,11 +1,11 @@
 package org.quorate.guest.vm;
 
-import org.quorate.guest.Quorum;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.recovery.GuestRecovery;
 import org.quorate.guest.recovery.ReleasedMarkers;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.tree.Quorum;
 import org.quorate.operations.journal.Journal;
 import org.quorate.storage.node.Storages;
 

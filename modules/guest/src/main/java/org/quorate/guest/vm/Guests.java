@@ -3,7 +3,6 @@ package org.quorate.guest.vm;
 import java.io.IOException;
 import org.quorate.guest.BootQueue;
 import org.quorate.guest.Ownership;
-import org.quorate.guest.Quorum;
 import org.quorate.guest.backup.Backups;
 import org.quorate.guest.backup.Restores;
 import org.quorate.guest.clone.Clones;
@@ -34,6 +33,7 @@ import org.quorate.guest.snapshot.Snapshots;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.Quorum;
 import org.quorate.operations.journal.Journal;
 import org.quorate.storage.node.Storages;
 

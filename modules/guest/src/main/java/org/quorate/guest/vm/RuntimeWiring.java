@@ -7,7 +7,6 @@ import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.LockWaiters;
 import org.quorate.guest.Ownership;
-import org.quorate.guest.Quorum;
 import org.quorate.guest.cleanup.ExitWatcher;
 import org.quorate.guest.cleanup.PostStopHooks;
 import org.quorate.guest.cleanup.RuntimeCleanup;
@@ -27,6 +26,7 @@ import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.model.GuestType;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.Quorum;
 import org.quorate.operations.journal.Journal;
 import org.quorate.storage.node.Storages;
 

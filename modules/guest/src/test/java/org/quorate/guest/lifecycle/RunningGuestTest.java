@@ -26,7 +26,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestStatus;
-import org.quorate.guest.Quorum;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.agent.AgentChannel;
@@ -42,6 +41,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
+import org.quorate.model.tree.Quorum;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Suite;
 

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.BootSector;
-import org.quorate.guest.Quorum;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
@@ -28,6 +27,7 @@ import org.quorate.guest.vm.Guests;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
+import org.quorate.model.tree.Quorum;
 import org.quorate.testing.Suite;
 
 /**

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorate.guest.Quorum;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.MigrationOptions;
@@ -27,6 +26,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.Quorum;
 import org.quorate.storage.node.Storages;
 
 /** Tests how a source interprets the files that are present or missing below /etc/pve. */

@@ -1,4 +1,4 @@
-package org.quorate.guest;
+package org.quorate.model.tree;
 
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
