@@ -241,6 +241,15 @@ class LivenessTest {
     assertHoldsUnlessBroken(plan, 135_000, watchingNobody());
   }
 
+  /** With a QDevice no lease applies, so the member's lock must expire. */
+  @Test
+  void aMemberWithAFullDiskLosesItsGuestsInAClusterWithAQDevice() {
+    World.Shape shape = shape(2, false).within(new Surroundings(Sites.NONE, true));
+    Plan plan = new Plan(shape, List.of(lasting(new FullRootDisk(node(1)))));
+
+    assertHoldsUnlessBroken(plan, NoGuestLeftDown.PATIENCE_MS, watchingNobody());
+  }
+
   @Test
   void aFailedReturnFromMaintenanceIsRetriedWithPauses() {
     List<Plan.Trouble> troubles =

@@ -147,7 +147,7 @@ final class LrmLoop {
         List.copyOf(finished),
         process.shutdown(),
         LrmReading.MAX_WORKERS_DEFAULT,
-        !self.seesForeigners(),
+        !world.around.proxmoxVe() && !self.seesForeignManagers(),
         waiting(),
         world.brokenRules.armsFirst(),
         tree != null && toldUnguarded(tree),

@@ -499,7 +499,7 @@ public final class SimNode {
     return on && process != null ? process.crmMemory() : Optional.empty();
   }
 
-  /** Whether foreign daemons take part, as far as this node knows. */
+  /** Whether a QDevice or a foreign daemon takes part, as far as this node knows. */
   boolean seesForeigners() {
     if (quorate()) {
       foreigners = world.mixed();
