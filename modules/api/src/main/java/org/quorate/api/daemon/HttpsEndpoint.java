@@ -5,7 +5,6 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -25,6 +24,7 @@ import org.quorate.api.rest.RestServer;
 import org.quorate.cluster.pki.CertificateAuthorityRenewal;
 import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.cluster.pki.NodeTls;
+import org.quorate.cluster.pki.OwnKeys;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.host.network.HostAddresses;
@@ -45,7 +45,7 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
   private final ApiSettings settings;
   private final ClusterView cluster;
   private final ClusterKeys keys;
-  private final List<String> addresses;
+  private final OwnKeys ownKeys;
   private final Semaphore changed = new Semaphore(0);
   private volatile @Nullable HttpsNodes others;
   private volatile @Nullable NodeTls tls;
@@ -56,7 +56,7 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
     this.settings = settings;
     this.cluster = cluster;
     keys = new ClusterKeys(settings.etcPve());
-    addresses = HostAddresses.now();
+    ownKeys = new OwnKeys(keys, cluster, settings.node(), HostAddresses.now());
   }
 
   /** Signals a change below /etc/pve that may affect a key. */
@@ -78,7 +78,7 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
    * @throws IOException if /etc/pve cannot be written
    */
   void renew() throws IOException {
-    ensure();
+    ownKeys.ensure();
     look();
   }
 
@@ -87,9 +87,8 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
    *
    * @return the written files
    */
-  synchronized List<Path> replaceCertificate() throws IOException {
-    List<Path> written = keys.replace(settings.node(), addresses, Instant.now());
-    written.forEach(file -> LOG.info("wrote {}", file));
+  List<Path> replaceCertificate() throws IOException {
+    List<Path> written = ownKeys.replaceCertificate();
     look();
     return written;
   }
@@ -162,9 +161,7 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
     }
     String trouble = "";
     try {
-      if (mayWrite()) {
-        ensure();
-      }
+      ownKeys.ensureIfSynced();
     } catch (IOException | InvalidInput notWritable) {
       trouble = "cannot create keys in /etc/pve: " + notWritable.getMessage();
     }
@@ -174,23 +171,6 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
       return trouble.isEmpty()
           ? "cannot load this node's certificate: " + missing.getMessage()
           : trouble;
-    }
-  }
-
-  /** A tree that is not yet in sync with the cluster must not get its own CA. */
-  private boolean mayWrite() {
-    try {
-      ClusterInfo info = cluster.info();
-      return info.quorate() && info.synced();
-    } catch (Refused nobodyToAsk) {
-      // On top of another /etc/pve (a pmxcfs) the files themselves say whether they are writable.
-      return true;
-    }
-  }
-
-  private synchronized void ensure() throws IOException {
-    for (Path file : keys.ensure(settings.node(), addresses, Instant.now())) {
-      LOG.info("wrote {}", file);
     }
   }
 

@@ -1,15 +1,11 @@
 package org.quorate.api.tasks;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -24,21 +20,14 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Upid;
-import org.quorate.model.io.ReadLimit;
 import org.quorate.operations.tasks.TaskEnd;
 import org.quorate.operations.tasks.TaskList;
+import org.quorate.operations.tasks.TaskLog;
 import org.quorate.operations.tasks.TaskRow;
 
 /** The tasks of a node: list, state, log, stop. */
 public final class TaskMethods implements MethodSet {
-  private static final String INCOMPLETE =
-      "this log is incomplete: it could not be written. Check the free space for /var/log;"
-          + " 'journalctl -u quorate-api' has the missing lines";
-
   private static final int DEFAULT_LIMIT = 50;
-
-  /** Above the 4 Mi characters that a task may write, at three bytes each. */
-  private static final ReadLimit LOG_LIMIT = ReadLimit.mebibytes(16);
 
   private static final Type COUNT = Type.integer(0, Integer.MAX_VALUE);
   private static final Type TIME = Type.integer(0, 0xFFFF_FFFFL);
@@ -205,37 +194,23 @@ public final class TaskMethods implements MethodSet {
     Upid upid = upid(call);
     if (call.flag("download", false)) {
       requireKnown(upid);
-      return new PlainText(LOG_LIMIT.readString(tasks.log(upid)));
+      return new PlainText(new TaskLog(tasks, upid).text());
     }
     int start = call.integer("start", 0);
     int limit = call.integer("limit", DEFAULT_LIMIT);
     tasks.awaitNews(upid, start, Duration.ofMillis(call.integer("wait", 0)));
+    if (!tasks.isRunning(upid)) {
+      requireKnown(upid);
+    }
+    TaskLog.Excerpt excerpt = new TaskLog(tasks, upid).read(start, limit);
+    if (excerpt.total() == 0) {
+      return new Page(List.of(line(1, "no content")), 1);
+    }
     List<Map<String, Object>> rows = new ArrayList<>();
-    long total = 0;
-    try (Stream<String> lines = Files.lines(tasks.log(upid))) {
-      for (String text : (Iterable<String>) lines::iterator) {
-        total++;
-        if (total > start && (limit == 0 || rows.size() < limit)) {
-          rows.add(line(total, text));
-        }
-      }
-    } catch (FileSystemException unopened) {
-      if (Files.exists(tasks.log(upid))) {
-        throw unopened;
-      }
-      if (!tasks.isRunning(upid)) {
-        requireKnown(upid);
-      }
-    } catch (UncheckedIOException unreadable) {
-      throw unreadable.getCause();
+    for (String text : excerpt.lines()) {
+      rows.add(line(start + 1L + rows.size(), text));
     }
-    if (tasks.hasIncompleteLog(upid)) {
-      total++;
-      if (total > start && (limit == 0 || rows.size() < limit)) {
-        rows.add(line(total, INCOMPLETE));
-      }
-    }
-    return total == 0 ? new Page(List.of(line(1, "no content")), 1) : new Page(rows, total);
+    return new Page(rows, excerpt.total());
   }
 
   private static Map<String, Object> line(long number, String text) {
@@ -255,7 +230,7 @@ public final class TaskMethods implements MethodSet {
   }
 
   private void requireKnown(Upid upid) {
-    if (!Files.exists(tasks.log(upid)) && !tasks.hasIncompleteLog(upid)) {
+    if (!new TaskLog(tasks, upid).exists()) {
       throw noSuch(upid);
     }
   }

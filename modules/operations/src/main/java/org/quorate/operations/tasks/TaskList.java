@@ -183,7 +183,7 @@ public final class TaskList implements Tasks {
   }
 
   /** Whether the task has ended, and its log lacks lines or does not exist. */
-  public boolean hasIncompleteLog(Upid upid) {
+  boolean hasIncompleteLog(Upid upid) {
     return unlogged.containsKey(upid);
   }
 
