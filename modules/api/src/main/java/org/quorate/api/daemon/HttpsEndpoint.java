@@ -26,6 +26,7 @@ import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.cluster.pki.NodeTls;
 import org.quorate.cluster.pki.OwnKeys;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.host.network.HostAddresses;
 import org.quorate.model.InvalidInput;
@@ -68,7 +69,8 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
   void membership(ClusterInfo info) {
     HttpsNodes nodes = others;
     if (nodes != null) {
-      info.nodes().stream().filter(node -> !node.member()).forEach(node -> nodes.lost(node.name()));
+      nodes.membershipChanged(
+          info.nodes().stream().filter(node -> !node.member()).map(ClusterNode::name).toList());
     }
   }
 

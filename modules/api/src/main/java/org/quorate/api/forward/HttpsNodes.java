@@ -13,11 +13,11 @@ import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
@@ -67,7 +67,7 @@ public final class HttpsNodes implements NodeForwarder {
 
   private final NodeTls tls;
   private final Function<NodeName, Optional<Address>> addresses;
-  private final Map<NodeName, HttpClient> clients = new ConcurrentHashMap<>();
+  private final NodeConnections connections = new NodeConnections(this::client);
 
   public HttpsNodes(NodeTls tls, Function<NodeName, Optional<Address>> addresses) {
     this.tls = tls;
@@ -79,18 +79,16 @@ public final class HttpsNodes implements NodeForwarder {
    * stays usable for current callers, and closes when it is no longer used.
    */
   public void forgetConnections() {
-    clients.clear();
+    connections.renew();
   }
 
   /**
-   * Closes the connections to a node that left, so that pending requests do not wait for their full
-   * timeout. New requests to it use a new connection.
+   * Aborts the requests to absent nodes, which would wait for their full timeout, and drops the
+   * idle connections to all nodes: a node that reboots within Corosync's token timeout is never
+   * reported absent, and it resets the next request on a connection from before its reboot.
    */
-  public void lost(NodeName node) {
-    HttpClient client = clients.remove(node);
-    if (client != null) {
-      client.shutdownNow();
-    }
+  public void membershipChanged(Collection<NodeName> absent) {
+    connections.membershipChanged(absent);
   }
 
   @Override
@@ -132,10 +130,7 @@ public final class HttpsNodes implements NodeForwarder {
         addresses.apply(node).orElseThrow(() -> new IOException("no such node '" + node + "'"));
     URI page = address.uri(encoded(request.path()) + "?" + form(request.parameters()));
     WebSocket.Builder builder =
-        clients
-            .computeIfAbsent(node, this::client)
-            .newWebSocketBuilder()
-            .connectTimeout(CONNECT_TIMEOUT);
+        connections.forConsole(node).newWebSocketBuilder().connectTimeout(CONNECT_TIMEOUT);
     identity(request).forEach(builder::header);
     RemoteConsole console = new RemoteConsole();
     try {
@@ -254,9 +249,7 @@ public final class HttpsNodes implements NodeForwarder {
 
   private HttpResponse<byte[]> send(NodeName node, HttpRequest request) {
     try {
-      return clients
-          .computeIfAbsent(node, this::client)
-          .send(request, HttpResponse.BodyHandlers.ofByteArray());
+      return connections.forRequest(node).send(request, HttpResponse.BodyHandlers.ofByteArray());
     } catch (HttpConnectTimeoutException e) {
       throw new ApiException(CONNECT_FAILED, node + ": Connection timed out");
     } catch (HttpTimeoutException e) {
