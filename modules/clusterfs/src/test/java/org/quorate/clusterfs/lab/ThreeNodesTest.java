@@ -118,6 +118,8 @@ class ThreeNodesTest {
         writer.get();
       }
     }
+    // A majority without node 1 may have acknowledged the last line.
+    await().untilAsserted(() -> assertThat(Files.readAllLines(at(1, "notes"))).hasSize(60));
     List<String> lines = Files.readAllLines(at(1, "notes"));
     assertThat(lines).hasSize(60).doesNotHaveDuplicates();
     for (int node = 1; node <= 3; node++) {
