@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -38,6 +39,14 @@ class SharedLvmActivationTest extends TwoNodes {
           .map(name -> name.substring("node1-".length()).replace("--", "-"))
           .toList();
     }
+  }
+
+  /** The other test classes of the machine leave active thin volumes in this group. */
+  @BeforeEach
+  void removeLeftoverVolumes() throws Exception {
+    var removed =
+        Program.run(List.of("lvremove", "--yes", "--select", "lv_name=~^vm-", "node1"), LIMIT);
+    assertThat(active()).as(removed.errors()).isEmpty();
   }
 
   private void set(Map<String, String> options) throws Exception {
