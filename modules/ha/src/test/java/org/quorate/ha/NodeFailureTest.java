@@ -57,6 +57,24 @@ class NodeFailureTest {
     assertThat(stage.record("vm:102").isMarked(ServiceRecord.RECOVERED)).isFalse();
   }
 
+  /** The previous master moved a configuration and failed before it wrote its status. */
+  @Test
+  void aGuestThatHasAlreadyMovedCountsWhenTheOthersArePlaced() {
+    stage.service("vm:100", "node3", RequestedState.STARTED);
+    stage.service("vm:103", "node1", RequestedState.STARTED);
+    stage.rounds(5);
+    stage.powerOff("node3");
+    stage.service("vm:102", "node1", RequestedState.STARTED);
+
+    stage.provenOff.add(node("node3"));
+    stage.rounds(1);
+
+    assertThat(stage.record("vm:102").node()).isEqualTo(node("node1"));
+    assertThat(stage.record("vm:100").node())
+        .as("the node with less load")
+        .isEqualTo(node("node2"));
+  }
+
   @Test
   void withoutProofItTakesSixtySecondsAndTheAgentLock() {
     stage.powerOff("node3");

@@ -141,7 +141,11 @@ final class Manager {
       boolean changed = true;
       for (int pass = 0; changed && pass < PASSES_MAX; pass++) {
         changed = false;
-        for (ServiceId sid : List.copyOf(only == null ? round.services.keySet() : only)) {
+        List<ServiceId> services = List.copyOf(only == null ? round.services.keySet() : only);
+        for (ServiceId sid : services) {
+          changed |= table.adoptIfMoved(sid);
+        }
+        for (ServiceId sid : services) {
           ServiceState before = round.record(sid).state();
           table.step(sid);
           table.freezeWhileTheLrmRestarts(sid);

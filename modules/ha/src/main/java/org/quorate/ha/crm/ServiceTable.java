@@ -440,16 +440,32 @@ final class ServiceTable {
     round.put(sid, settled ? service : service.withUid(round.uids.next()));
   }
 
-  private void recovery(ServiceId sid) {
+  /**
+   * Ends the recovery of a guest that is already on another node, which the proof does not cover:
+   * its migration was committed, or a master moved it and failed before it wrote its status. Call
+   * before any guest is placed, so that rules and load count this one where it is.
+   *
+   * @return whether the state changed
+   */
+  boolean adoptIfMoved(ServiceId sid) {
     ServiceRecord service = round.record(sid);
     ServiceConfig config = round.configs.get(sid);
-    if (config != null && !config.home().equals(service.node())) {
-      // The guest had already arrived on another node when its node was lost; the proof does not
-      // cover that other node.
-      round.followConfiguration(sid, "recovery");
-      round.change(sid, wanted(sid));
+    if (service.state() != ServiceState.RECOVERY
+        || config == null
+        || config.home().equals(service.node())) {
+      return false;
+    }
+    round.followConfiguration(sid, "recovery");
+    round.change(sid, wanted(sid));
+    return true;
+  }
+
+  private void recovery(ServiceId sid) {
+    if (adoptIfMoved(sid)) {
       return;
     }
+    ServiceRecord service = round.record(sid);
+    ServiceConfig config = round.configs.get(sid);
     Optional<NodeName> found = round.scheduling.choose(sid, Preference.BEST_SCORE);
     if (found.isEmpty() || config == null) {
       round.report(HaEvent.problem("no_recovery_node", "service", sid, "from", service.node()));
