@@ -59,6 +59,12 @@ class RandomRunsTest {
     assertThat(Run.of(1_829_837_545_329L).violation()).isEmpty();
   }
 
+  /** An idle LRM with a round every 10 s takes its lock only after the migration has begun. */
+  @Test
+  void aMigrationWaitsForTheLrmOfItsTarget() {
+    assertThat(Run.of(2_593_701_156_387L).violation()).isEmpty();
+  }
+
   private static void fail(Run.Report report) {
     throw new AssertionError(
         "seed %d: %s%n%s%nrepeat it with: %s"

@@ -12,6 +12,11 @@ import org.quorate.model.ServiceId;
  * The jobs that the node's API runs for the LRM. They survive an LRM crash, and end with the node.
  */
 final class GuestJobs {
+  /** How long a live migration's source waits for its target: {@code OutgoingState.PATIENCE}. */
+  private static final long TARGET_PATIENCE_MS = 60_000;
+
+  private static final long RETRY_MS = 1_000;
+
   private final SimNode node;
   private final World world;
 
@@ -64,26 +69,43 @@ final class GuestJobs {
         guest,
         world.between(1000, 8000),
         ended,
-        over -> {
-          if (target == null || !isReady(target, guest) || !isMovable(guest, world.node(target))) {
-            over.accept(false);
-            return;
+        over ->
+            awaitTarget(
+                guest, target, TARGET_PATIENCE_MS, () -> commit(guest, target, live, over)));
+  }
+
+  /** The daemon asks again while a reachable target's LRM has not taken its lock and watchdog. */
+  private void awaitTarget(ServiceId guest, @Nullable NodeName target, long leftMs, Runnable then) {
+    if (target != null && leftMs > 0 && isReachable(target, guest) && !isProtected(target)) {
+      duringThisBoot(RETRY_MS, () -> awaitTarget(guest, target, leftMs - RETRY_MS, then));
+    } else {
+      then.run();
+    }
+  }
+
+  private void commit(
+      ServiceId guest, @Nullable NodeName target, boolean live, Consumer<Boolean> over) {
+    if (target == null
+        || !isReachable(target, guest)
+        || !isProtected(target)
+        || !isMovable(guest, world.node(target))) {
+      over.accept(false);
+      return;
+    }
+    Optional<Lives.Life> life = world.lives.on(guest, node.name);
+    if (!node.end(guest) && !world.brokenRules.movesWhatStillRuns()) {
+      over.accept(false);
+      return;
+    }
+    world.cluster.write(
+        node,
+        new Tree.Write.MoveConfig(guest, node.name, target, false),
+        moved -> {
+          SimNode there = world.node(target);
+          if (moved && live && there.on() && there.ring == node.ring) {
+            life.ifPresent(goesOn -> there.arrived(guest, goesOn));
           }
-          Optional<Lives.Life> life = world.lives.on(guest, node.name);
-          if (!node.end(guest) && !world.brokenRules.movesWhatStillRuns()) {
-            over.accept(false);
-            return;
-          }
-          world.cluster.write(
-              node,
-              new Tree.Write.MoveConfig(guest, node.name, target, false),
-              moved -> {
-                SimNode there = world.node(target);
-                if (moved && live && there.on() && there.ring == node.ring) {
-                  life.ifPresent(goesOn -> there.arrived(guest, goesOn));
-                }
-                over.accept(moved);
-              });
+          over.accept(moved);
         });
   }
 
@@ -94,18 +116,22 @@ final class GuestJobs {
         && !(node.running.contains(guest) && there.hasObstacle(guest));
   }
 
-  private boolean isReady(NodeName target, ServiceId guest) {
+  private boolean isReachable(NodeName target, ServiceId guest) {
     SimNode there = world.node(target);
-    Tree.Lock lock = node.tree.locks().get(LockName.agent(target));
     ServiceConfig config = node.tree.services().get(guest);
     return there.on()
         && node.quorate()
         && there.ring == node.ring
-        && lock != null
-        && lock.holder().equals(target)
-        && (there.profile() == Profile.COMPATIBLE || there.watchdog.armedBy(Watchdog.Client.LRM))
         && config != null
         && config.home().equals(node.name);
+  }
+
+  private boolean isProtected(NodeName target) {
+    SimNode there = world.node(target);
+    Tree.Lock lock = node.tree.locks().get(LockName.agent(target));
+    return lock != null
+        && lock.holder().equals(target)
+        && (there.profile() == Profile.COMPATIBLE || there.watchdog.armedBy(Watchdog.Client.LRM));
   }
 
   /** One job of a guest at a time; a second one is refused. */
