@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.quorate.model.VmId;
 
 /** A storage of any type, as seen from this node. */
@@ -44,6 +45,14 @@ public interface Storage {
 
   /** Looks up the volume; empty if it does not exist. */
   Optional<Volume> find(VolumeId volume) throws IOException;
+
+  /**
+   * The names that a new volume cannot have although {@link #list} may not show them, such as those
+   * of other thin pools in the same volume group.
+   */
+  default Set<String> reservedNames() throws IOException {
+    return Set.of();
+  }
 
   /** Every disk, ordered by its id. */
   List<Volume> list() throws IOException;

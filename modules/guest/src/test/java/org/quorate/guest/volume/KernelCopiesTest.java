@@ -46,6 +46,7 @@ class KernelCopiesTest extends TwoNodes {
   @BeforeEach
   void storages() throws Exception {
     for (NodeName node : List.of(NODE1, NODE2)) {
+      run("lvremove", "--yes", "--select", "lv_name=~^vm-", node.value()); // left by other tests
       Files.writeString(
           dir.resolve("pve/" + node + ".cfg"),
           """
@@ -117,6 +118,24 @@ class KernelCopiesTest extends TwoNodes {
     move("thin");
     assertThin(NODE1);
     source.driver().destroy(VM, true, false, Progress.SILENT);
+  }
+
+  @Test
+  void aMigrationAvoidsNamesThatTheTargetsVolumeGroupUses() throws Exception {
+    run("lvcreate", "--yes", "--size", "4M", "--name", "vm-100-disk-0", "node2");
+    set("scsi0", "thin:0.004");
+    assertThatThrownBy(
+            () ->
+                source.driver().migrateOffline(VM, NODE2, TERMS.withLocalDisks(), false, progress))
+        .hasMessageContaining("another volume of the volume group has that name");
+
+    move("own");
+    TargetStorages toThin = TargetStorages.parse("own:thin");
+    source.driver().migrateOffline(VM, NODE2, TERMS.withLocalDisks(toThin), false, progress);
+    assertThat(destination.config(VM).get("lock")).isEmpty();
+    assertThat(destination.config(VM).get("scsi0").orElseThrow()).startsWith("thin:vm-100-disk-1");
+    destination.driver().destroy(VM, true, false, Progress.SILENT);
+    run("lvremove", "--yes", "node2/vm-100-disk-0");
   }
 
   @Test

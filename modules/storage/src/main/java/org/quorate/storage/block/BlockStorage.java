@@ -217,6 +217,11 @@ public final class BlockStorage implements ImageStorage {
   }
 
   @Override
+  public Set<String> reservedNames() throws IOException {
+    return pool.takenNames();
+  }
+
+  @Override
   public boolean links() {
     return pool.clones();
   }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
@@ -113,6 +114,7 @@ public final class Storages {
     Storage storage = storage(id.storage());
     List<String> taken = new ArrayList<>(named.fileNames());
     storage.list().forEach(volume -> taken.add(volume.id().name().replaceFirst(".*/", "")));
+    taken.addAll(storage.reservedNames());
     String name =
         id.name()
             .replaceFirst(
@@ -168,6 +170,20 @@ public final class Storages {
   /** Looks up the volume; empty if it does not exist. */
   public Optional<Volume> find(VolumeId volume) throws IOException {
     return storage(volume.storage()).find(volume);
+  }
+
+  /** As {@link Storage#reservedNames}. */
+  public Set<String> reservedNames(StorageId storage) throws IOException {
+    return storage(storage).reservedNames();
+  }
+
+  /** Whether a name can be used on only one of the two storages, as in one LVM volume group. */
+  public boolean shareNames(StorageId first, StorageId second) throws IOException {
+    StorageConfig config = config();
+    Optional<String> group = config.storage(first).flatMap(one -> one.option("vgname"));
+    return first.equals(second)
+        || (group.isPresent()
+            && group.equals(config.storage(second).flatMap(one -> one.option("vgname"))));
   }
 
   /** As {@link Storage#grow}. */

@@ -134,19 +134,27 @@ public final class IncomingDisks {
       }
       String way = "arriving-" + key + "-" + migration.id().value().substring(0, ID_LENGTH);
       VolumeId end = to.equals(old.storage()) ? old : free(to, vmid, format, taken);
-      if (storages.find(end).isPresent()) {
-        throw new Refused(
-            "'"
-                + end
-                + "' already exists on node '"
-                + settings.node()
-                + "': mark the storage as shared if both nodes access the same data, or remove the"
-                + " volume there with 'pvesm free --force 1'");
-      }
+      requireFreeName(end);
       taken.add(end);
       disks.add(new Disk(key, named(to, vmid, way, format), end));
     }
     return disks;
+  }
+
+  /** The disk gets this name after the migration has committed, when a conflict is too late. */
+  private void requireFreeName(VolumeId end) throws IOException {
+    if (storages.find(end).isPresent()) {
+      throw new Refused(
+          ("'%s' already exists on node '%s': mark the storage as shared if both nodes access the"
+                  + " same data, or remove the volume there with 'pvesm free --force 1'")
+              .formatted(end, settings.node()));
+    }
+    if (storages.reservedNames(end.storage()).contains(end.name())) {
+      throw new Refused(
+          ("cannot create '%s' on node '%s': another volume of the volume group has that name."
+                  + " Remove or rename that volume, or choose another target storage")
+              .formatted(end, settings.node()));
+    }
   }
 
   private static boolean isSeed(VmConfig config, String key) {
@@ -166,11 +174,13 @@ public final class IncomingDisks {
   /** The next free name that the configuration does not reference. */
   private VolumeId free(StorageId storage, VmId vmid, DiskFormat format, Set<VolumeId> taken)
       throws IOException {
-    List<String> names = new ArrayList<>();
+    List<String> names = new ArrayList<>(storages.reservedNames(storage));
     storages.list(storage).forEach(volume -> names.add(file(volume.id())));
-    taken.stream()
-        .filter(volume -> volume.storage().equals(storage))
-        .forEach(volume -> names.add(file(volume)));
+    for (VolumeId volume : taken) {
+      if (storages.shareNames(volume.storage(), storage)) {
+        names.add(file(volume));
+      }
+    }
     return named(storage, vmid, "disk-" + DirectoryLayout.nextDisk(vmid, names), format);
   }
 
