@@ -135,7 +135,6 @@ class KernelCopiesTest extends TwoNodes {
     assertThat(destination.config(VM).get("lock")).isEmpty();
     assertThat(destination.config(VM).get("scsi0").orElseThrow()).startsWith("thin:vm-100-disk-1");
     destination.driver().destroy(VM, true, false, Progress.SILENT);
-    run("lvremove", "--yes", "node2/vm-100-disk-0");
   }
 
   @Test
