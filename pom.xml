@@ -33,6 +33,9 @@
     <module>modules/cluster</module>
     <module>modules/host</module>
     <module>modules/metrics</module>
+    <module>modules/notifications</module>
+    <module>modules/health</module>
+    <module>modules/update</module>
     <module>modules/web</module>
     <module>modules/api</module>
     <module>modules/cli</module>
@@ -92,6 +95,9 @@
       <dependency><groupId>org.quorate</groupId><artifactId>cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>host</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>metrics</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.quorate</groupId><artifactId>notifications</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.quorate</groupId><artifactId>health</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.quorate</groupId><artifactId>update</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>web</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
@@ -100,6 +106,14 @@
       <dependency><groupId>org.quorate</groupId><artifactId>bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId><version>${helidon.version}</version></dependency>
       <dependency><groupId>org.apache.httpcomponents.client5</groupId><artifactId>httpclient5</artifactId><version>5.6.5</version></dependency>
+      <dependency><groupId>org.eclipse.angus</groupId><artifactId>angus-mail</artifactId><version>2.0.5</version></dependency>
+      <dependency>
+        <groupId>com.github.jknack</groupId><artifactId>handlebars</artifactId><version>4.5.8</version>
+        <exclusions> <!-- only for helpers written in JavaScript -->
+          <exclusion><groupId>org.openjdk.nashorn</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>org.ow2.asm</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId><version>4.16</version></dependency>
       <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>3.54.1.0</version></dependency>
       <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>

@@ -52,6 +52,7 @@ class ApiBoundaryTest {
           "qemu.MigrationCluster",
           "qemu.RemoteTargetNode",
           "replication.RemoteReplicas",
+          "update.RemoteNodes",
           // Adapters between modules that must not depend on each other.
           "bulk.HaBulkControl",
           "daemon.LocalGuestStates",

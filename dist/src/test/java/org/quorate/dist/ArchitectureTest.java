@@ -49,6 +49,31 @@ class ArchitectureTest {
               "cluster", List.of("model", "corosync", "clusterfs", "operations", "host", "ha")),
           Map.entry("host", List.of("model", "clusterfs", "storage", "operations")),
           Map.entry("metrics", List.of("model", "operations")),
+          Map.entry("notifications", List.of("model", "operations")),
+          Map.entry(
+              "health",
+              List.of(
+                  "model",
+                  "operations",
+                  "corosync",
+                  "clusterfs",
+                  "ha",
+                  "ceph",
+                  "guest",
+                  "cluster",
+                  "metrics",
+                  "notifications")),
+          Map.entry(
+              "update",
+              List.of(
+                  "model",
+                  "operations",
+                  "clusterfs",
+                  "ha",
+                  "ceph",
+                  "cluster",
+                  "notifications",
+                  "health")),
           Map.entry(
               "api",
               List.of(
@@ -64,9 +89,12 @@ class ArchitectureTest {
                   "access",
                   "cluster",
                   "host",
-                  "metrics")),
+                  "metrics",
+                  "notifications",
+                  "health",
+                  "update")),
           Map.entry("cli", List.of("model", "corosync", "cluster", "api")),
-          Map.entry("simulator", List.of("model", "clusterfs", "fencing", "ha")),
+          Map.entry("simulator", List.of("model", "clusterfs", "fencing", "ha", "update")),
           Map.entry("lab", List.of("model")),
           Map.entry(
               "bench",
@@ -120,6 +148,10 @@ class ArchitectureTest {
           "org.quorate.ha.shutdown",
           "org.quorate.ha.situation",
           "org.quorate.ha.status",
+          "org.quorate.health",
+          "org.quorate.health.alert",
+          "org.quorate.health.incident",
+          "org.quorate.update",
           "org.quorate.lab.history",
           "org.quorate.model",
           "org.quorate.model.config");

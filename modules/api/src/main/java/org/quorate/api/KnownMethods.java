@@ -18,14 +18,11 @@ public final class KnownMethods {
       Map.ofEntries(
           Map.entry(
               "acme", "Quorate does not support ACME; the cluster CA signs the node certificates"),
-          Map.entry("apt", "Quorate does not manage packages; use apt on the host"),
           Map.entry(
               "backup-server",
               "Quorate does not support Proxmox Backup Server; it writes full backups to storages"),
           Map.entry("firewall", "Quorate has no firewall; use the host's, such as nftables"),
           Map.entry("lxc", "Quorate does not support containers, only virtual machines"),
-          Map.entry(
-              "notifications", "Quorate does not send notifications; monitor its log or its API"),
           Map.entry(
               "other-clusters",
               "Quorate migrates VMs only within a cluster; use backup and restore between clusters"),

@@ -1,6 +1,16 @@
 package org.quorate.api;
 
-/** An answer that is a text file and no JSON, for clients that save it. */
-public record PlainText(String text) {
+import java.util.Optional;
+
+/**
+ * An answer that is text and no JSON.
+ *
+ * @param contentType empty for a file that clients save
+ */
+public record PlainText(String text, Optional<String> contentType) {
   public static final String TYPE = "text/plain;charset=UTF-8";
+
+  public PlainText(String text) {
+    this(text, Optional.empty());
+  }
 }

@@ -106,4 +106,9 @@ public record CephNode(
     }
     return Optional.empty();
   }
+
+  /** Whether the cluster runs a Ceph of its own. */
+  public boolean isSetUp() {
+    return Files.exists(adminKey());
+  }
 }

@@ -1,7 +1,6 @@
 package org.quorate.ceph;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -90,7 +89,7 @@ public final class DaemonSafetyCheck {
 
   /** Why a node cannot be shut down now; empty also when the cluster has no Ceph. */
   public Optional<String> withoutNode(NodeName node) {
-    if (!Files.exists(place.adminKey())) {
+    if (!place.isSetUp()) {
       return Optional.empty();
     }
     try {

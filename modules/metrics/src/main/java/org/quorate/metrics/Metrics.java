@@ -4,6 +4,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.quorate.metrics.push.MetricSender;
 import org.quorate.metrics.push.MetricServers;
 import org.quorate.metrics.query.GuestHistory;
@@ -28,12 +29,14 @@ public record Metrics(
    *
    * @param me this node
    * @param resources a node's part of {@code /cluster/resources}
+   * @param identity the attributes that identify this node to OpenTelemetry
    */
   public record Sources(
       NodeName me,
       MetricPeers peers,
       Function<NodeName, List<Map<String, Object>>> resources,
-      GuestHistory.Options guestOptions) {}
+      GuestHistory.Options guestOptions,
+      Supplier<Map<String, String>> identity) {}
 
   /** Wires the module. Nothing runs before {@link #schedule}. */
   public static Metrics of(
@@ -44,7 +47,8 @@ public record Metrics(
         new GuestHistory(store, sources.guestOptions(), sources.peers()),
         new MetricExport(sources.me(), store, sources.resources(), sources.peers(), clock),
         servers,
-        new MetricSender(servers, () -> sources.resources().apply(sources.me()), clock));
+        new MetricSender(
+            servers, () -> sources.resources().apply(sources.me()), sources.identity(), clock));
   }
 
   /** Starts writing the history and sending to the metric servers. */

@@ -45,6 +45,16 @@ final class BackupParameters {
             "Template for the backup notes; may contain {{guestname}}, {{vmid}}, {{node}} and {{cluster}}")
         .optional("protected", Type.BOOLEAN, "Protect the backup from pruning and removal")
         .optional("stopwait", Type.text(1024), "Shutdown timeout in minutes (default: 10)")
+        .optional(
+            "notification-mode",
+            Type.oneOf("auto", "legacy-sendmail", "notification-system"),
+            "Send the result to mailto (legacy-sendmail) or to the notification targets; auto, the default, uses mailto if it is set")
+        .optional(
+            "mailto", Type.text(1024), "Email addresses or users that get the result by sendmail")
+        .optional(
+            "mailnotification",
+            Type.oneOf("always", "failure"),
+            "When mailto gets a mail (default: always)")
         .optional("node", Type.NODE, "Only run on this node");
     for (String name :
         new String[] {
@@ -52,9 +62,6 @@ final class BackupParameters {
           "fleecing",
           "ionice",
           "lockwait",
-          "mailnotification",
-          "mailto",
-          "notification-mode",
           "pbs-change-detection-mode",
           "performance",
           "pigz",

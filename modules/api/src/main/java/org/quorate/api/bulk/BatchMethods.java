@@ -117,7 +117,7 @@ public final class BatchMethods implements MethodSet {
   private static @Nullable Object data(@Nullable Object answer) {
     return switch (answer) {
       case Page page -> page.rows();
-      case PlainText(String text) -> text;
+      case PlainText(String text, _) -> text;
       case null, default -> answer;
     };
   }

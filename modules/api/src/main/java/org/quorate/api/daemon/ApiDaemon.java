@@ -25,14 +25,18 @@ import org.quorate.api.qemu.MigrationObstacles;
 import org.quorate.api.reserve.ReserveQuotas;
 import org.quorate.api.tasks.OperationMethods;
 import org.quorate.api.tasks.TaskMethods;
+import org.quorate.api.update.RemoteNodes;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.cluster.status.StatusPublisher;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.clusterfs.client.Watch;
 import org.quorate.guest.vm.Guests;
+import org.quorate.health.checks.CephCheck;
+import org.quorate.health.service.HealthModule;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.service.ServiceManager;
+import org.quorate.update.leader.UpdateContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,16 +72,51 @@ public final class ApiDaemon implements AutoCloseable {
     Guests guests = guest.guests();
     HostWiring host = new HostWiring(node, guests);
     ClusterWiring cluster = new ClusterWiring(node, configs, access.users());
-    metrics = new MetricsWiring(node, guests, cluster.resources());
+    metrics = new MetricsWiring(node, guests, cluster.resources(), host.status());
     HaWiring ha =
         new HaWiring(
             settings,
             node.clusterFs(),
             node.cluster(),
             new MigrationObstacles(guests.migrationConditions()));
-    BackupWiring backup =
-        new BackupWiring(node, guests, storage.storages(), access.users(), ha.requests());
     ReplicationWiring replication = new ReplicationWiring(node, guests, configs);
+    NoticeMethods notices = new NoticeMethods(ha.files());
+    HealthWiring health =
+        new HealthWiring(
+            node,
+            configs,
+            new HealthModule.Sources(
+                cluster.resources(),
+                ha.files(),
+                ha::statusRows,
+                ha::capacity,
+                cluster.clocks()::offsets,
+                CephCheck.of(storage.ceph()),
+                () -> BackupWiring.coverage(node, access.users()),
+                replication::rows,
+                notices::all,
+                HealthWiring.addresses(access.users())));
+    BackupWiring backup =
+        new BackupWiring(
+            node,
+            guests,
+            storage.storages(),
+            access.users(),
+            ha.requests(),
+            health.module()::backupFinished);
+    UpdateWiring update =
+        new UpdateWiring(
+            node,
+            guests,
+            health.module(),
+            new UpdateContext(
+                node.name(),
+                health.module().cluster(),
+                health.module().monitor(),
+                new RemoteNodes(this::dispatch),
+                ha.requests(),
+                ha.evacuation(),
+                storage.ceph()));
     BulkWiring bulk = new BulkWiring(node, guest, configs, ha.requests(), host.commands());
 
     List<MethodSet> methods = new ArrayList<>(host.methods(consoles));
@@ -88,7 +127,9 @@ public final class ApiDaemon implements AutoCloseable {
     methods.addAll(cluster.methods());
     methods.addAll(metrics.methods());
     methods.addAll(access.methods(cluster.resources(), consoles));
-    methods.add(new NoticeMethods(ha.files()));
+    methods.add(notices);
+    methods.addAll(health.methods());
+    methods.addAll(update.methods());
     methods.addAll(ha.methods(storage.cephSafety()::withoutNode, this::dispatch));
     methods.addAll(guest.methods(ha.requests(), configs, consoles));
     methods.addAll(backup.methods(cluster.resources(), configs));
@@ -108,13 +149,15 @@ public final class ApiDaemon implements AutoCloseable {
             state.with(new LocalGuestStates(guests.driver(), guests.misplaced(), metrics.store())));
     publishing.set(publisher);
     localGuests.recoverWhenMounted(node.scheduler(), settings.etcPve());
-    bulk.schedule();
+    bulk.schedule(update::isEmptied);
     node.journal().start(node.scheduler());
     access.schedule();
     metrics.schedule();
     replication.schedule();
     ha.scheduleRearming(node.scheduler(), node.members()::isFirst);
     backup.schedule();
+    health.module().schedule(node.scheduler());
+    update.schedule();
     guest.schedule(publisher::wake);
     watch =
         node.clusterFs()

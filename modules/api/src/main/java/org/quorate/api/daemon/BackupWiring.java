@@ -1,6 +1,9 @@
 package org.quorate.api.daemon;
 
+import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.UserEntry;
 import org.quorate.api.MethodSet;
@@ -10,8 +13,11 @@ import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.overview.ResourceVisibility;
 import org.quorate.cluster.status.ClusterResources;
 import org.quorate.cluster.status.GuestConfigs;
+import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.guest.backup.job.BackupDefaults;
+import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.guest.backup.job.BackupJobs;
+import org.quorate.guest.backup.job.BackupReport;
 import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaRequests;
@@ -31,7 +37,12 @@ final class BackupWiring {
   private final BackupRunner runner;
 
   BackupWiring(
-      NodeContext node, Guests guests, Storages storages, AccessStore users, HaRequests ha) {
+      NodeContext node,
+      Guests guests,
+      Storages storages,
+      AccessStore users,
+      HaRequests ha,
+      BackupReport.Listener listener) {
     this.node = node;
     this.guests = guests;
     this.storages = storages;
@@ -48,7 +59,15 @@ final class BackupWiring {
             pool -> poolGuests(users, pool),
             () -> node.members().clusterName().orElse(""),
             node.clock(),
-            defaults);
+            defaults,
+            listener);
+  }
+
+  static BackupCoverage coverage(NodeContext node, AccessStore users) throws IOException {
+    Map<String, List<VmId>> pools = new HashMap<>(); // asked for once for each guest
+    return new BackupCoverage(
+        BackupJobList.read(node.sectionFile("jobs.cfg")),
+        name -> pools.computeIfAbsent(name, pool -> poolGuests(users, pool)));
   }
 
   List<MethodSet> methods(ClusterResources resources, GuestConfigs configs) {

@@ -2,6 +2,7 @@ package org.quorate.api.daemon;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.MethodSet;
@@ -66,7 +67,11 @@ final class BulkWiring {
         new ClusterBulkMethods(guests.configs()::everywhere, api));
   }
 
-  void schedule() {
+  /**
+   * @param emptied whether a rolling update keeps this node empty
+   */
+  void schedule(BooleanSupplier emptied) {
+    bootStart.skipIf(emptied);
     bootStart.schedule(node.scheduler(), node.tasks());
   }
 }

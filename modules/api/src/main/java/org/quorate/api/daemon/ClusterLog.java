@@ -26,7 +26,7 @@ final class ClusterLog {
     write(SYSLOG_ERROR, line);
   }
 
-  private void write(int priority, String line) {
+  void write(int priority, String line) {
     try {
       clusterFs.log(priority, UserId.ROOT.toString(), "pvedaemon", line);
     } catch (IOException unavailable) {

@@ -18,6 +18,7 @@ import org.quorate.api.options.WakeMethods;
 import org.quorate.api.overview.ChangeMethods;
 import org.quorate.api.overview.ClusterMethods;
 import org.quorate.cluster.ClusterModule;
+import org.quorate.cluster.clock.ClockMonitor;
 import org.quorate.cluster.options.OptionStore;
 import org.quorate.cluster.removal.NodeCleanup;
 import org.quorate.cluster.status.ChangeCounter;
@@ -71,6 +72,10 @@ final class ClusterWiring {
 
   ClusterResources resources() {
     return resources;
+  }
+
+  ClockMonitor clocks() {
+    return cluster.clocks();
   }
 
   ChangeCounter changes() {

@@ -1,8 +1,10 @@
 package org.quorate.api.daemon;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,11 +35,11 @@ import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.locks.EtcPveLocks;
 import org.quorate.ha.manage.commands.CrmCommands;
-import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.fence.FenceAuditLog;
 import org.quorate.ha.manage.fence.PowerCommands;
 import org.quorate.ha.manage.live.Evacuation;
+import org.quorate.ha.manage.report.HaStatus;
 import org.quorate.ha.watchdog.DrillRequests;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
@@ -77,8 +79,26 @@ final class HaWiring {
     return resources.files();
   }
 
-  HaRequests requests() {
+  CrmCommands requests() {
     return commands;
+  }
+
+  Evacuation evacuation() {
+    return evacuation;
+  }
+
+  List<Map<String, Object>> statusRows() throws IOException, InterruptedException {
+    return new HaStatus(
+            resources,
+            cluster,
+            evacuation,
+            InstantSource.system().instant(),
+            ZoneId.systemDefault())
+        .rows();
+  }
+
+  Map<String, Object> capacity() throws IOException {
+    return resources.admission().data();
   }
 
   /**

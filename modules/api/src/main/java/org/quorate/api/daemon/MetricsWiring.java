@@ -4,14 +4,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.quorate.api.MethodSet;
+import org.quorate.api.host.ProductVersion;
 import org.quorate.api.metrics.ExportMethods;
 import org.quorate.api.metrics.MetricMethods;
 import org.quorate.api.metrics.RemoteMetrics;
 import org.quorate.api.metrics.RrdMethods;
 import org.quorate.cluster.status.ClusterResources;
 import org.quorate.guest.vm.Guests;
+import org.quorate.host.status.HostStatus;
 import org.quorate.metrics.Metrics;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.VmId;
@@ -21,7 +24,7 @@ final class MetricsWiring implements AutoCloseable {
   private final NodeContext node;
   private final Metrics metrics;
 
-  MetricsWiring(NodeContext node, Guests guests, ClusterResources resources) {
+  MetricsWiring(NodeContext node, Guests guests, ClusterResources resources, HostStatus host) {
     this.node = node;
     ApiSettings settings = node.settings();
     MetricStore store =
@@ -37,9 +40,28 @@ final class MetricsWiring implements AutoCloseable {
             new Metrics.Sources(
                 node.name(),
                 new RemoteMetrics(node.members()::others, node.https()),
-                resources::of,
-                (vmid, option) -> guests.config(vmid).get(option).orElse("")),
+                name -> withHostMetrics(resources.of(name), host),
+                (vmid, option) -> guests.config(vmid).get(option).orElse(""),
+                () ->
+                    Map.of(
+                        "service.name",
+                        "proxmox-ve",
+                        "service.version",
+                        ProductVersion.VERSION,
+                        "proxmox.cluster",
+                        node.members().clusterName().orElse(""),
+                        "proxmox.node",
+                        node.name().value())),
             node.clock());
+  }
+
+  /** The row of this node gets what it does not publish to the cluster. */
+  private List<Map<String, Object>> withHostMetrics(
+      List<Map<String, Object>> rows, HostStatus host) {
+    rows.stream()
+        .filter(row -> row.get("id") instanceof String id && id.equals("node/" + node.name()))
+        .forEach(row -> host.metrics().forEach(row::putIfAbsent));
+    return rows;
   }
 
   MetricStore store() {

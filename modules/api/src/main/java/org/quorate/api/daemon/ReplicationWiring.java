@@ -2,6 +2,7 @@ package org.quorate.api.daemon;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.quorate.api.MethodSet;
 import org.quorate.api.replication.NodeReplicationMethods;
@@ -45,6 +46,11 @@ final class ReplicationWiring {
         new ReplicationMethods(new ReplicationConfig(file, locations(guests, node.cluster()))),
         new NodeReplicationMethods(jobs),
         new ReplicaHostMethods(guests.replication()));
+  }
+
+  /** The jobs of this node's guests. */
+  List<Map<String, Object>> rows() throws IOException {
+    return jobs.statuses(jobs.here()).stream().map(jobs::row).toList();
   }
 
   void schedule() {

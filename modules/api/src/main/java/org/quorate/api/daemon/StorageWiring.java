@@ -61,6 +61,10 @@ final class StorageWiring {
     return storageMethods.storageStatus();
   }
 
+  CephNode ceph() {
+    return ceph;
+  }
+
   DaemonSafetyCheck cephSafety() {
     return new DaemonSafetyCheck(ceph);
   }

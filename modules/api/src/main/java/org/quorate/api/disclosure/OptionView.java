@@ -44,6 +44,7 @@ public enum OptionView {
       """
       api-path-prefix bucket disable influxdbproto max-body-size mtu organization path port proto
       server timeout verify-certificate
+      otel-(compression|max-body-size|path|protocol|resource-attributes|timeout|verify-ssl)
       """),
 
   /** A device of ha/fence.cfg: the options that most fence agents share. */

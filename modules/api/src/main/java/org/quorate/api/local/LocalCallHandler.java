@@ -37,7 +37,7 @@ final class LocalCallHandler {
         out.put(
             "data",
             switch (data) {
-              case PlainText(String text) -> text;
+              case PlainText(String text, _) -> text;
               case CachedAnswer prepared -> prepared.data();
               case null, default -> data;
             });

@@ -82,7 +82,7 @@ public final class LocalServer implements AutoCloseable {
           Object data = dispatcher.answer(new Request(verb, method, parameters, Caller.LOCAL_ROOT));
           return switch (data) {
             case Page page -> page.rows();
-            case PlainText(String text) -> text;
+            case PlainText(String text, _) -> text;
             case CachedAnswer prepared -> prepared.data();
             case null, default -> data;
           };

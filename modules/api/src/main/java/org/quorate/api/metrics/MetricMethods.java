@@ -55,7 +55,10 @@ public final class MetricMethods implements MethodSet {
             "Add a metric server.",
             options(
                     Parameters.builder()
-                        .required("type", Type.oneOf("influxdb", "graphite"), "Server type")
+                        .required(
+                            "type",
+                            Type.oneOf("influxdb", "graphite", "opentelemetry"),
+                            "Server type")
                         .required(
                             "server", Type.matching("[A-Za-z0-9.:_-]{1,255}"), "Server address")
                         .required("port", Type.integer(1, 65_535), "Server port"))
@@ -109,17 +112,36 @@ public final class MetricMethods implements MethodSet {
             "verify-certificate",
             Type.BOOLEAN,
             "Verify the InfluxDB server's TLS certificate (default: 1)")
-        .notHere(
-            "OpenTelemetry is not supported: use influxdb or graphite, which the OpenTelemetry"
-                + " Collector also accepts",
-            "otel-compression",
-            "otel-headers",
-            "otel-max-body-size",
+        .optional(
+            "otel-protocol", Type.oneOf("http", "https"), "OpenTelemetry protocol (default: https)")
+        .optional(
             "otel-path",
-            "otel-protocol",
-            "otel-resource-attributes",
+            Type.matching("[A-Za-z0-9/._~-]{1,256}"),
+            "OpenTelemetry endpoint path (default: /v1/metrics)")
+        .optional(
+            "otel-compression",
+            Type.oneOf("none", "gzip"),
+            "OpenTelemetry request compression (default: gzip)")
+        .optional(
             "otel-timeout",
-            "otel-verify-ssl");
+            Type.integer(1, 10),
+            "OpenTelemetry request timeout in seconds (default: 5)")
+        .optional(
+            "otel-verify-ssl",
+            Type.BOOLEAN,
+            "Verify the OpenTelemetry server's TLS certificate (default: 1)")
+        .optional(
+            "otel-max-body-size",
+            Type.integer(1024, 999_999_999),
+            "Maximum OpenTelemetry request size in bytes (default: 10000000)")
+        .optional(
+            "otel-headers",
+            Type.text(4096),
+            "Additional HTTP headers: a JSON object, encoded in Base64")
+        .optional(
+            "otel-resource-attributes",
+            Type.text(4096),
+            "Additional resource attributes: a JSON object, encoded in Base64");
   }
 
   private static Map<String, Object> row(Call call, Section server) {

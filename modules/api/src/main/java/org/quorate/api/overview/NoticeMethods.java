@@ -20,6 +20,7 @@ import org.quorate.ha.files.HaFileNotices;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.ProfileFiles;
 import org.quorate.model.config.FileNotice;
+import org.quorate.notifications.config.NotificationConfig;
 import org.quorate.storage.config.StorageNotices;
 
 /**
@@ -61,7 +62,8 @@ public final class NoticeMethods implements MethodSet {
     return row;
   }
 
-  List<FileNotice> all() {
+  /** The notices about all files. */
+  public List<FileNotice> all() {
     List<FileNotice> notices = new ArrayList<>();
     try {
       notices.addAll(CorosyncNotices.read(files.tree()));
@@ -70,6 +72,7 @@ public final class NoticeMethods implements MethodSet {
       notices.addAll(StorageNotices.read(files.tree()));
       notices.addAll(AccessNotices.read(files.tree()));
       notices.addAll(new HaFileNotices(files).read());
+      notices.addAll(NotificationConfig.read(files.tree()).notices());
       notices.addAll(BackupJobList.notices(files.tree()));
       for (var home : files.homes().entrySet()) {
         String path = HaFiles.guestPath(home.getKey(), home.getValue());

@@ -17,6 +17,9 @@ record ApiPath(ReplyFormat formatter, String method) {
    * @throws ApiException status 501 for anything else
    */
   static ApiPath of(String raw) {
+    if (raw.equals("/metrics")) { // where Prometheus looks by default
+      return new ApiPath(ReplyFormat.JSON, "/cluster/quorate/metrics");
+    }
     for (ReplyFormat formatter : ReplyFormat.values()) {
       String base = BASE + formatter.name().toLowerCase(java.util.Locale.ROOT);
       if (raw.equals(base) || raw.startsWith(base + "/")) {

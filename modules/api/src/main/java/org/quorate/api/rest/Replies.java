@@ -15,6 +15,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -65,9 +66,11 @@ final class Replies {
       ReplyFormat formatter,
       @Nullable Object data) {
     response.status(Status.OK_200);
-    if (data instanceof PlainText(String text)) {
-      response.header(HeaderNames.CONTENT_DISPOSITION, "attachment; filename=\"log.txt\"");
-      send(request, response, PlainText.TYPE, text.getBytes(StandardCharsets.UTF_8));
+    if (data instanceof PlainText(String text, Optional<String> type)) {
+      if (type.isEmpty()) {
+        response.header(HeaderNames.CONTENT_DISPOSITION, "attachment; filename=\"log.txt\"");
+      }
+      send(request, response, type.orElse(PlainText.TYPE), text.getBytes(StandardCharsets.UTF_8));
       return;
     }
     if (data instanceof CachedAnswer prepared && formatter == ReplyFormat.JSON) {

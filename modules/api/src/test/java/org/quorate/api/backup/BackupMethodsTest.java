@@ -76,7 +76,8 @@ class BackupMethodsTest {
             pool -> List.of(new VmId(101)),
             () -> "demo",
             this::instant,
-            BackupDefaults.in(dir.resolve("vzdump.conf")));
+            BackupDefaults.in(dir.resolve("vzdump.conf")),
+            (_, _) -> {});
     jobs = new BackupJobs(file, run, guests.ownership(), NODE, this::instant);
     table =
         new MethodTable(

@@ -179,7 +179,8 @@ class DisclosureTest {
             pool -> List.of(),
             () -> "demo",
             InstantSource.system(),
-            BackupDefaults.in(root.resolve("vzdump.conf")));
+            BackupDefaults.in(root.resolve("vzdump.conf")),
+            (_, _) -> {});
     return new MethodTable(
         List.of(
             new HistoryMethods(history.client, NODE, pve),

@@ -52,7 +52,12 @@ class MetricMethodsTest {
   void start() {
     MetricServers servers =
         new MetricServers(new Tree(directory, Tree.LIMIT), (file, edit) -> edit.call());
-    sender = new MetricSender(servers, () -> ROWS, () -> Instant.ofEpochSecond(1_790_000_000L));
+    sender =
+        new MetricSender(
+            servers,
+            () -> ROWS,
+            () -> Map.of("proxmox.node", "node1"),
+            () -> Instant.ofEpochSecond(1_790_000_000L));
     table = new MethodTable(List.of(new MetricMethods(servers)));
   }
 

@@ -5,6 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
+import org.quorate.cli.health.HealthCommands;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
@@ -41,7 +42,10 @@ public final class Pvecm implements Program {
     program.addSubcommand("link", LinkCommands.spec(session, arguments));
     KeyCommands.add(program, session, arguments);
     program.addSubcommand("qdevice", QDeviceCommands.spec(session, arguments));
-    QuorumCommands.add(program, session.out(), () -> ConfigurationText.of(session));
+    QuorumCommands.add(
+        program,
+        session.out(),
+        () -> ConfigurationText.of(session) + HealthCommands.section(session));
     return program;
   }
 

@@ -4,9 +4,11 @@ import java.util.List;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.fence.FenceCommands;
+import org.quorate.cli.health.HealthCommands;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
+import org.quorate.cli.update.UpdateCommands;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -19,8 +21,11 @@ public final class Quorate implements Program {
     CommandSpec program =
         Commands.group(
             "quorate",
-            "Quorate-specific commands: configuration history, cluster file system status,"
-                + " fencing and the API schema.",
+            "Quorate-specific commands: health checks, incidents, rolling updates, configuration"
+                + " history, fencing and the API schema.",
+            "quorate doctor",
+            "quorate incidents",
+            "quorate update plan",
             "quorate history storage.cfg",
             "quorate history /etc/pve/storage.cfg --diff --limit 3",
             "quorate history storage.cfg --restore 12",
@@ -31,6 +36,9 @@ public final class Quorate implements Program {
             "quorate operations",
             "quorate fence list",
             "quorate api coverage");
+    program.addSubcommand("doctor", HealthCommands.doctor(session));
+    program.addSubcommand("incidents", HealthCommands.incidents(session));
+    program.addSubcommand("update", UpdateCommands.spec(session, arguments));
     program.addSubcommand("history", HistoryCommand.spec(session));
     CommandSpec clusterFs =
         Commands.group(

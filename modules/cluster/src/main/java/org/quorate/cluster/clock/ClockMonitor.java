@@ -125,6 +125,11 @@ public final class ClockMonitor {
     said = now;
   }
 
+  /** The last measurement of each other node that answered. */
+  public SortedMap<NodeName, ClockOffset> offsets() {
+    return offsets;
+  }
+
   private List<ClockFinding> findings() {
     return ClockFinding.of(self, offsets);
   }

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.model.VmId;
@@ -105,18 +106,36 @@ public final class StatusPublisher {
       Map<VmId, Map<String, Object>> guests = source.now();
       values.put(PublishedStatus.GUESTS, guests(guests, false));
       values.put(PublishedStatus.WAITING, guests(guests, true));
+      values.put(PublishedStatus.MANY_GUESTS, manyGuests(guests));
     } catch (IOException unreadable) {
       LOG.debug("cannot list the guests: {}", unreadable.getMessage());
       values.put(PublishedStatus.GUESTS, new byte[0]);
       values.put(PublishedStatus.WAITING, new byte[0]);
+      values.put(PublishedStatus.MANY_GUESTS, new byte[0]);
     }
     return values;
   }
 
-  private static byte[] guests(Map<VmId, Map<String, Object>> guests, boolean stopped) {
+  private static Map<String, Map<String, Object>> byId(
+      Map<VmId, Map<String, Object>> guests, boolean stopped) {
     Map<String, Map<String, Object>> out = new TreeMap<>();
     guests.forEach((id, state) -> out.put(id.toString(), state));
     out.values().removeIf(state -> "stopped".equals(state.get("status")) != stopped);
+    return out;
+  }
+
+  /** Empty if the states fit uncompressed, or do not fit at all. */
+  private static byte[] manyGuests(Map<VmId, Map<String, Object>> guests) {
+    Map<String, Map<String, Object>> running = byId(guests, false);
+    if (JSON.writeValueAsBytes(running).length <= MAX_BYTES) {
+      return new byte[0];
+    }
+    byte[] compressed = CompressedJson.bytes(running);
+    return compressed.length <= MAX_BYTES ? compressed : new byte[0];
+  }
+
+  private static byte[] guests(Map<VmId, Map<String, Object>> guests, boolean stopped) {
+    Map<String, Map<String, Object>> out = byId(guests, stopped);
     byte[] json = JSON.writeValueAsBytes(out);
     // The more guests there are, the less detail is published for each.
     for (Set<String> told : LESS) {

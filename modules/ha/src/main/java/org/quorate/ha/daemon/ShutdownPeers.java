@@ -27,8 +27,6 @@ import org.quorate.model.config.Flag;
  * value that is no longer renewed does not count: a crashed daemon must not hold up other nodes.
  */
 final class ShutdownPeers {
-  private static final String KEY = "ha-shutdown";
-
   /** The phase, and the publisher's wall clock in seconds. */
   private static final Pattern VALUE =
       Pattern.compile("(RUNNING|STOPPING|WAITING|LEAVING) ([0-9]{1,12})");
@@ -64,7 +62,7 @@ final class ShutdownPeers {
   /** Publishes the phase, at most once a second unless it changes. */
   synchronized void announce(Phase phase) {
     String value = phase + " " + Instant.now().getEpochSecond();
-    if (!value.equals(published) && node.cluster().publish(KEY, value)) {
+    if (!value.equals(published) && node.cluster().publish(Phase.KEY, value)) {
       published = value;
     }
   }
@@ -102,7 +100,7 @@ final class ShutdownPeers {
   }
 
   private Phase phase(NodeName member) {
-    String value = value(member, KEY).orElse("");
+    String value = value(member, Phase.KEY).orElse("");
     long nowMs = node.monotonicMs().getAsLong();
     String before = read.put(member, value);
     if (before != null && !before.equals(value)) {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.HaEvent;
@@ -22,7 +23,29 @@ public final class DecisionText {
   /** States that a healthy service does not go through. */
   private static final Set<String> NOTABLE = Set.of("fence", "recovery", "error", "freeze");
 
+  private static final String RECOVERED = "recovered from ";
+  private static final String FROM_REPLICA = "failed over to its replica on ";
+
+  /** The actions that follow a failed start, health probe or storage. */
+  private static final Pattern REMEDY =
+      Pattern.compile("started on \\S+ after failing on .*|requested to \\w+: .*");
+
   private DecisionText() {}
+
+  /** Whether the entry records the choice of a new node after a node failure. */
+  public static boolean isRecovery(PastDecision past) {
+    return past.sentence().startsWith(RECOVERED);
+  }
+
+  /** Whether the entry records a failover that lost the writes since the last replication. */
+  public static boolean isFromReplica(PastDecision past) {
+    return past.sentence().startsWith(FROM_REPLICA);
+  }
+
+  /** Whether the entry records a restart or relocation of a guest whose node did not fail. */
+  public static boolean isRemedy(PastDecision past) {
+    return REMEDY.matcher(past.sentence()).matches();
+  }
 
   /** The history entry for the event; empty for routine events. */
   public static Optional<PastDecision> of(HaEvent event, long wallSeconds) {
@@ -57,8 +80,8 @@ public final class DecisionText {
               + " before, "
               + f.get("imbalance_after")
               + " after)";
-      case "recovery" -> "recovered from " + f.get("from") + " to " + f.get("to");
-      case "replica_chosen" -> "failed over to its replica on " + f.get("at") + ", " + f.get("age");
+      case "recovery" -> RECOVERED + f.get("from") + " to " + f.get("to");
+      case "replica_chosen" -> FROM_REPLICA + f.get("at") + ", " + f.get("age");
       case NodeReasons.REPLICA_PASSED_OVER ->
           shortened(
               "the newer replica on %1$s was skipped: %1$s %2$s"

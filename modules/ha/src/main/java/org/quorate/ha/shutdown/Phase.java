@@ -9,5 +9,8 @@ public enum Phase {
   /** It has no guests left, and keeps its vote for other nodes. */
   WAITING,
   /** It is about to leave the cluster: no node may count on its vote. */
-  LEAVING
+  LEAVING;
+
+  /** The status key under which a node publishes its phase, followed by a space and a time. */
+  public static final String KEY = "ha-shutdown";
 }

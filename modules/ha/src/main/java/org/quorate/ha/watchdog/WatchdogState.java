@@ -16,6 +16,18 @@ public record WatchdogState(
   /** The key under which each node publishes the state as text. */
   public static final String KEY = "ha-watchdog";
 
+  private static final String EXPIRING = "no longer fed, this node will be reset, ";
+
+  /** Whether a published {@link #text} announces a reset. */
+  public static boolean isExpiring(String text) {
+    return text.startsWith(EXPIRING);
+  }
+
+  /** Whether a published {@link #text} says that the node is configured without a watchdog. */
+  public static boolean isAbsent(String text) {
+    return text.matches("(standby|armed by [^,]*, [0-9]+ s left), none\\b.*");
+  }
+
   public WatchdogState {
     holders = Set.copyOf(holders);
   }
@@ -26,7 +38,7 @@ public record WatchdogState(
       return "not in use";
     }
     if (over) {
-      return "no longer fed, this node will be reset, " + driver;
+      return EXPIRING + driver;
     }
     if (!armed) {
       return "standby, " + driver;

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.quorate.model.Secret;
 import org.quorate.model.config.Section;
 import org.quorate.model.tls.HostClient;
 import org.quorate.operations.schedule.Scheduler;
@@ -27,13 +26,19 @@ public final class MetricSender {
 
   private final MetricServers configured;
   private final Supplier<List<Map<String, Object>>> rows;
+  private final Supplier<Map<String, String>> identity;
   private final InstantSource clock;
 
   /**
    * @param rows this node's part of {@code /cluster/resources}
+   * @param identity the resource attributes of OpenTelemetry
    */
   public MetricSender(
-      MetricServers configured, Supplier<List<Map<String, Object>>> rows, InstantSource clock) {
+      MetricServers configured,
+      Supplier<List<Map<String, Object>>> rows,
+      Supplier<Map<String, String>> identity,
+      InstantSource clock) {
+    this.identity = identity;
     this.configured = configured;
     this.rows = rows;
     this.clock = clock;
@@ -48,10 +53,10 @@ public final class MetricSender {
   /** An unreachable server delays the others only by its timeout. */
   public void sendAll(Supplier<HttpClient> http) throws InterruptedException {
     List<Section> servers;
-    List<Measurement> measurements;
+    List<Map<String, Object>> resources;
     try {
       servers = configured.all().stream().filter(MetricServers::isEnabled).toList();
-      measurements = servers.isEmpty() ? List.of() : Measurement.of(rows.get());
+      resources = servers.isEmpty() ? List.of() : rows.get();
     } catch (IOException | RuntimeException notNow) {
       LOG.debug("cannot send metrics: {}", notNow.getMessage());
       return;
@@ -59,8 +64,12 @@ public final class MetricSender {
     for (Section server : servers) {
       String problem = "";
       try {
-        Secret token = configured.token(server.id());
-        new MetricServer(server, token).send(measurements, clock.instant().getEpochSecond(), http);
+        if (server.type().equals(OpenTelemetryServer.TYPE)) {
+          new OpenTelemetryServer(server).send(resources, identity.get(), clock.instant(), http);
+        } else {
+          new MetricServer(server, configured.token(server.id()))
+              .send(Measurement.of(resources), clock.instant().getEpochSecond(), http);
+        }
       } catch (IOException | RuntimeException failed) {
         problem = String.valueOf(failed.getMessage());
       }

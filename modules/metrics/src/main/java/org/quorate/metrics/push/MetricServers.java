@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
@@ -17,7 +18,8 @@ import org.quorate.model.tree.Tree;
 /** The metric servers of {@code status.cfg}, and their tokens. */
 public final class MetricServers {
   private static final String FILE = "status.cfg";
-  private static final Set<String> TYPES = Set.of(MetricServer.INFLUX, MetricServer.GRAPHITE);
+  private static final Set<String> TYPES =
+      Set.of(MetricServer.INFLUX, MetricServer.GRAPHITE, OpenTelemetryServer.TYPE);
 
   private final Tree tree;
   private final FileLock lock;
@@ -127,6 +129,13 @@ public final class MetricServers {
     for (String key : List.of("server", "port")) {
       if (out.get(key).isEmpty()) {
         throw Refused.parameter(key, "required for a metric server");
+      }
+    }
+    for (String key : OpenTelemetryServer.OBJECT_OPTIONS) {
+      try {
+        var valid = OpenTelemetryServer.object(out, key);
+      } catch (InvalidInput invalid) {
+        throw Refused.parameter(key, String.valueOf(invalid.getMessage()));
       }
     }
     return out;

@@ -168,6 +168,27 @@ public final class Section {
     return with(key, Flag.text(value));
   }
 
+  /** The values of a key that is repeated to form a list, in the order of the file. */
+  public List<String> all(String key) {
+    return lines.stream()
+        .filter(line -> line.says(key))
+        .map(line -> Line.read(line.raw()).value())
+        .toList();
+  }
+
+  /**
+   * A copy in which the key is repeated for each value.
+   *
+   * @throws InvalidInput as {@link #with(String, String)}
+   */
+  public Section withAll(String key, List<String> values) {
+    List<Line> changed = new ArrayList<>(without(key).lines);
+    for (String value : values) {
+      changed.addAll(of(type, id).with(key, value).lines);
+    }
+    return new Section(line, type, id, header, changed);
+  }
+
   public Section without(String key) {
     return new Section(
         line, type, id, header, lines.stream().filter(other -> !other.says(key)).toList());

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.tls.HttpProxy;
 import org.quorate.model.tls.UnverifiedTls;
 
 /**

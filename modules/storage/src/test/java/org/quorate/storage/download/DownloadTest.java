@@ -48,6 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.process.Program;
+import org.quorate.model.tls.HttpProxy;
 import org.quorate.model.tls.UnverifiedTls;
 
 /** Tests downloads from the test's own web server, and the addresses that are never contacted. */

@@ -20,6 +20,12 @@ public final class PublishedStatus {
   public static final String GUESTS = "quorate-guests";
 
   /**
+   * As {@link #GUESTS}, in {@link CompressedJson}. A node publishes it only while it has too many
+   * guests for their metrics to fit there.
+   */
+  public static final String MANY_GUESTS = "quorate-guests-compressed";
+
+  /**
    * Stopped guests whose start waits, in the same form. They have a key of their own because
    * earlier releases take every guest under {@link #GUESTS} for running.
    */
@@ -49,13 +55,20 @@ public final class PublishedStatus {
 
   /** The node's guests that run or were seen there, by VMID. */
   public Map<String, Map<String, Object>> guests(NodeName node) {
-    byte[] text = cluster.published(node, GUESTS).orElse(null);
+    Optional<byte[]> compressed = cluster.published(node, MANY_GUESTS);
+    byte[] text = compressed.or(() -> cluster.published(node, GUESTS)).orElse(null);
     if (text == null) {
       return Map.of();
     }
     Published last = told.get(node);
     if (last == null || !Arrays.equals(last.text(), text)) {
-      last = new Published(text, guests(parsed(text)));
+      last =
+          new Published(
+              text,
+              guests(
+                  compressed.isPresent()
+                      ? CompressedJson.read(text, Object.class).orElse(Map.of())
+                      : parsed(text)));
       told.put(node, last);
     }
     return last.guests();

@@ -1,11 +1,15 @@
 package org.quorate.guest.backup.job;
 
+import java.time.LocalDateTime;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
+import org.quorate.operations.schedule.JobSchedule;
 
 /** Which guests the backup jobs cover. */
 public final class BackupCoverage {
@@ -28,6 +32,14 @@ public final class BackupCoverage {
   public boolean isCovered(VmId vmid, NodeName node, BackupDefaults defaults) {
     return jobs.all().stream()
         .anyMatch(job -> selects(job, vmid, node) && canRun(job, node, defaults));
+  }
+
+  /** The first run after a time of the jobs that select the guest; empty if there is none. */
+  public Optional<LocalDateTime> nextRun(VmId vmid, NodeName node, LocalDateTime after) {
+    return jobs.all().stream()
+        .filter(job -> selects(job, vmid, node))
+        .flatMap(job -> JobSchedule.next(job, after).stream())
+        .min(Comparator.naturalOrder());
   }
 
   private boolean canRun(Section job, NodeName node, BackupDefaults defaults) {

@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.quorate.guest.Ownership;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
@@ -98,9 +101,7 @@ public final class BackupJobs {
               for (Section job : due) {
                 log.line("INFO: job '" + job.id() + "'");
                 try {
-                  BackupRequest request = BackupRequest.of(job.properties(), backups.defaults());
-                  List<VmId> chosen = backups.here(request);
-                  backups.run(request, chosen, backup -> true, log);
+                  run(job, log);
                 } catch (IOException | InvalidInput | Refused reason) {
                   log.line("ERROR: job '" + job.id() + "': " + reason.getMessage());
                   failed = new IOException(reason.getMessage(), reason);
@@ -111,5 +112,20 @@ public final class BackupJobs {
               }
             });
     LOG.info("backup jobs started as task {}", started);
+  }
+
+  private void run(Section job, Progress log) throws IOException, InterruptedException {
+    Map<String, String> options = new HashMap<>(job.properties());
+    options.put("job-id", job.id());
+    BackupRequest request;
+    List<VmId> chosen;
+    try {
+      request = BackupRequest.of(options, backups.defaults());
+      chosen = backups.here(request);
+    } catch (IOException | InvalidInput | Refused reason) {
+      backups.reportFailure(BackupRecipients.of(options), String.valueOf(reason.getMessage()), log);
+      throw reason;
+    }
+    backups.run(request, chosen, backup -> true, log);
   }
 }

@@ -39,6 +39,7 @@ public record BackupRequest(
     String notes,
     boolean kept,
     Duration stopWait,
+    BackupRecipients recipients,
     List<String> warnings,
     List<String> remarks) {
   /** The storage that every node has. */
@@ -102,6 +103,7 @@ public record BackupRequest(
                 MAX_STOP_WAIT_MINUTES,
                 number(
                     "stopwait", options.getOrDefault("stopwait", STOP_WAIT_MINUTES), "minutes"))),
+        BackupRecipients.of(options),
         warnings,
         remarks);
   }

@@ -1,6 +1,7 @@
 package org.quorate.guest.backup.job;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -50,6 +51,7 @@ public final class BackupRunner {
   private final Supplier<String> cluster;
   private final InstantSource clock;
   private final BackupDefaults.Source defaults;
+  private final BackupReport.Listener listener;
 
   /** For a node without vzdump.conf. */
   public BackupRunner(
@@ -61,7 +63,17 @@ public final class BackupRunner {
       Function<String, List<VmId>> pools,
       Supplier<String> cluster,
       InstantSource clock) {
-    this(driver, archiver, storages, node, ha, pools, cluster, clock, () -> BackupDefaults.NONE);
+    this(
+        driver,
+        archiver,
+        storages,
+        node,
+        ha,
+        pools,
+        cluster,
+        clock,
+        () -> BackupDefaults.NONE,
+        (_, _) -> {});
   }
 
   /**
@@ -78,7 +90,9 @@ public final class BackupRunner {
       Function<String, List<VmId>> pools,
       Supplier<String> cluster,
       InstantSource clock,
-      BackupDefaults.Source defaults) {
+      BackupDefaults.Source defaults,
+      BackupReport.Listener listener) {
+    this.listener = listener;
     this.defaults = defaults;
     this.driver = driver;
     this.archiver = archiver;
@@ -141,31 +155,58 @@ public final class BackupRunner {
    */
   public void run(BackupRequest request, List<VmId> chosen, Prunable prunable, Progress log)
       throws IOException, InterruptedException {
-    request.warnings().forEach(log::warn);
-    request.remarks().forEach(remark -> log.line("INFO: " + remark));
-    int failed = 0;
-    for (VmId vmid : chosen) {
-      log.line("INFO: Starting Backup of VM " + vmid + " (" + driver.type().apiName() + ")");
-      try {
-        save(request, vmid, prunable, log);
-        log.line("INFO: Finished Backup of VM " + vmid);
-      } catch (IOException | InvalidInput | Refused reason) {
-        failed++;
-        log.line("ERROR: Backup of VM " + vmid + " failed - " + reason.getMessage());
+    BackupReport.Recorder report = new BackupReport.Recorder(log, clock);
+    request.warnings().forEach(report::warn);
+    request.remarks().forEach(remark -> report.line("INFO: " + remark));
+    try {
+      for (VmId vmid : chosen) {
+        backUp(request, vmid, prunable, report);
+      }
+    } finally {
+      if (!chosen.isEmpty()) {
+        listener.finished(report.end(request.recipients(), chosen), log);
       }
     }
-    if (failed > 0) {
+    if (report.failures() > 0) {
       throw new IOException(
-          "job errors: "
-              + failed
-              + " of "
-              + chosen.size()
-              + (chosen.size() == 1 ? " guest" : " guests")
-              + " failed");
+          "job errors: %d of %d %s failed"
+              .formatted(
+                  report.failures(), chosen.size(), chosen.size() == 1 ? "guest" : "guests"));
     }
   }
 
-  private void save(BackupRequest request, VmId vmid, Prunable prunable, Progress log)
+  private void backUp(
+      BackupRequest request, VmId vmid, Prunable prunable, BackupReport.Recorder report)
+      throws InterruptedException {
+    report.begin();
+    report.line("INFO: Starting Backup of VM " + vmid + " (" + driver.type().apiName() + ")");
+    String name = "";
+    try {
+      name = driver.option(vmid, "name").orElse("");
+      VolumeId made = save(request, vmid, prunable, report);
+      report.line("INFO: Finished Backup of VM " + vmid);
+      report.succeeded(vmid, name, made.toString(), size(made));
+    } catch (IOException | InvalidInput | Refused reason) {
+      report.line("ERROR: Backup of VM " + vmid + " failed - " + reason.getMessage());
+      report.failed(vmid, name, String.valueOf(reason.getMessage()));
+    }
+  }
+
+  /** Only for the report: 0 if it cannot be read. */
+  private long size(VolumeId archive) {
+    try {
+      return Files.size(storages.path(archive));
+    } catch (IOException | InvalidInput unknown) {
+      return 0;
+    }
+  }
+
+  /** Reports a job that failed before its first guest. */
+  void reportFailure(BackupRecipients recipients, String reason, Progress log) {
+    listener.finished(new BackupReport(recipients, List.of(), reason, List.of()), log);
+  }
+
+  private VolumeId save(BackupRequest request, VmId vmid, Prunable prunable, Progress log)
       throws IOException, InterruptedException {
     Progress progress = new VzdumpProgress(log);
     DirectoryFiles files = target(request); // checked before a guest is shut down
@@ -194,6 +235,7 @@ public final class BackupRunner {
             BackupName.parse(made.name()).orElseThrow().time(),
             log);
       }
+      return made;
     } finally {
       if (down) {
         driver.start(vmid, StartOptions.DEFAULT, progress);

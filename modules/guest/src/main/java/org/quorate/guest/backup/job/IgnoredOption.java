@@ -23,10 +23,13 @@ public record IgnoredOption(String name, String reason, boolean important) {
           "enabled",
           "exclude",
           "job-id",
+          "mailnotification",
+          "mailto",
           "maxfiles",
           "mode",
           "node",
           "notes-template",
+          "notification-mode",
           "pool",
           "protected",
           "prune-backups",
@@ -49,15 +52,8 @@ public record IgnoredOption(String name, String reason, boolean important) {
 
   public static IgnoredOption of(String name) {
     return switch (name) {
-      case "mailto",
-          "mailnotification",
-          "notification-mode",
-          "notification-policy",
-          "notification-target" ->
-          new IgnoredOption(
-              name,
-              "no notifications are sent, not even for a failed backup. Monitor the vzdump tasks",
-              true);
+      case "notification-policy", "notification-target" ->
+          new IgnoredOption(name, "use the matchers in notifications.cfg instead", true);
       case "script" ->
           new IgnoredOption(
               name, "hook scripts are not run. Call vzdump from your own script instead", true);

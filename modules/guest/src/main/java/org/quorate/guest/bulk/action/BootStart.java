@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.quorate.guest.BootQueue;
 import org.quorate.model.InvalidInput;
@@ -55,6 +56,9 @@ public final class BootStart {
   private final boolean due;
   private final Consumer<String> clusterLog;
   private final Duration hold;
+
+  /** Whether this boot starts no guest; set before {@link #schedule}. */
+  private BooleanSupplier skipped = () -> false;
 
   /**
    * Call before anything takes a guest's lock.
@@ -107,6 +111,11 @@ public final class BootStart {
     }
   }
 
+  /** Starts no guest if the condition holds once the node has quorum. */
+  public void skipIf(BooleanSupplier emptiedForUpdate) {
+    skipped = emptiedForUpdate;
+  }
+
   /** Runs the start at boot if it is due, as soon as the node knows its guests. */
   public void schedule(Scheduler scheduler, Tasks tasks) {
     if (!due) {
@@ -152,6 +161,11 @@ public final class BootStart {
       if (!ReadLimit.DEFAULT.readString(mark).equals(QUEUED)) {
         enqueue(); // so that the guests show what they wait for
         new BootRounds(guests, queue, hold, log, clusterLog).awaitQuorum();
+        if (skipped.getAsBoolean()) {
+          log.line(
+              "starting no guest: a rolling update has rebooted this node, and restores its guests");
+          return;
+        }
         enqueue(); // only now are the files known to be in sync with the cluster
         Duration delay = delay();
         if (delay.isPositive()) {

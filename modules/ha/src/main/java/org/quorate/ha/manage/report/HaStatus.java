@@ -54,6 +54,8 @@ public final class HaStatus {
   /** The state of a manager whose node has left the cluster since its last, recent status. */
   private static final String OFFLINE = "offline";
 
+  private static final String STALE = "old timestamp - dead?";
+
   private static final DateTimeFormatter CTIME =
       DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.ENGLISH);
 
@@ -77,6 +79,11 @@ public final class HaStatus {
     this.downtimes = new Downtimes(files, view, now);
     this.now = now;
     this.zone = zone;
+  }
+
+  /** Whether the status of a master's or LRM's row says that it has stopped reporting. */
+  public static boolean isUnresponsive(String status) {
+    return status.contains(STALE);
   }
 
   public List<Map<String, Object>> rows() throws IOException, InterruptedException {
@@ -252,7 +259,7 @@ public final class HaStatus {
   private Optional<String> age(long timestampSeconds) {
     long seconds = now.getEpochSecond() - timestampSeconds;
     if (seconds > STALE_SECONDS) {
-      return Optional.of("old timestamp - dead?");
+      return Optional.of(STALE);
     }
     return seconds < -DRIFT_SECONDS ? Optional.of("detected time drift!") : Optional.empty();
   }

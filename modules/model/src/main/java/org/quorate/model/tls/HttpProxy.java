@@ -1,4 +1,4 @@
-package org.quorate.storage.download;
+package org.quorate.model.tls;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +14,7 @@ import org.quorate.model.Secret;
  *
  * @param authorization the value of the header {@code Proxy-Authorization}
  */
-record HttpProxy(String host, int port, Optional<Secret> authorization) {
+public record HttpProxy(String host, int port, Optional<Secret> authorization) {
   private static final String OPTION = "http_proxy:";
   private static final int MAX_PORT = 65_535;
   private static final Pattern URL =
@@ -26,7 +26,7 @@ record HttpProxy(String host, int port, Optional<Secret> authorization) {
    *
    * @throws InvalidInput if the value is no proxy; the message does not repeat it
    */
-  static Optional<HttpProxy> of(String datacenter) {
+  public static Optional<HttpProxy> of(String datacenter) {
     return datacenter
         .lines()
         .map(String::strip)
@@ -42,7 +42,7 @@ record HttpProxy(String host, int port, Optional<Secret> authorization) {
     int port = !url.matches() ? 0 : url.group(3) == null ? 80 : Integer.parseInt(url.group(3));
     if (port < 1 || port > MAX_PORT) {
       throw new InvalidInput(
-          "cannot download: http_proxy in datacenter.cfg is not valid. Set it to"
+          "http_proxy in datacenter.cfg is not valid. Set it to"
               + " http://HOST:PORT/ or http://USER:PASSWORD@HOST:PORT/");
     }
     return new HttpProxy(

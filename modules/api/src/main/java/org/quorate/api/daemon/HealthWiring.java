@@ -1,0 +1,85 @@
+package org.quorate.api.daemon;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.quorate.access.store.AccessStore;
+import org.quorate.access.users.UserEntry;
+import org.quorate.api.MethodSet;
+import org.quorate.api.health.HealthMethods;
+import org.quorate.api.health.NotificationMethods;
+import org.quorate.api.host.ProductVersion;
+import org.quorate.cluster.status.GuestConfigs;
+import org.quorate.guest.backup.job.BackupJobList;
+import org.quorate.health.node.HostReadings;
+import org.quorate.health.service.HealthModule;
+import org.quorate.model.NodeName;
+import org.quorate.model.config.Section;
+import org.quorate.model.replication.ReplicationJob;
+import org.quorate.notifications.Notification;
+import org.quorate.notifications.config.NotificationEditor;
+import org.quorate.notifications.send.TargetSender;
+
+/** Builds the health checks, incidents and notifications. */
+final class HealthWiring {
+  private final NodeContext node;
+  private final GuestConfigs configs;
+  private final HealthModule health;
+
+  HealthWiring(NodeContext node, GuestConfigs configs, HealthModule.Sources sources)
+      throws IOException {
+    this.node = node;
+    this.configs = configs;
+    health =
+        new HealthModule(
+            new HealthModule.Node(
+                node.name(),
+                node.cluster(),
+                node.clusterFs()::statusSet,
+                (severity, line) -> node.clusterLog().write(severity.syslogPriority(), line),
+                node.lock(),
+                node.settings().state(),
+                HostReadings.ofThisHost(),
+                node.clock(),
+                System::nanoTime),
+            sources);
+  }
+
+  static TargetSender.UserAddresses addresses(AccessStore users) {
+    return name ->
+        users.file().all(UserEntry.User.class).stream()
+            .filter(user -> user.id().toString().equals(name) && !user.email().isEmpty())
+            .map(UserEntry.User::email)
+            .findFirst();
+  }
+
+  HealthModule module() {
+    return health;
+  }
+
+  List<MethodSet> methods() {
+    return List.of(
+        new HealthMethods(
+            health.monitor(),
+            health.incidents(),
+            health.metrics(ProductVersion.row(), configs::config)),
+        new NotificationMethods(
+            new NotificationEditor(node.tree(), node.lock()),
+            health.sender(),
+            this::fieldValues,
+            node.clock()));
+  }
+
+  private Map<String, List<String>> fieldValues() throws IOException {
+    return Map.of(
+        Notification.HOSTNAME, health.cluster().nodes().stream().map(NodeName::value).toList(),
+        Notification.CHECK, health.checks().stream().map(check -> check.name()).toList(),
+        Notification.JOB_ID,
+            Stream.concat(
+                    BackupJobList.read(node.sectionFile("jobs.cfg")).all().stream(),
+                    node.sectionFile(ReplicationJob.FILE).read().sections().stream())
+                .map(Section::id)
+                .toList());
+  }
+}

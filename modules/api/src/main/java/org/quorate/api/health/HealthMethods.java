@@ -1,0 +1,100 @@
+package org.quorate.api.health;
+
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.api.Call;
+import org.quorate.api.Handler;
+import org.quorate.api.Method;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Parameters;
+import org.quorate.api.Permission;
+import org.quorate.api.PlainText;
+import org.quorate.api.Verb;
+import org.quorate.api.disclosure.ClusterFileView;
+import org.quorate.health.Finding;
+import org.quorate.health.events.IncidentLoop;
+import org.quorate.health.incident.Incident;
+import org.quorate.health.incident.IncidentText;
+import org.quorate.health.metrics.ClusterMetrics;
+import org.quorate.health.run.HealthMonitor;
+import org.quorate.metrics.prometheus.Exposition;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+
+/** The cluster's health, its incidents, and both as Prometheus metrics. */
+public final class HealthMethods implements MethodSet {
+  private static final Permission MAY_AUDIT =
+      Permission.on("/", "Sys.Audit")
+          .and(Permission.partial("only the guests and storages that the caller may audit"));
+
+  private final HealthMonitor monitor;
+  private final IncidentLoop incidents;
+  private final ClusterMetrics metrics;
+
+  public HealthMethods(HealthMonitor monitor, IncidentLoop incidents, ClusterMetrics metrics) {
+    this.monitor = monitor;
+    this.incidents = incidents;
+    this.metrics = metrics;
+  }
+
+  @Override
+  public List<Method> methods() {
+    return List.of(
+        read(
+            "/cluster/quorate/health",
+            "Run the health checks, and list their findings with a remedy for each.",
+            call -> monitor.current().data(finding -> maySee(call, finding.subject()))),
+        read(
+            "/cluster/quorate/incidents",
+            "List the node failures, newest first, with their evidence, phases and guest downtimes.",
+            call ->
+                incidents.incidents().reversed().stream()
+                    .map(incident -> row(call, incident))
+                    .toList()),
+        read(
+            "/cluster/quorate/incidents/{number}",
+            "Get one incident.",
+            call ->
+                incidents.incidents().stream()
+                    .filter(
+                        incident -> Integer.toString(incident.number()).equals(call.path("number")))
+                    .findFirst()
+                    .map(incident -> row(call, incident))
+                    .orElseThrow(
+                        () ->
+                            new Refused(
+                                Refused.Reason.NOT_FOUND,
+                                "incident '%s' does not exist: see 'quorate incidents'"
+                                    .formatted(Quoted.of(call.path("number")))))),
+        read(
+            "/cluster/quorate/metrics",
+            "Get the cluster's metrics in the text format of Prometheus; also served as /metrics.",
+            call ->
+                new PlainText(
+                    metrics.text(subject -> maySee(call, subject)),
+                    Optional.of(Exposition.CONTENT_TYPE))));
+  }
+
+  private static Method read(String path, String description, Handler handler) {
+    return new Method(Verb.GET, path, description, Parameters.none(), MAY_AUDIT, handler);
+  }
+
+  private static Map<String, Object> row(Call call, Incident incident) {
+    return new IncidentText(incident, ZoneId.systemDefault())
+        .data(vmid -> call.may("/vms/" + vmid, "VM.Audit"));
+  }
+
+  private static boolean maySee(Call call, Map<String, String> subject) {
+    String vmid = subject.get(Finding.VMID);
+    String storage = subject.get(Finding.STORAGE);
+    String node = subject.get(Finding.NODE);
+    if (vmid != null) {
+      return call.may("/vms/" + vmid, "VM.Audit");
+    }
+    return storage != null
+        ? ClusterFileView.mayAuditStorage(call, storage)
+        : node == null || call.may("/nodes/" + node, "Sys.Audit");
+  }
+}

@@ -1,0 +1,5 @@
+/** The methods of packages and rolling updates. */
+@NullMarked
+package org.quorate.api.update;
+
+import org.jspecify.annotations.NullMarked;

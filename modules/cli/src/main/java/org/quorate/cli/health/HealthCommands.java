@@ -1,0 +1,191 @@
+package org.quorate.cli.health;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.quorate.api.ApiException;
+import org.quorate.api.Verb;
+import org.quorate.api.local.CommandSession;
+import org.quorate.cli.output.Rows;
+import org.quorate.cli.schema.Commands;
+import org.quorate.cli.schema.Options;
+import org.quorate.cli.schema.OutputFormat;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParseResult;
+
+/** {@code quorate doctor} and {@code quorate incidents}. */
+public final class HealthCommands {
+  private static final String HEALTH = "/cluster/quorate/health";
+  private static final String INCIDENTS = "/cluster/quorate/incidents";
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
+
+  /** Monitoring plugins exit with this if they could not check. */
+  private static final int UNKNOWN = 3;
+
+  private HealthCommands() {}
+
+  public static CommandSpec doctor(CommandSession session) {
+    CommandSpec spec =
+        Commands.command(
+            "doctor",
+            "Check the health of the whole cluster, and show a remedy for each problem. Exits as a monitoring plugin does: 0 OK, 1 warning, 2 critical, 3 unknown.",
+            parsed -> doctor(session, parsed),
+            "quorate doctor",
+            "quorate doctor --output-format json");
+    spec.addOption(Options.outputFormat());
+    return spec;
+  }
+
+  private static int doctor(CommandSession session, ParseResult parsed) throws Exception {
+    Map<?, ?> report;
+    try {
+      report = (Map<?, ?>) Objects.requireNonNull(session.calls().call(Verb.GET, HEALTH, Map.of()));
+    } catch (ApiException failed) {
+      session.out().println("UNKNOWN: " + failed.sentence());
+      return UNKNOWN;
+    }
+    OutputFormat format = Options.format(parsed).orElse(OutputFormat.TEXT);
+    if (format == OutputFormat.TEXT) {
+      session.out().print(text(report));
+    } else {
+      format.renderer().show(session, report, parsed);
+    }
+    return (int) Rows.number(report, "exit-code");
+  }
+
+  /** The first line is the one that monitoring systems show. */
+  static String text(Map<?, ?> report) {
+    StringBuilder out = new StringBuilder(headline(report)).append("\n\n");
+    for (Map<?, ?> finding : Rows.of(report.get("findings"))) {
+      out.append("%-8s  %s\n".formatted(status(finding), Rows.text(finding, "title")));
+      if (finding.get("effects") instanceof List<?> effects) {
+        effects.forEach(
+            effect -> out.append("          As a result: ").append(effect).append('\n'));
+      }
+      out.append("          ").append(Rows.text(finding, "remedy")).append("\n\n");
+    }
+    out.append("%-14s %-8s %6s  %s\n".formatted("CHECK", "STATUS", "AGE", "RESULT"));
+    for (Map<?, ?> check : Rows.of(report.get("checks"))) {
+      out.append(
+          "%-14s %-8s %4d s  %s\n"
+              .formatted(
+                  Rows.text(check, "name"),
+                  status(check),
+                  Rows.number(check, "age"),
+                  Rows.text(check, "summary")));
+    }
+    return out.toString();
+  }
+
+  private static String status(Map<?, ?> row) {
+    return Rows.text(row, "status").toUpperCase(Locale.ROOT);
+  }
+
+  private static String headline(Map<?, ?> report) {
+    List<Map<?, ?>> findings = Rows.of(report.get("findings"));
+    List<Map<?, ?>> checks = Rows.of(report.get("checks"));
+    if (!findings.isEmpty()) {
+      return status(report)
+          + ": "
+          + Rows.text(findings.getFirst(), "title")
+          + (findings.size() > 1 ? " (and " + (findings.size() - 1) + " more)" : "");
+    }
+    List<String> unknown =
+        checks.stream()
+            .filter(check -> !status(check).equals("OK"))
+            .map(check -> Rows.text(check, "name"))
+            .toList();
+    return status(report)
+        + ": "
+        + (unknown.isEmpty()
+            ? "all " + checks.size() + " checks passed"
+            : "could not be checked completely: " + String.join(", ", unknown));
+  }
+
+  /** The section of {@code pvecm status}; empty text if the checks have no finding. */
+  public static String section(CommandSession session) {
+    try {
+      List<Map<?, ?>> findings =
+          session.calls().call(Verb.GET, HEALTH, Map.of()) instanceof Map<?, ?> report
+              ? Rows.of(report.get("findings"))
+              : List.of();
+      return findings.isEmpty()
+          ? ""
+          : findings.stream()
+              .map(finding -> status(finding) + ": " + Rows.text(finding, "title") + "\n")
+              .collect(
+                  Collectors.joining(
+                      "", "\nHealth\n------\n", "Run 'quorate doctor' for the remedies.\n"));
+    } catch (ApiException unavailable) {
+      return "";
+    }
+  }
+
+  public static CommandSpec incidents(CommandSession session) {
+    CommandSpec spec =
+        Commands.command(
+            "incidents",
+            "List the node failures, or show one with its evidence, the duration of each phase and each guest's downtime.",
+            parsed -> incidents(session, parsed),
+            "quorate incidents",
+            "quorate incidents 3",
+            "quorate incidents 3 --output-format json");
+    spec.addPositional(
+        PositionalParamSpec.builder()
+            .index("0")
+            .arity("0..1")
+            .paramLabel("<number>")
+            .type(Integer.class)
+            .description("Show this incident.")
+            .build());
+    spec.addOption(Options.outputFormat());
+    return spec;
+  }
+
+  private static int incidents(CommandSession session, ParseResult parsed) throws Exception {
+    Object answer =
+        session
+            .calls()
+            .call(
+                Verb.GET,
+                INCIDENTS
+                    + (parsed.hasMatchedPositional(0)
+                        ? "/" + parsed.matchedPositionalValue(0, 0)
+                        : ""),
+                Map.of());
+    OutputFormat format = Options.format(parsed).orElse(OutputFormat.TEXT);
+    if (format != OutputFormat.TEXT) {
+      return format.renderer().show(session, answer, parsed);
+    }
+    if (answer instanceof Map<?, ?> incident) {
+      session.out().print(Rows.text(incident, "text"));
+    } else if (Rows.of(answer).isEmpty()) {
+      session.out().println("No incident is recorded.");
+    } else {
+      session
+          .out()
+          .println("%6s  %-19s  %-6s  %s".formatted("NUMBER", "TIME", "STATE", "INCIDENT"));
+      for (Map<?, ?> row : Rows.of(answer)) {
+        session
+            .out()
+            .println(
+                "%6d  %s  %-6s  %s"
+                    .formatted(
+                        Rows.number(row, "number"),
+                        TIME.format(
+                            Instant.ofEpochSecond(Rows.number(row, "time"))
+                                .atZone(ZoneId.systemDefault())),
+                        Rows.number(row, "open") == 1 ? "open" : "closed",
+                        Rows.text(row, "title")));
+      }
+    }
+    return 0;
+  }
+}

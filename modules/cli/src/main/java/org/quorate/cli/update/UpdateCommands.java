@@ -1,0 +1,202 @@
+package org.quorate.cli.update;
+
+import java.io.PrintStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.Verb;
+import org.quorate.api.local.CommandSession;
+import org.quorate.cli.output.Rows;
+import org.quorate.cli.schema.ApiCommand;
+import org.quorate.cli.schema.Commands;
+import org.quorate.cli.schema.Options;
+import org.quorate.cli.schema.OutputFormat;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/** {@code quorate update}: the rolling update and the rolling reboot. */
+public final class UpdateCommands {
+  private static final String UPDATE = "/cluster/quorate/update";
+  private static final String FOLLOW = "--follow";
+  private static final Duration POLL = Duration.ofSeconds(2);
+
+  private UpdateCommands() {}
+
+  public static CommandSpec spec(CommandSession session, List<String> arguments) {
+    CommandSpec update =
+        Commands.group(
+            "update",
+            "Update or reboot all nodes, one at a time, while the guests keep running.",
+            "quorate update plan",
+            "quorate update run",
+            "quorate update status --follow",
+            "quorate update reboot");
+    ApiCommand.Converter absolute =
+        (here, typed) -> here.cwd().resolve(typed).normalize().toString();
+    Commands.add(
+        update,
+        session,
+        arguments,
+        ApiCommand.of("plan", Verb.GET, UPDATE + "/plan")
+            .converted("file", absolute)
+            .show(UpdateCommands::plan)
+            .example("quorate update plan")
+            .example("quorate update plan --file /mnt/pve/nas/quorate.deb"),
+        ApiCommand.of("run", Verb.POST, UPDATE)
+            .converted("file", absolute)
+            .show(UpdateCommands::changed)
+            .example("quorate update run")
+            .example("quorate update run --unmovable stop --at 'sat 02:00'"),
+        ApiCommand.of("reboot", Verb.POST, UPDATE + "/reboot")
+            .show(UpdateCommands::changed)
+            .example("quorate update reboot --nodes node2,node3"),
+        ApiCommand.of("pause", Verb.POST, UPDATE + "/pause")
+            .show(UpdateCommands::changed)
+            .example("quorate update pause"),
+        ApiCommand.of("resume", Verb.POST, UPDATE + "/resume")
+            .show(UpdateCommands::changed)
+            .example("quorate update resume"),
+        ApiCommand.of("abort", Verb.POST, UPDATE + "/abort")
+            .show(UpdateCommands::changed)
+            .example("quorate update abort"));
+    CommandSpec status =
+        Commands.command(
+            "status",
+            "Show the progress of the current or last rolling update on each node. Exits with 1 if it failed.",
+            parsed -> status(session, parsed),
+            "quorate update status",
+            "quorate update status --follow");
+    status.addOption(
+        OptionSpec.builder(FOLLOW, "-follow")
+            .description("Print each change until the run ends, or this node itself is updated.")
+            .build());
+    status.addOption(Options.outputFormat());
+    update.addSubcommand("status", status);
+    return update;
+  }
+
+  private static int plan(CommandSession session, @Nullable Object answer, ParseResult parsed) {
+    Map<?, ?> plan = (Map<?, ?>) Objects.requireNonNull(answer);
+    PrintStream out = session.out();
+    int position = 0;
+    for (Map<?, ?> node : Rows.of(plan.get("nodes"))) {
+      List<Map<?, ?>> packages = Rows.of(node.get("packages"));
+      boolean reboot = Rows.number(node, "reboot") == 1;
+      out.println(
+          "%d. %s: %s"
+              .formatted(
+                  ++position,
+                  Rows.text(node, "node"),
+                  packages.isEmpty() && !reboot
+                      ? "nothing to do"
+                      : packages.size()
+                          + (packages.size() == 1 ? " package, " : " packages, ")
+                          + (reboot ? "reboot" : "no reboot")));
+      packages.forEach(
+          one ->
+              out.println(
+                  "     %s %s"
+                      .formatted(
+                          Rows.text(one, "name"),
+                          Rows.text(one, "new").isEmpty()
+                              ? "is removed"
+                              : (Rows.text(one, "old").isEmpty() ? "(new)" : Rows.text(one, "old"))
+                                  + " -> "
+                                  + Rows.text(one, "new"))));
+      for (Map<?, ?> guest : Rows.of(node.get("guests"))) {
+        out.println(
+            "     VM "
+                + Rows.text(guest, "vmid")
+                + switch (Rows.text(guest, "action")) {
+                  case "migrate" -> " migrates live, and returns";
+                  case "stop" -> " is shut down and started again: " + Rows.text(guest, "reason");
+                  default -> " cannot migrate: " + Rows.text(guest, "reason");
+                });
+      }
+    }
+    List<?> obstacles = plan.get("obstacles") instanceof List<?> list ? list : List.of();
+    out.println(
+        obstacles.isEmpty()
+            ? "\nThe update can start. It refreshes the package lists first, and may then find more packages."
+            : "\nThe update cannot start now:");
+    obstacles.forEach(obstacle -> out.println("  " + obstacle));
+    return obstacles.isEmpty() ? 0 : 1;
+  }
+
+  private static int changed(CommandSession session, @Nullable Object answer, ParseResult parsed) {
+    print(session.out(), (Map<?, ?>) Objects.requireNonNull(answer));
+    session.out().println("It continues in the background: see 'quorate update status --follow'.");
+    return 0;
+  }
+
+  private static int status(CommandSession session, ParseResult parsed) throws Exception {
+    OutputFormat format = Options.format(parsed).orElse(OutputFormat.TEXT);
+    Map<?, ?> run = read(session);
+    Map<String, String> shown = new HashMap<>();
+    while (parsed.hasMatchedOption(FOLLOW) && Rows.number(run, "ended") == 0) {
+      for (Map<?, ?> node :
+          format == OutputFormat.TEXT ? Rows.of(run.get("nodes")) : List.<Map<?, ?>>of()) {
+        String line = line(node);
+        if (!line.equals(shown.put(Rows.text(node, "node"), line))) {
+          session.out().println(line);
+          session.out().flush();
+        }
+      }
+      Thread.sleep(POLL);
+      run = read(session);
+    }
+    if (format == OutputFormat.TEXT) {
+      print(session.out(), run);
+    } else {
+      format.renderer().show(session, run, parsed);
+    }
+    return Rows.text(run, "state").equals("failed") ? 1 : 0;
+  }
+
+  private static Map<?, ?> read(CommandSession session) {
+    return (Map<?, ?>) Objects.requireNonNull(session.calls().call(Verb.GET, UPDATE, Map.of()));
+  }
+
+  private static void print(PrintStream out, Map<?, ?> run) {
+    Instant start = Instant.ofEpochSecond(Rows.number(run, "start"));
+    String summary = Rows.text(run, "summary");
+    out.println(summary.substring(0, 1).toUpperCase(Locale.ROOT) + summary.substring(1) + ".");
+    if (Rows.number(run, "ended") == 0) {
+      out.println(
+          "Start: %s. Leading node: %s."
+              .formatted(
+                  DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm", Locale.ROOT)
+                      .format(start.atZone(ZoneId.systemDefault())),
+                  Rows.text(run, "leader")));
+    }
+    Rows.of(run.get("nodes")).forEach(node -> out.println(line(node)));
+    if (run.get("notes") instanceof List<?> notes) {
+      notes.forEach(note -> out.println("Note: " + note));
+    }
+  }
+
+  private static String line(Map<?, ?> node) {
+    String waiting = Rows.text(node, "waiting-for");
+    String work =
+        Rows.text(node, "step").equals("download")
+            ? ""
+            : "packages: "
+                + Rows.number(node, "packages")
+                + (Rows.number(node, "reboot") == 1 ? ", reboot" : "");
+    return "%-16s %-9s %-22s %s"
+        .formatted(
+            Rows.text(node, "node"),
+            Rows.text(node, "step"),
+            work,
+            waiting.isEmpty() ? "" : "waiting for: " + waiting)
+        .stripTrailing();
+  }
+}

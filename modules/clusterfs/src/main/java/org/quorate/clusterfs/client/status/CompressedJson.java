@@ -1,0 +1,42 @@
+package org.quorate.clusterfs.client.status;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.quorate.model.io.ReadLimit;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/** JSON in gzip, for status values that may exceed the store's limit of 32 KiB as text. */
+public final class CompressedJson {
+  /** What a status value can hold. */
+  public static final int MAX_BYTES = 30_000;
+
+  private static final ReadLimit INFLATED = ReadLimit.mebibytes(2);
+
+  private CompressedJson() {}
+
+  public static byte[] bytes(Object value) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (GZIPOutputStream gzip = new GZIPOutputStream(out)) {
+      gzip.write(JsonMapper.shared().writeValueAsBytes(value));
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+    return out.toByteArray();
+  }
+
+  /** Empty if the value is damaged or has another format. */
+  public static <T> Optional<T> read(byte[] value, Class<T> type) {
+    try (GZIPInputStream gzip = new GZIPInputStream(new ByteArrayInputStream(value))) {
+      return Optional.ofNullable(
+          JsonMapper.shared().readValue(INFLATED.readBytes(gzip, "a status value"), type));
+    } catch (IOException | JacksonException unreadable) {
+      return Optional.empty();
+    }
+  }
+}

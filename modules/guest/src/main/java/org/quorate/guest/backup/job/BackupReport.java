@@ -1,0 +1,118 @@
+package org.quorate.guest.backup.job;
+
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+
+/**
+ * The result of one run of vzdump.
+ *
+ * @param error why the run could not begin; empty text if it began
+ * @param log the last lines of its log
+ */
+public record BackupReport(
+    BackupRecipients recipients, List<GuestResult> guests, String error, List<String> log) {
+  /** Receives the report of each run. */
+  @FunctionalInterface
+  public interface Listener {
+    /**
+     * @param log the backup's task log, for warnings about the recipients
+     */
+    void finished(BackupReport report, Progress log);
+  }
+
+  /**
+   * The backup of one guest.
+   *
+   * @param error empty text if it succeeded
+   */
+  public record GuestResult(
+      VmId vmid, String name, String error, long seconds, String archive, long bytes) {
+    public boolean failed() {
+      return !error.isEmpty();
+    }
+  }
+
+  public boolean failed() {
+    return !error.isEmpty() || guests.stream().anyMatch(GuestResult::failed);
+  }
+
+  /** Collects the report while it passes the log on. */
+  static final class Recorder implements Progress {
+    private static final int LINES_MAX = 100;
+    private static final int LINE_LENGTH_MAX = 300;
+
+    private final Progress task;
+    private final InstantSource clock;
+    private final Deque<String> lines = new ArrayDeque<>();
+    private final Map<VmId, GuestResult> results = new HashMap<>();
+
+    /** When the current guest's backup began. */
+    private long beganMs;
+
+    Recorder(Progress task, InstantSource clock) {
+      this.task = task;
+      this.clock = clock;
+    }
+
+    @Override
+    public void line(String text) {
+      task.line(text);
+      keep(text);
+    }
+
+    @Override
+    public void warn(String text) {
+      task.warn(text);
+      keep("WARN: " + text);
+    }
+
+    private synchronized void keep(String text) {
+      lines.addLast(text.substring(0, Math.min(text.length(), LINE_LENGTH_MAX)));
+      if (lines.size() > LINES_MAX) {
+        lines.removeFirst();
+      }
+    }
+
+    void begin() {
+      beganMs = clock.millis();
+    }
+
+    void succeeded(VmId vmid, String name, String archive, long bytes) {
+      results.put(vmid, new GuestResult(vmid, name, "", seconds(), archive, bytes));
+    }
+
+    void failed(VmId vmid, String name, String error) {
+      results.put(
+          vmid,
+          new GuestResult(vmid, name, error.isEmpty() ? "unknown error" : error, seconds(), "", 0));
+    }
+
+    private long seconds() {
+      return Math.max(0, clock.millis() - beganMs) / 1000;
+    }
+
+    long failures() {
+      return results.values().stream().filter(GuestResult::failed).count();
+    }
+
+    /** A chosen guest without a result counts as failed. */
+    synchronized BackupReport end(BackupRecipients recipients, List<VmId> chosen) {
+      return new BackupReport(
+          recipients,
+          chosen.stream()
+              .map(
+                  vmid ->
+                      results.getOrDefault(
+                          vmid, new GuestResult(vmid, "", "the backup was interrupted", 0, "", 0)))
+              .toList(),
+          "",
+          List.copyOf(lines));
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package org.quorate.health;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * One problem.
+ *
+ * @param id {@code CHECK/KEY}; the same for as long as the problem lasts
+ * @param title what is wrong, without a full stop
+ * @param remedy what to do, in sentences
+ * @param subject what it is about, by {@link #NODE} and the other label names
+ * @param causes IDs of findings that would explain this one; a final {@code *} matches any rest
+ * @param notifyAfter how long it must last to be notified; empty if another message reports it
+ */
+public record Finding(
+    String id,
+    HealthStatus status,
+    String title,
+    String remedy,
+    Map<String, String> subject,
+    List<String> causes,
+    Optional<Duration> notifyAfter) {
+  public static final String NODE = "node";
+  public static final String STORAGE = "storage";
+  public static final String VMID = "vmid";
+  public static final String JOB = "job-id";
+
+  /** Longer than Corosync needs to detect a failed node, whose symptoms come first. */
+  private static final Duration USUAL_DELAY = Duration.ofSeconds(20);
+
+  public Finding {
+    subject = Map.copyOf(subject);
+    causes = List.copyOf(causes);
+    title = title.replaceAll("\\p{Cc}+", " ").strip();
+  }
+
+  public static Finding warning(String id, String title, String remedy) {
+    return of(HealthStatus.WARNING, id, title, remedy);
+  }
+
+  public static Finding critical(String id, String title, String remedy) {
+    return of(HealthStatus.CRITICAL, id, title, remedy);
+  }
+
+  public static Finding of(HealthStatus status, String id, String title, String remedy) {
+    return new Finding(id, status, title, remedy, Map.of(), List.of(), Optional.of(USUAL_DELAY));
+  }
+
+  /** The name of its check. */
+  public String check() {
+    return id.substring(0, id.indexOf('/'));
+  }
+
+  public Finding about(String label, Object value) {
+    Map<String, String> more = new HashMap<>(subject);
+    more.put(label, value.toString());
+    return new Finding(id, status, title, remedy, more, causes, notifyAfter);
+  }
+
+  public Finding causedBy(String... ids) {
+    return new Finding(
+        id,
+        status,
+        title,
+        remedy,
+        subject,
+        Stream.concat(causes.stream(), Stream.of(ids)).toList(),
+        notifyAfter);
+  }
+
+  public Finding notifiedAfter(Duration delay) {
+    return new Finding(id, status, title, remedy, subject, causes, Optional.of(delay));
+  }
+
+  public Finding notNotified() {
+    return new Finding(id, status, title, remedy, subject, causes, Optional.empty());
+  }
+
+  /** Whether one of its possible causes is that finding. */
+  boolean isExplainedBy(Finding other) {
+    return !other.id.equals(id)
+        && causes.stream()
+            .anyMatch(
+                cause ->
+                    cause.endsWith("*")
+                        ? other.id.startsWith(cause.substring(0, cause.length() - 1))
+                        : other.id.equals(cause));
+  }
+}

@@ -1,0 +1,124 @@
+package org.quorate.health;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** The results of all checks. A finding that another one explains is listed as its effect. */
+public final class HealthReport {
+  /**
+   * The last result of one check.
+   *
+   * @param age since its run began
+   */
+  public record Entry(String name, CheckOutcome outcome, Duration age) {}
+
+  private final List<Entry> checks;
+
+  /** The findings without a cause among the others, the worst first, each with its effects. */
+  private final Map<Finding, List<Finding>> causes = new LinkedHashMap<>();
+
+  public HealthReport(List<Entry> checks) {
+    this.checks = List.copyOf(checks);
+    List<Finding> all = all();
+    Map<Finding, List<Finding>> roots = new LinkedHashMap<>();
+    for (Finding finding : all) {
+      Finding root = root(finding, all);
+      List<Finding> effects = roots.computeIfAbsent(root, _ -> new ArrayList<>());
+      if (!root.equals(finding)) {
+        effects.add(finding);
+      }
+    }
+    roots.keySet().stream()
+        .sorted(Comparator.comparing(Finding::status).reversed())
+        .forEach(root -> causes.put(root, roots.getOrDefault(root, List.of())));
+  }
+
+  /** A milder finding explains no critical one, which would then be overlooked. */
+  private static Finding root(Finding finding, List<Finding> all) {
+    Finding root = finding;
+    for (int depth = 0; depth < 4 && !root.causes().isEmpty(); depth++) {
+      Finding effect = root;
+      root =
+          all.stream()
+              .filter(
+                  other ->
+                      other.status().compareTo(effect.status()) >= 0 && effect.isExplainedBy(other))
+              .findFirst()
+              .orElse(effect);
+    }
+    return root;
+  }
+
+  public List<Entry> checks() {
+    return checks;
+  }
+
+  public Optional<Entry> check(String name) {
+    return checks.stream().filter(entry -> entry.name().equals(name)).findFirst();
+  }
+
+  /** One finding for each cause, the worst first. */
+  public List<Finding> findings() {
+    return List.copyOf(causes.keySet());
+  }
+
+  /** The findings that this one explains. */
+  public List<Finding> effects(Finding cause) {
+    return causes.getOrDefault(cause, List.of());
+  }
+
+  /** Causes and effects. */
+  public List<Finding> all() {
+    return checks.stream().flatMap(entry -> entry.outcome().findings().stream()).toList();
+  }
+
+  public HealthStatus status() {
+    return checks.stream()
+        .map(entry -> entry.outcome().status())
+        .reduce(HealthStatus.OK, HealthStatus::worse);
+  }
+
+  /**
+   * The report as the API returns it.
+   *
+   * @param shown which findings the caller may read; the others count for the status only
+   */
+  public Map<String, Object> data(Predicate<Finding> shown) {
+    Map<String, Object> data = new LinkedHashMap<>();
+    data.put("status", status().word());
+    data.put("exit-code", status().exitCode());
+    data.put("checks", checks.stream().map(HealthReport::row).toList());
+    data.put(
+        "findings", findings().stream().filter(shown).map(finding -> row(finding, shown)).toList());
+    data.put("hidden", findings().stream().filter(shown.negate()).count());
+    return data;
+  }
+
+  private static Map<String, Object> row(Entry entry) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("name", entry.name());
+    row.put("status", entry.outcome().status().word());
+    row.put("summary", entry.outcome().text());
+    row.put("age", entry.age().toSeconds());
+    return row;
+  }
+
+  private Map<String, Object> row(Finding finding, Predicate<Finding> shown) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("id", finding.id());
+    row.put("check", finding.check());
+    row.put("status", finding.status().word());
+    row.put("title", finding.title());
+    row.put("remedy", finding.remedy());
+    row.putAll(new TreeMap<>(finding.subject()));
+    row.put("effects", effects(finding).stream().filter(shown).map(Finding::title).toList());
+    return row;
+  }
+}

@@ -1,0 +1,167 @@
+package org.quorate.health.alert;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.quorate.health.Finding;
+import org.quorate.health.HealthReport;
+import org.quorate.health.HealthStatus;
+
+/**
+ * Decides when a finding is notified. A finding that flaps causes ever fewer messages, because each
+ * return doubles the time for which it must be gone to count as resolved.
+ *
+ * <pre>
+ * | state    | finding                              | next     | message
+ * | none     | present                              | pending  |
+ * | pending  | present for its delay                | raised   | raised
+ * | pending  | gone for a minute                    | none     |
+ * | raised   | worse                                | raised   | raised
+ * | raised   | gone for 30 s, doubled per repeat    | resolved | resolved
+ * | resolved | present                              | pending  |
+ * | resolved | gone for 6 hours                     | none     |
+ * | any      | not checked, or explained by another | same     |
+ * </pre>
+ */
+public record Alerts(List<Alert> alerts) {
+  public static final Alerts NONE = new Alerts(List.of());
+
+  private static final Duration PENDING_KEPT = Duration.ofMinutes(1);
+  private static final Duration FIRST_HOLD = Duration.ofSeconds(30);
+  private static final Duration REMEMBERED = Duration.ofHours(6);
+
+  /** Limits the hold time to about four hours. */
+  private static final int REPEATS_MAX = 9;
+
+  /** Keeps the state within the size limit of a file in {@code /etc/pve}. */
+  private static final int ALERTS_MAX = 1500;
+
+  /** A finding to be notified, and the alert that records it. */
+  public record Raised(Alert alert, Finding finding) {}
+
+  /** The next state, and the messages that are due. */
+  public record Step(Alerts state, List<Raised> raised, List<Alert> resolved) {}
+
+  public Alerts {
+    alerts = List.copyOf(alerts);
+  }
+
+  public Step step(HealthReport report, long nowMs) {
+    Map<String, Alert> next = new TreeMap<>();
+    alerts.forEach(alert -> next.put(alert.id(), alert));
+    List<Raised> raised = new ArrayList<>();
+    for (Finding finding : report.findings()) {
+      if (finding.notifyAfter().isPresent()
+          && (next.size() < ALERTS_MAX || next.containsKey(finding.id()))) {
+        Alert alert = present(next.get(finding.id()), finding, nowMs);
+        if (finding.status().compareTo(alert.notified()) > 0
+            && nowMs - alert.sinceMs() >= finding.notifyAfter().get().toMillis()) {
+          alert =
+              new Alert(
+                  alert.id(),
+                  finding.title(),
+                  finding.subject(),
+                  alert.sinceMs(),
+                  finding.status(),
+                  0,
+                  false,
+                  alert.repeats());
+          raised.add(new Raised(alert, finding));
+        }
+        next.put(alert.id(), alert);
+      }
+    }
+    Set<String> present = report.all().stream().map(Finding::id).collect(Collectors.toSet());
+    Set<String> causes = report.findings().stream().map(Finding::id).collect(Collectors.toSet());
+    List<Alert> resolved = new ArrayList<>();
+    for (Alert alert : alerts) {
+      boolean known = !present.contains(alert.id()) && wasChecked(report, alert);
+      // The delay of a finding begins anew when its cause ends, or it can be checked again.
+      boolean pending = alert.notified() == HealthStatus.OK && !causes.contains(alert.id());
+      if (known || pending || (alert.resolved() && !causes.contains(alert.id()))) {
+        next.remove(alert.id());
+        absent(alert, nowMs, resolved).ifPresent(kept -> next.put(kept.id(), kept));
+      }
+    }
+    return new Step(new Alerts(List.copyOf(next.values())), raised, resolved);
+  }
+
+  private static Alert present(@Nullable Alert before, Finding finding, long nowMs) {
+    if (before == null || before.resolved()) {
+      int repeats =
+          before == null
+              ? 0
+              : Math.min(
+                  REPEATS_MAX, before.repeats() + (before.notified() == HealthStatus.OK ? 0 : 1));
+      return new Alert(
+          finding.id(),
+          finding.title(),
+          finding.subject(),
+          nowMs,
+          HealthStatus.OK,
+          0,
+          false,
+          repeats);
+    }
+    // A clock that was set back must not postpone the message.
+    return new Alert(
+        before.id(),
+        before.title(),
+        before.subject(),
+        Math.min(before.sinceMs(), nowMs),
+        before.notified(),
+        0,
+        false,
+        before.repeats());
+  }
+
+  private static Optional<Alert> absent(Alert alert, long nowMs, List<Alert> resolved) {
+    if (alert.goneMs() == 0 || alert.goneMs() > nowMs) {
+      return Optional.of(alert.gone(nowMs));
+    }
+    long goneForMs = nowMs - alert.goneMs();
+    if (alert.resolved()) {
+      return goneForMs < REMEMBERED.toMillis() ? Optional.of(alert) : Optional.empty();
+    }
+    boolean notified = alert.notified() != HealthStatus.OK;
+    if (goneForMs
+        < (notified ? FIRST_HOLD.toMillis() << alert.repeats() : PENDING_KEPT.toMillis())) {
+      return Optional.of(alert);
+    }
+    if (notified) {
+      resolved.add(alert);
+    }
+    return notified || alert.repeats() > 0
+        ? Optional.of(
+            new Alert(
+                alert.id(),
+                alert.title(),
+                alert.subject(),
+                alert.sinceMs(),
+                alert.notified(),
+                alert.goneMs(),
+                true,
+                alert.repeats()))
+        : Optional.empty();
+  }
+
+  /** A finding about no single node is decided only if every node was checked. */
+  private static boolean wasChecked(HealthReport report, Alert alert) {
+    String node = alert.subject().get(Finding.NODE);
+    return report
+        .check(alert.check())
+        .map(HealthReport.Entry::outcome)
+        .map(
+            outcome ->
+                !outcome.failed()
+                    && outcome.unchecked().stream()
+                        .noneMatch(other -> node == null || other.value().equals(node)))
+        .orElse(true);
+  }
+}

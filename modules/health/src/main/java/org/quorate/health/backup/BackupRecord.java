@@ -1,0 +1,29 @@
+package org.quorate.health.backup;
+
+/**
+ * What is known about one guest's backups. Times are seconds since 1970, or 0 for never.
+ *
+ * @param coveredSince when a backup job was first seen to select the guest
+ * @param error the reason of the last failure
+ */
+public record BackupRecord(long coveredSince, long success, long failure, String error) {
+  public static final BackupRecord NONE = new BackupRecord(0, 0, 0, "");
+
+  /** Whether the last attempt failed. */
+  public boolean failed() {
+    return failure > success;
+  }
+
+  /** Combines the records of two nodes: a guest is backed up wherever it runs. */
+  BackupRecord merged(BackupRecord other) {
+    long since =
+        coveredSince == 0 || other.coveredSince == 0
+            ? Math.max(coveredSince, other.coveredSince)
+            : Math.min(coveredSince, other.coveredSince);
+    return new BackupRecord(
+        since,
+        Math.max(success, other.success),
+        Math.max(failure, other.failure),
+        other.failure > failure ? other.error : error);
+  }
+}

@@ -1,0 +1,90 @@
+package org.quorate.health.checks;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.quorate.ceph.CephNode;
+import org.quorate.health.CheckOutcome;
+import org.quorate.health.Finding;
+import org.quorate.health.HealthStatus;
+
+/**
+ * The check {@code ceph}: Ceph's own health checks.
+ *
+ * @param health empty if the cluster runs no Ceph
+ */
+public record CephCheck(Callable<Optional<List<org.quorate.ceph.Health>>> health) {
+  /** What follows when a node with Ceph daemons is offline. */
+  private static final Set<String> OF_A_NODE =
+      Set.of("MON_DOWN", "OSD_HOST_DOWN", "MGR_DOWN", "MDS_INSUFFICIENT_STANDBY", "FS_DEGRADED");
+
+  /** What follows when OSDs are down. */
+  private static final Set<String> OF_AN_OSD =
+      Set.of(
+          "PG_DEGRADED", "OBJECT_MISPLACED", "OSD_SLOW_PING_TIME_BACK", "OSD_SLOW_PING_TIME_FRONT");
+
+  /** Whether a finding means that Ceph has less redundancy than it should. */
+  public static boolean lacksRedundancy(Finding finding) {
+    String code = finding.id().substring(finding.id().indexOf('/') + 1);
+    return finding.status() == HealthStatus.CRITICAL
+        || OF_A_NODE.contains(code)
+        || Set.of("OSD_DOWN", "PG_DEGRADED", "DEGRADED_STRETCH_MODE", "RECOVERING_STRETCH_MODE")
+            .contains(code);
+  }
+
+  /** Queries the Ceph that the nodes run. */
+  public static CephCheck of(CephNode ceph) {
+    return new CephCheck(
+        () ->
+            ceph.isSetUp()
+                ? Optional.of(org.quorate.ceph.Health.of(ceph.json("status")))
+                : Optional.empty());
+  }
+
+  public CheckOutcome run() throws Exception {
+    try {
+      return health
+          .call()
+          .map(
+              checks ->
+                  CheckOutcome.of("HEALTH_OK", checks.stream().map(CephCheck::finding).toList()))
+          .orElse(CheckOutcome.ok("the nodes run no Ceph"));
+    } catch (IOException silent) {
+      return CheckOutcome.of(
+          "",
+          List.of(
+              Finding.critical(
+                      "ceph/unreachable",
+                      "Ceph does not respond",
+                      "Without a quorum of monitors, all guest I/O on Ceph stops. Start the monitors with 'pveceph start --service mon', and see 'ceph -s'.")
+                  .notifiedAfter(Duration.ofMinutes(1))));
+    }
+  }
+
+  private static Finding finding(org.quorate.ceph.Health check) {
+    String code = check.code();
+    boolean critical = check.severe() || code.equals("PG_AVAILABILITY");
+    Finding finding =
+        Finding.of(
+                critical ? HealthStatus.CRITICAL : HealthStatus.WARNING,
+                "ceph/" + code,
+                "Ceph: " + check.summary(),
+                check.remedy())
+            // Ceph recovers for minutes after a reboot, and flags are set for the length of an
+            // update.
+            .notifiedAfter(
+                code.equals("OSDMAP_FLAGS")
+                    ? Duration.ofHours(12)
+                    : Duration.ofMinutes(critical ? 1 : 5));
+    if (code.equals("OSD_DOWN")) {
+      return finding.causedBy("ceph/OSD_HOST_DOWN");
+    }
+    if (OF_AN_OSD.contains(code)) {
+      return finding.causedBy("ceph/OSD_DOWN");
+    }
+    return OF_A_NODE.contains(code) ? finding.causedBy(QuorumChecks.offline("*")) : finding;
+  }
+}

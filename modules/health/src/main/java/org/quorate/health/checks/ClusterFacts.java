@@ -1,0 +1,106 @@
+package org.quorate.health.checks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.quorate.cluster.status.ClusterResources;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.OperatorOff;
+import org.quorate.health.node.NodeReport;
+import org.quorate.health.node.ReportingNodes;
+import org.quorate.model.NodeName;
+
+/**
+ * What the checks read. All of it is this node's copy of replicated data, so no check waits for
+ * another node.
+ */
+public record ClusterFacts(
+    ClusterView view,
+    ReportingNodes reporting,
+    ClusterResources resources,
+    HaFiles ha,
+    InstantSource clock) {
+  public ClusterInfo info() {
+    return view.info();
+  }
+
+  public SortedSet<NodeName> nodes() {
+    return info().nodes().stream()
+        .map(ClusterNode::name)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  public SortedSet<NodeName> members() {
+    ClusterInfo info = info();
+    return info.nodes().stream()
+        .filter(node -> ClusterResources.isOnline(info, node))
+        .map(ClusterNode::name)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** The configured nodes that are not among these. */
+  public SortedSet<NodeName> except(Collection<NodeName> known) {
+    SortedSet<NodeName> others = nodes();
+    others.removeAll(known);
+    return others;
+  }
+
+  /** One part of each current report that has it. */
+  public <T> SortedMap<NodeName, T> reported(Function<NodeReport, Optional<T>> part) {
+    SortedMap<NodeName, T> values = new TreeMap<>();
+    reporting
+        .reports()
+        .forEach((node, report) -> part.apply(report).ifPresent(value -> values.put(node, value)));
+    return values;
+  }
+
+  public Optional<String> published(NodeName node, String key) {
+    return view.published(node, key).map(value -> new String(value, UTF_8).strip());
+  }
+
+  /** The storages of the nodes that report; those of the others are outdated. */
+  public List<Map<String, Object>> storages() {
+    Set<String> current =
+        reporting.reports().keySet().stream().map(NodeName::value).collect(Collectors.toSet());
+    return resources.storageRows().stream()
+        .filter(row -> current.contains(row.get("node")))
+        .toList();
+  }
+
+  public String corosyncConf() throws IOException {
+    return ha.tree().read("corosync.conf").orElse("");
+  }
+
+  /** Whether a node that is offline announced a shutdown, or was powered off by an operator. */
+  public boolean leftOnPurpose(NodeName node) throws IOException {
+    return published(node, org.quorate.ha.shutdown.Phase.KEY)
+            .filter(phase -> !phase.startsWith(org.quorate.ha.shutdown.Phase.RUNNING.name()))
+            .isPresent()
+        || new OperatorOff(ha).isSet(node);
+  }
+
+  /** Whether a node has run since the cluster last started: status values are kept in memory. */
+  public boolean hasRun(NodeName node) {
+    return view.published(node, PublishedStatus.NODE).isPresent();
+  }
+
+  static long number(Map<String, Object> row, String key) {
+    return row.get(key) instanceof Number number ? number.longValue() : 0;
+  }
+}

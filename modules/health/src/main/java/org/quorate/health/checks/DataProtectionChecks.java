@@ -1,0 +1,158 @@
+package org.quorate.health.checks;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.Callable;
+import org.quorate.guest.backup.job.BackupCoverage;
+import org.quorate.health.CheckOutcome;
+import org.quorate.health.Finding;
+import org.quorate.health.Words;
+import org.quorate.health.backup.BackupRecord;
+import org.quorate.health.backup.BackupRecords;
+import org.quorate.health.node.NodeReport;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+
+/** The checks {@code backups} and {@code replication}. */
+public record DataProtectionChecks(
+    ClusterFacts cluster, BackupRecords records, Callable<BackupCoverage> coverage) {
+  /** A node's jobs run one after the other, and their results are recorded when each ends. */
+  private static final Duration BACKUP_GRACE = Duration.ofHours(12);
+
+  /** A guest outside all jobs gets no further backup that would clear its failure. */
+  private static final Duration MANUAL_FAILURE_SHOWN = Duration.ofDays(1);
+
+  /** A due replication waits for a free slot, or for another operation on its guest. */
+  private static final Duration REPLICATION_GRACE = Duration.ofHours(1);
+
+  public CheckOutcome backups() throws Exception {
+    BackupCoverage jobs = coverage.call();
+    Map<VmId, BackupRecord> results = records.all(cluster.nodes());
+    Instant now = cluster.clock().instant();
+    ZoneId zone = ZoneId.systemDefault();
+    List<Finding> findings = new ArrayList<>();
+    int current = 0;
+    int first = 0;
+    int uncovered = 0;
+    for (Map<String, Object> row : cluster.resources().guestRows()) {
+      VmId vmid = VmId.parse(String.valueOf(row.get("vmid")));
+      NodeName node = new NodeName(String.valueOf(row.get("node")));
+      BackupRecord record = results.getOrDefault(vmid, BackupRecord.NONE);
+      long from = Math.max(record.success(), record.coveredSince());
+      Optional<Instant> due =
+          jobs.nextRun(
+                  vmid,
+                  node,
+                  LocalDateTime.ofInstant(from == 0 ? now : Instant.ofEpochSecond(from), zone))
+              .map(time -> time.atZone(zone).toInstant());
+      if (record.failed()
+          && (due.isPresent()
+              || now.getEpochSecond() - record.failure() < MANUAL_FAILURE_SHOWN.toSeconds())) {
+        findings.add(failed(vmid, record));
+      } else if (due.isEmpty()) {
+        uncovered++;
+      } else if (now.isAfter(due.get().plus(BACKUP_GRACE))) {
+        findings.add(overdue(vmid, node, record, due.get(), now));
+      } else if (record.success() == 0) {
+        first++;
+      } else {
+        current++;
+      }
+    }
+    return CheckOutcome.of(
+        "%s with a current backup, %d without a recorded one yet, %d in no backup job"
+            .formatted(Words.count(current, "guest"), first, uncovered),
+        findings);
+  }
+
+  /** The backup itself has sent a notification. */
+  private static Finding failed(VmId vmid, BackupRecord record) {
+    return Finding.warning(
+            "backups/" + vmid,
+            "the last backup of VM %s failed: %s".formatted(vmid, record.error()),
+            "Read the log of its vzdump task, correct the cause, and run the backup again.")
+        .about(Finding.VMID, vmid)
+        .notNotified();
+  }
+
+  private static Finding overdue(
+      VmId vmid, NodeName node, BackupRecord record, Instant due, Instant now) {
+    String last =
+        record.success() == 0
+            ? "none is recorded"
+            : "the last one is "
+                + Words.duration(Duration.between(Instant.ofEpochSecond(record.success()), now))
+                + " old";
+    return Finding.warning(
+            "backups/" + vmid,
+            "the backup of VM %s that was due at %s did not finish; %s"
+                .formatted(vmid, Words.time(due.toEpochMilli(), ZoneId.systemDefault()), last),
+            "A run that a node misses while it is down is not repeated: run the backup job now.")
+        .about(Finding.VMID, vmid)
+        .causedBy(QuorumChecks.offline(node));
+  }
+
+  public CheckOutcome replication() {
+    SortedMap<NodeName, List<NodeReport.ReplicationStatus>> reported =
+        cluster.reported(NodeReport::replication);
+    long now = cluster.clock().instant().getEpochSecond();
+    List<Finding> findings = new ArrayList<>();
+    long oldest = now;
+    int count = 0;
+    for (Map.Entry<NodeName, List<NodeReport.ReplicationStatus>> node : reported.entrySet()) {
+      for (NodeReport.ReplicationStatus job : node.getValue()) {
+        if (job.nextSync() != 0 || job.lastTry() == 0) {
+          count++;
+          oldest = job.lastSync() == 0 ? oldest : Math.min(oldest, job.lastSync());
+          problem(job, now)
+              .ifPresent(
+                  finding ->
+                      findings.add(
+                          finding
+                              .about(Finding.VMID, job.vmid())
+                              .about(Finding.JOB, job.id())
+                              .about(Finding.NODE, node.getKey())
+                              .causedBy(QuorumChecks.offline(job.target()))));
+        }
+      }
+    }
+    String summary =
+        count == 0
+            ? "no replication job is enabled"
+            : "%s; the oldest replica is %s old"
+                .formatted(
+                    Words.count(count, "job"), Words.duration(Duration.ofSeconds(now - oldest)));
+    return CheckOutcome.of(summary, findings).without(cluster.except(reported.keySet()));
+  }
+
+  private static Optional<Finding> problem(NodeReport.ReplicationStatus job, long now) {
+    String id = "replication/" + job.id();
+    String subject = "replication job %s to node %s".formatted(job.id(), job.target());
+    String age =
+        job.lastSync() == 0
+            ? "There is no replica yet."
+            : "A failover would lose the writes of the last %s."
+                .formatted(Words.duration(Duration.ofSeconds(now - job.lastSync())));
+    String remedy = age + " See 'pvesr status' on the guest's node.";
+    if (job.failures() > 0) {
+      return Optional.of(Finding.warning(id, subject + " failed: " + job.problem(), remedy));
+    }
+    if (!job.problem().isEmpty()) {
+      // The next sync usually corrects it, such as after a disk was added.
+      return Optional.of(
+          Finding.warning(id, subject + ": " + job.problem(), remedy)
+              .notifiedAfter(REPLICATION_GRACE));
+    }
+    boolean late = job.lastTry() != 0 && now - job.nextSync() > REPLICATION_GRACE.toSeconds();
+    return late
+        ? Optional.of(Finding.warning(id, subject + " is overdue", remedy))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,88 @@
+package org.quorate.health.checks;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.quorate.ha.files.FenceStates;
+import org.quorate.ha.watchdog.WatchdogState;
+import org.quorate.health.CheckOutcome;
+import org.quorate.health.Finding;
+import org.quorate.health.Words;
+import org.quorate.model.NodeName;
+
+/** The checks {@code watchdogs} and {@code fence-devices}. */
+public record FencingChecks(ClusterFacts cluster) {
+  public CheckOutcome watchdogs() throws IOException {
+    if (cluster.ha().resources().managed().isEmpty()) {
+      return CheckOutcome.ok("not needed: no guest is managed by HA");
+    }
+    FenceStates devices = FenceStates.read(cluster.ha());
+    List<NodeName> checked = new ArrayList<>();
+    List<Finding> findings = new ArrayList<>();
+    for (NodeName node : cluster.members()) {
+      cluster
+          .published(node, WatchdogState.KEY)
+          .ifPresent(
+              state -> {
+                checked.add(node);
+                watchdog(node, state, devices.canFence(node))
+                    .ifPresent(finding -> findings.add(finding.about(Finding.NODE, node)));
+              });
+    }
+    return CheckOutcome.of("every node can be fenced", findings).without(cluster.except(checked));
+  }
+
+  private static Optional<Finding> watchdog(NodeName node, String state, boolean hasDevice) {
+    String id = "watchdogs/" + node;
+    if (WatchdogState.isExpiring(state)) {
+      return Optional.of(
+          Finding.critical(
+              id,
+              "the watchdog of node %s is no longer fed and will reset it".formatted(node),
+              "See 'journalctl -u quorate-ha' on that node."));
+    }
+    if (WatchdogState.isAbsent(state) && !hasDevice) {
+      return Optional.of(
+          Finding.warning(
+                  id,
+                  "node %s has neither a watchdog nor a usable fence device".formatted(node),
+                  "Its guests fail over only after 'quorate fence confirm'. Configure a watchdog in /etc/default/pve-ha-manager, or add a fence device.")
+              .causedBy("fence-devices/" + node + ":*"));
+    }
+    return Optional.empty();
+  }
+
+  public CheckOutcome fenceDevices() throws IOException {
+    FenceStates states = FenceStates.read(cluster.ha());
+    List<Finding> findings = new ArrayList<>();
+    int count = 0;
+    for (NodeName node : new TreeSet<>(states.checks().keySet())) {
+      for (FenceStates.Checked device : states.of(node)) {
+        count++;
+        device
+            .warning()
+            .ifPresent(
+                warning -> {
+                  int remedy = warning.lastIndexOf(": ");
+                  findings.add(
+                      Finding.warning(
+                              "fence-devices/" + node + ":" + device.device().name(),
+                              warning.substring(0, remedy),
+                              Words.sentence(warning.substring(remedy + 2)))
+                          .about(Finding.NODE, node)
+                          .causedBy(QuorumChecks.offline(node))
+                          .notifiedAfter(
+                              Duration.ofMinutes(2))); // a new device is checked within seconds
+                });
+      }
+    }
+    return CheckOutcome.of(
+        count == 0
+            ? "no fence device is configured"
+            : Words.count(count, "connection") + " passed the last check",
+        findings);
+  }
+}

@@ -1,0 +1,224 @@
+package org.quorate.health.checks;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.ha.explain.FailoverLimits;
+import org.quorate.ha.files.SituationFiles;
+import org.quorate.ha.manage.live.LiveCluster;
+import org.quorate.ha.manage.report.HaStatus;
+import org.quorate.ha.situation.Situation;
+import org.quorate.health.CheckOutcome;
+import org.quorate.health.Finding;
+import org.quorate.health.Words;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/**
+ * The checks {@code ha}, {@code failover} and {@code guests}.
+ *
+ * @param status the rows of {@code ha-manager status}
+ * @param capacity as {@code /cluster/ha/quorate/capacity} returns it
+ */
+public record HaChecks(
+    ClusterFacts cluster,
+    Callable<List<Map<String, Object>>> status,
+    Callable<Map<String, Object>> capacity) {
+  /** QEMU's run states in which a guest stays stopped until someone acts. */
+  private static final Map<String, String> STUCK =
+      Map.of(
+          "io-error",
+          "is paused by an I/O error",
+          "internal-error",
+          "was stopped by an internal error of KVM",
+          "guest-panicked",
+          "has a kernel panic");
+
+  private static final Duration MAINTENANCE_TIME = Duration.ofHours(12);
+
+  public CheckOutcome ha() throws Exception {
+    int managed = cluster.ha().resources().managed().size();
+    if (managed == 0) {
+      return CheckOutcome.ok("no guest is managed by HA");
+    }
+    Map<String, Finding> findings = new LinkedHashMap<>();
+    for (Map<String, Object> row : status.call()) {
+      finding(row).ifPresent(finding -> findings.put(finding.id(), finding));
+    }
+    for (NodeName node : cluster.ha().managerStatus().maintenanceRequests()) {
+      Finding finding =
+          Finding.warning(
+                  "ha/maintenance:" + node,
+                  "node %s is in maintenance mode".formatted(node),
+                  "When the work is done, run 'ha-manager crm-command node-maintenance disable %s'."
+                      .formatted(node))
+              .about(Finding.NODE, node)
+              .notifiedAfter(MAINTENANCE_TIME);
+      findings.put(finding.id(), finding);
+    }
+    return CheckOutcome.of(
+        "HA is armed and manages " + Words.count(managed, "guest"), List.copyOf(findings.values()));
+  }
+
+  private static Optional<Finding> finding(Map<String, Object> row) {
+    String node = String.valueOf(row.get("node"));
+    String text = String.valueOf(row.get("status"));
+    String state = String.valueOf(row.get("state"));
+    return Optional.ofNullable(
+        switch (String.valueOf(row.get("type"))) {
+          case "fencing" ->
+              String.valueOf(row.get("armed-state")).startsWith("disarm")
+                  ? Finding.warning(
+                          "ha/disarmed",
+                          "HA is disarmed: guests do not fail over",
+                          "Run 'ha-manager crm-command arm-ha'.")
+                      .notifiedAfter(Duration.ofHours(1))
+                  : null;
+          case "lrm", "master" ->
+              HaStatus.isUnresponsive(text)
+                  ? Finding.critical(
+                          "ha/daemon:" + node,
+                          "quorate-ha does not respond on node " + node,
+                          "Run 'systemctl status quorate-ha' on that node.")
+                      .about(Finding.NODE, node)
+                      .causedBy(QuorumChecks.offline(node), "clocks/*")
+                      .notifiedAfter(Duration.ofMinutes(2))
+                  : null;
+          case "service" ->
+              switch (state) {
+                case "error" ->
+                    guest(
+                            row,
+                            "is in HA state 'error'",
+                            "Then run 'ha-manager set %1$s --state disabled' and 'ha-manager set %1$s --state started'."
+                                .formatted(row.get("sid")))
+                        .notifiedAfter(Duration.ZERO);
+                case "fence" ->
+                    guest(row, "waits until node " + node + " is fenced", "")
+                        .causedBy(QuorumChecks.offline(node));
+                case "recovery" ->
+                    guest(row, "has no node to fail over to", "")
+                        .causedBy(QuorumChecks.offline(node));
+                default -> null;
+              };
+          // The check of guests reports those that are paused.
+          case "down" ->
+              state.equals("paused")
+                  ? null
+                  : guest(row, String.valueOf(row.get("reason")), "")
+                      .causedBy(QuorumChecks.offline(node), "ha/daemon:" + node, "storages/*");
+          case "probe" ->
+              ClusterFacts.number(row, "healthy") == 0 && ClusterFacts.number(row, "strikes") > 0
+                  ? about(
+                          row,
+                          Finding.warning(
+                              "ha/probe:" + row.get("sid"),
+                              row.get("sid") + " fails its health probe",
+                              why(row)))
+                      .causedBy("ha/" + row.get("sid"))
+                      .notifiedAfter(Duration.ofMinutes(2))
+                  : null;
+          default -> null;
+        });
+  }
+
+  private static Finding guest(Map<String, Object> row, String problem, String remedy) {
+    return about(
+            row,
+            Finding.critical(
+                "ha/" + row.get("sid"),
+                row.get("sid") + " " + problem,
+                (why(row) + " " + remedy).strip()))
+        .notifiedAfter(Duration.ofMinutes(2));
+  }
+
+  private static Finding about(Map<String, Object> row, Finding finding) {
+    return finding.about(Finding.VMID, ServiceId.parse(String.valueOf(row.get("sid"))).name());
+  }
+
+  private static String why(Map<String, Object> row) {
+    return "Run 'ha-manager why %s' for the reason.".formatted(row.get("sid"));
+  }
+
+  public CheckOutcome failover() throws Exception {
+    if (cluster.ha().resources().managed().isEmpty()) {
+      return CheckOutcome.ok("no guest is managed by HA");
+    }
+    if (cluster.nodes().size() == 1) {
+      return CheckOutcome.of(
+          "",
+          List.of(
+              Finding.warning(
+                      "failover/capacity",
+                      "HA guests cannot fail over: there is no other node",
+                      "Add nodes with 'pvecm add'.")
+                  .notNotified()));
+    }
+    Situation situation = new SituationFiles(cluster.ha()).read(new LiveCluster(cluster.view()));
+    List<Finding> findings = new ArrayList<>();
+    for (ServiceId sid : new TreeSet<>(situation.services().keySet())) {
+      FailoverLimits.of(situation, sid)
+          .ifPresent(
+              why ->
+                  findings.add(
+                      Finding.warning(
+                              "failover/guest:" + sid,
+                              sid + " cannot fail over: " + why,
+                              "Run 'ha-manager why %s' for details.".formatted(sid))
+                          .about(Finding.VMID, sid.name())
+                          .notifiedAfter(Duration.ofMinutes(30)))); // a new replica takes a while
+    }
+    Map<String, Object> room = capacity.call();
+    String text = String.valueOf(room.get("text"));
+    if (ClusterFacts.number(room, "absorbs") == 0 || ClusterFacts.number(room, "kept") == 0) {
+      findings.add(
+          Finding.warning(
+                  "failover/capacity",
+                  text,
+                  "Run 'ha-manager forecast' to see which guests would not fail over, and why.")
+              .causedBy(
+                  QuorumChecks.offline("*"),
+                  "quorum/margin",
+                  "qdevice/*",
+                  "ha/maintenance:*",
+                  "ha/disarmed",
+                  "failover/guest:*")
+              .notifiedAfter(Duration.ofMinutes(5)));
+    }
+    return CheckOutcome.of(text, findings);
+  }
+
+  public CheckOutcome guests() {
+    Set<NodeName> reporting = cluster.reporting().reports().keySet();
+    List<Finding> findings = new ArrayList<>();
+    int running = 0;
+    for (Map<String, Object> row : cluster.resources().guestRows()) {
+      NodeName node = new NodeName(String.valueOf(row.get("node")));
+      if (reporting.contains(node) && "running".equals(row.get("status"))) {
+        running++;
+        String problem = STUCK.get(String.valueOf(row.get(GuestState.QMP_STATUS)));
+        if (problem != null) {
+          String vmid = String.valueOf(row.get("vmid"));
+          findings.add(
+              Finding.critical(
+                      "guests/" + vmid,
+                      "VM %s (%s) on node %s %s".formatted(vmid, row.get("name"), node, problem),
+                      "Run 'qm status %s' for the reason. After an I/O error, free space on its storage or restore the connection to it."
+                          .formatted(vmid))
+                  .about(Finding.VMID, vmid)
+                  .about(Finding.NODE, node));
+        }
+      }
+    }
+    return CheckOutcome.of(
+            Words.count(running, "running guest") + ", none paused by an error", findings)
+        .without(cluster.except(reporting));
+  }
+}

@@ -1,0 +1,90 @@
+package org.quorate.health.checks;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.health.CheckOutcome;
+import org.quorate.health.Finding;
+import org.quorate.health.Words;
+import org.quorate.health.node.NodeReport;
+import org.quorate.model.NodeName;
+
+/** The check {@code links}: whether each Corosync link connects all members. */
+public record LinkCheck(ClusterFacts cluster) {
+  /** One link from one member to another. */
+  public record Path(
+      int link, NodeName from, NodeName to, boolean connected, Optional<Double> latencyMs) {}
+
+  /** The paths that the members report. Those to an offline node say nothing about a link. */
+  public List<Path> paths() {
+    Map<Integer, NodeName> members = new HashMap<>();
+    cluster.info().nodes().stream()
+        .filter(ClusterNode::member)
+        .forEach(node -> members.put(node.nodeid(), node.name()));
+    List<Path> paths = new ArrayList<>();
+    cluster
+        .reported(NodeReport::links)
+        .forEach(
+            (from, links) -> {
+              for (NodeReport.PeerLink link : links) {
+                NodeName to = members.get(link.peerId());
+                if (to != null) {
+                  paths.add(new Path(link.link(), from, to, link.connected(), link.latencyMs()));
+                }
+              }
+            });
+    return paths;
+  }
+
+  public CheckOutcome run() {
+    if (cluster.nodes().size() == 1) {
+      return CheckOutcome.ok("there is no other node");
+    }
+    SortedMap<Integer, List<Path>> links =
+        paths().stream()
+            .collect(Collectors.groupingBy(Path::link, TreeMap::new, Collectors.toList()));
+    List<Finding> findings = new ArrayList<>();
+    links.forEach(
+        (link, paths) -> {
+          List<Path> down = paths.stream().filter(path -> !path.connected()).toList();
+          if (!down.isEmpty()) {
+            findings.add(finding(link, down));
+          }
+        });
+    String summary =
+        links.size() == 1
+            ? "1 link connects all nodes; there is no redundant link"
+            : Words.count(links.size(), "link") + " connect all nodes";
+    return CheckOutcome.of(summary, findings)
+        .without(cluster.except(cluster.reported(NodeReport::links).keySet()));
+  }
+
+  /** A cut cable shows on every node, but all broken paths end at its own. */
+  private Finding finding(int link, List<Path> down) {
+    SortedSet<NodeName> involved = new TreeSet<>();
+    down.forEach(path -> involved.addAll(List.of(path.from(), path.to())));
+    List<NodeName> common =
+        involved.stream()
+            .filter(
+                node ->
+                    down.stream()
+                        .allMatch(path -> path.from().equals(node) || path.to().equals(node)))
+            .toList();
+    String where =
+        common.size() == 1 ? "on node " + common.getFirst() : "between " + Words.list(involved);
+    Finding finding =
+        Finding.warning(
+            "links/" + link,
+            "cluster link %d is down %s".formatted(link, where),
+            "Check the cable, the switch and the firewall; see 'corosync-cfgtool -s'. A node that loses its last link is fenced.");
+    return common.size() == 1 ? finding.about(Finding.NODE, common.getFirst()) : finding;
+  }
+}

@@ -1,0 +1,183 @@
+package org.quorate.health.checks;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import org.quorate.cluster.status.ClusterResources;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.corosync.conf.ConfSettings;
+import org.quorate.corosync.conf.Votes;
+import org.quorate.health.CheckOutcome;
+import org.quorate.health.Finding;
+import org.quorate.health.Words;
+import org.quorate.model.NodeName;
+import org.quorate.model.config.Flag;
+
+/** The checks of membership and votes: {@code quorum}, {@code nodes} and {@code qdevice}. */
+public record QuorumChecks(ClusterFacts cluster) {
+  /** Longer than a server's reboot. */
+  private static final Duration PLANNED_ABSENCE = Duration.ofMinutes(30);
+
+  /** Longer than the start of the daemons, also during a package upgrade. */
+  private static final Duration DAEMON_START = Duration.ofMinutes(2);
+
+  /** Findings that an offline node explains name this cause. */
+  static String offline(Object node) {
+    return "nodes/offline:" + node;
+  }
+
+  public CheckOutcome quorum() throws IOException {
+    ClusterInfo info = cluster.info();
+    if (!info.clustered()) {
+      return CheckOutcome.ok("standalone node");
+    }
+    SortedSet<NodeName> members = cluster.members();
+    if (!info.quorate()) {
+      SortedSet<NodeName> missing = cluster.except(members);
+      return CheckOutcome.of(
+          "",
+          List.of(
+              Finding.critical(
+                      "quorum/lost",
+                      "node %s has no quorum%s"
+                          .formatted(
+                              info.node(),
+                              missing.isEmpty() ? "" : ": it cannot reach " + Words.list(missing)),
+                      "No guest can be started and no setting changed here. Bring the other nodes online, or repair the cluster links; see 'pvecm status'.")
+                  .about(Finding.NODE, info.node())
+                  .notifiedAfter(Duration.ofSeconds(10))));
+    }
+    int margin = margin();
+    String summary =
+        "quorate with %d of %s; tolerates %s"
+            .formatted(
+                members.size(),
+                Words.count(info.nodes().size(), "node"),
+                Words.count(margin, "node failure"));
+    if (margin > 0 || info.nodes().size() == 1) {
+      return CheckOutcome.of(summary, List.of());
+    }
+    return CheckOutcome.of(
+        summary,
+        List.of(
+            Finding.warning(
+                    "quorum/margin",
+                    "the cluster loses quorum if one more node fails",
+                    "Add a third vote: another node, or a QDevice with 'pvecm qdevice setup ADDRESS'.")
+                .causedBy(offline("*"), "qdevice/*")
+                .notifiedAfter(PLANNED_ABSENCE))); // a cluster grows node by node
+  }
+
+  /** How many more nodes can fail, whichever they are, before quorum is lost. */
+  public int margin() throws IOException {
+    Votes votes = votes();
+    SortedSet<NodeName> members = cluster.members();
+    boolean witness = withoutWitness().isEmpty();
+    int margin = members.size();
+    for (NodeName first : members) {
+      List<NodeName> left = new ArrayList<>(members);
+      left.sort(
+          Comparator.comparing((NodeName node) -> !node.equals(first))
+              .thenComparing(node -> -votes.nodes().getOrDefault(node, 0)));
+      int lost = 0;
+      while (lost + 1 < left.size()
+          && votes.count(members, left.subList(lost + 1, left.size()), witness).isQuorate()) {
+        lost++;
+      }
+      margin = Math.min(margin, lost);
+    }
+    return margin;
+  }
+
+  /** Whether the other members keep quorum while this node is down. */
+  public boolean canSpare(NodeName node) throws IOException {
+    SortedSet<NodeName> others = cluster.members();
+    others.remove(node);
+    return votes().count(cluster.members(), others, withoutWitness().isEmpty()).isQuorate();
+  }
+
+  private Votes votes() throws IOException {
+    return Votes.parse(cluster.corosyncConf()).including(cluster.nodes());
+  }
+
+  private List<NodeName> withoutWitness() {
+    return cluster.members().stream()
+        .filter(node -> cluster.published(node, Votes.WITNESS_KEY).filter(Flag::isOff).isPresent())
+        .toList();
+  }
+
+  public CheckOutcome nodes() throws IOException {
+    ClusterInfo info = cluster.info();
+    Set<NodeName> reporting = cluster.reporting().reports().keySet();
+    List<Finding> findings = new ArrayList<>();
+    for (ClusterNode node : info.nodes()) {
+      if (!ClusterResources.isOnline(info, node)) {
+        findings.add(offlineFinding(node.name()).about(Finding.NODE, node.name()));
+      } else if (!reporting.contains(node.name())) {
+        String daemon = node.online() || !info.clustered() ? "quorate-api" : "quorate-clusterfs";
+        findings.add(
+            Finding.warning(
+                    "nodes/silent:" + node.name(),
+                    "node %s does not report its status".formatted(node.name()),
+                    "Run 'systemctl status %s' on that node. If it runs an older release, upgrade it."
+                        .formatted(daemon))
+                .about(Finding.NODE, node.name())
+                .notifiedAfter(DAEMON_START));
+      }
+    }
+    return CheckOutcome.of(Words.count(info.nodes().size(), "node") + " online", findings);
+  }
+
+  private Finding offlineFinding(NodeName node) throws IOException {
+    String remedy =
+        "Power it on, or check its cluster links. If it is gone for good, run 'pvecm delnode %s'."
+            .formatted(node);
+    if (cluster.leftOnPurpose(node)) {
+      return Finding.warning(offline(node), "node %s was shut down".formatted(node), remedy)
+          .notifiedAfter(PLANNED_ABSENCE);
+    }
+    Finding failed = Finding.critical(offline(node), "node %s is offline".formatted(node), remedy);
+    // The failure of a running node is reported as an incident.
+    return cluster.hasRun(node)
+        ? failed.notNotified()
+        : failed.notifiedAfter(Duration.ofMinutes(10));
+  }
+
+  /** The QDevice's address; empty if the cluster has none. */
+  public Optional<String> witness() throws IOException {
+    return ConfSettings.of(cluster.corosyncConf())
+        .section("quorum")
+        .section("device")
+        .section("net")
+        .get("host");
+  }
+
+  public CheckOutcome qdevice() throws IOException {
+    Optional<String> host = witness();
+    if (host.isEmpty()) {
+      return CheckOutcome.ok("no QDevice is configured");
+    }
+    List<NodeName> known =
+        cluster.reporting().reports().keySet().stream()
+            .filter(node -> cluster.published(node, Votes.WITNESS_KEY).isPresent())
+            .toList();
+    List<NodeName> missing = withoutWitness().stream().filter(known::contains).toList();
+    List<Finding> findings =
+        missing.isEmpty()
+            ? List.of()
+            : List.of(
+                Finding.warning(
+                    "qdevice/vote",
+                    "the QDevice %s does not vote for %s"
+                        .formatted(host.get(), Words.list(missing)),
+                    "Run 'systemctl status corosync-qnetd' on the QDevice host, and 'pvecm qdevice status' on the nodes."));
+    return CheckOutcome.of("the QDevice %s votes".formatted(host.get()), findings)
+        .without(cluster.except(known));
+  }
+}

@@ -1,0 +1,95 @@
+package org.quorate.health.events;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.quorate.health.CheckOutcome;
+import org.quorate.health.Finding;
+import org.quorate.health.HealthReport;
+import org.quorate.health.alert.Alerts;
+import org.quorate.health.checks.ClusterFacts;
+import org.quorate.health.run.HealthMonitor;
+import org.quorate.health.run.JsonFile;
+import org.quorate.model.NodeName;
+import org.quorate.notifications.queue.NotificationQueue;
+import org.quorate.operations.schedule.Scheduler;
+
+/**
+ * Notifies the findings. With quorum, the first reporting node does so for the cluster and keeps
+ * the state in {@code /etc/pve}. Without quorum, the first node of each partition reports that.
+ */
+public final class AlertLoop {
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  /** After a boot, the other nodes get this long to join. */
+  private static final Duration FIRST_QUORUM = Duration.ofMinutes(5);
+
+  private final NodeName node;
+  private final ClusterFacts cluster;
+  private final HealthMonitor monitor;
+  private final NotificationQueue queue;
+  private final JsonFile<Alerts> shared;
+  private final long startedMs;
+
+  /** This node's own alert about its missing quorum. */
+  private Alerts own = Alerts.NONE;
+
+  /** Set when this daemon first sees quorum. */
+  private boolean hadQuorum;
+
+  public AlertLoop(
+      NodeName node, ClusterFacts cluster, HealthMonitor monitor, NotificationQueue queue) {
+    this.node = node;
+    this.cluster = cluster;
+    this.monitor = monitor;
+    this.queue = queue;
+    this.shared =
+        new JsonFile<>(cluster.ha().tree(), "priv/health/alerts.json", Alerts.class, Alerts.NONE);
+    this.startedMs = cluster.clock().millis();
+  }
+
+  public void schedule(Scheduler scheduler) {
+    scheduler.after("health-alerts", INTERVAL, INTERVAL, this::run);
+  }
+
+  public void run() throws IOException, InterruptedException {
+    boolean quorate = !cluster.reporting().quorate().isEmpty();
+    boolean first = cluster.reporting().isFirst(node);
+    hadQuorum |= quorate;
+    HealthReport report = first || !quorate ? monitor.periodic() : monitor.standby();
+    Instant now = cluster.clock().instant();
+    if (first && report.all().stream().noneMatch(AlertLoop::isLostQuorum)) {
+      Alerts before = shared.read();
+      Alerts.Step step = before.step(report, now.toEpochMilli());
+      // Messages first: after a crash they are recognized as repetitions, but cannot get lost.
+      new AlertMessages(node, report, now).of(step).forEach(queue::postShared);
+      if (!step.state().equals(before)) {
+        shared.write(step.state());
+      }
+    }
+    reportOwnQuorum(report, now);
+  }
+
+  private void reportOwnQuorum(HealthReport report, Instant now) {
+    HealthReport.Entry quorum = report.check(HealthMonitor.QUORUM).orElseThrow();
+    List<Finding> lost =
+        quorum.outcome().findings().stream().filter(AlertLoop::isLostQuorum).toList();
+    boolean booting = !hadQuorum && now.toEpochMilli() - startedMs < FIRST_QUORUM.toMillis();
+    if (quorum.outcome().failed()
+        || (!lost.isEmpty() && (booting || !cluster.members().first().equals(node)))) {
+      return;
+    }
+    HealthReport only =
+        new HealthReport(
+            List.of(
+                new HealthReport.Entry(quorum.name(), CheckOutcome.of("", lost), quorum.age())));
+    Alerts.Step step = own.step(only, now.toEpochMilli());
+    own = step.state();
+    new AlertMessages(node, only, now).of(step).forEach(queue::post);
+  }
+
+  private static boolean isLostQuorum(Finding finding) {
+    return finding.id().equals("quorum/lost");
+  }
+}

@@ -1,0 +1,124 @@
+package org.quorate.health.events;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.quorate.health.Finding;
+import org.quorate.health.HealthReport;
+import org.quorate.health.HealthStatus;
+import org.quorate.health.Words;
+import org.quorate.health.alert.Alert;
+import org.quorate.health.alert.Alerts;
+import org.quorate.model.NodeName;
+import org.quorate.notifications.EventType;
+import org.quorate.notifications.Notification;
+import org.quorate.notifications.Severity;
+
+/** The notifications about findings. Many findings of one check make one message. */
+record AlertMessages(NodeName node, HealthReport report, Instant now) {
+  private static final int SINGLE_MAX = 3;
+
+  List<Notification> of(Alerts.Step step) {
+    List<Notification> messages = new ArrayList<>();
+    groups(step.raised(), raised -> raised.alert().check())
+        .forEach(group -> messages.add(raised(group)));
+    groups(step.resolved(), Alert::check).forEach(group -> messages.add(resolved(group)));
+    return messages;
+  }
+
+  private static <T> List<List<T>> groups(List<T> items, Function<T, String> check) {
+    return items.stream()
+        .collect(Collectors.groupingBy(check, LinkedHashMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .flatMap(
+            group -> group.size() > SINGLE_MAX ? Stream.of(group) : group.stream().map(List::of))
+        .toList();
+  }
+
+  private Notification raised(List<Alerts.Raised> group) {
+    StringBuilder text = new StringBuilder();
+    for (Alerts.Raised one : group) {
+      Finding finding = one.finding();
+      text.append(
+          "%s: %s\nSince %s.\n"
+              .formatted(
+                  finding.status(),
+                  finding.title(),
+                  Words.time(one.alert().sinceMs(), ZoneId.systemDefault())));
+      report
+          .effects(finding)
+          .forEach(effect -> text.append("As a result, ").append(effect.title()).append(".\n"));
+      text.append(finding.remedy()).append("\n\n");
+    }
+    text.append("Run 'quorate doctor' for the current state.\n");
+    List<Alert> alerts = group.stream().map(Alerts.Raised::alert).toList();
+    boolean error =
+        alerts.stream()
+            .anyMatch(
+                alert ->
+                    alert.notified() == HealthStatus.CRITICAL
+                        || type(alert) == EventType.REPLICATION);
+    return notification(
+        "raised",
+        alerts,
+        error ? Severity.ERROR : Severity.WARNING,
+        title(alerts),
+        text.toString());
+  }
+
+  private Notification resolved(List<Alert> alerts) {
+    String text =
+        alerts.stream()
+            .map(
+                alert ->
+                    "Resolved after %s: %s\n"
+                        .formatted(
+                            Words.duration(Duration.ofMillis(alert.goneMs() - alert.sinceMs())),
+                            alert.title()))
+            .collect(Collectors.joining());
+    return notification("resolved", alerts, Severity.NOTICE, "resolved: " + title(alerts), text);
+  }
+
+  private static String title(List<Alert> alerts) {
+    String first = alerts.getFirst().title();
+    return alerts.size() == 1
+        ? first
+        : "%d findings of the check '%s', such as: %s"
+            .formatted(alerts.size(), alerts.getFirst().check(), first);
+  }
+
+  private static EventType type(Alert alert) {
+    return alert.subject().containsKey(Finding.JOB) ? EventType.REPLICATION : EventType.HEALTH;
+  }
+
+  /** The key is the same on every node, so a new reporting node repeats no message. */
+  private Notification notification(
+      String change, List<Alert> alerts, Severity severity, String title, String text) {
+    Alert first = alerts.getFirst();
+    Map<String, String> subject = alerts.size() == 1 ? first.subject() : Map.of();
+    String key =
+        change
+            + alerts.stream()
+                .map(alert -> " " + alert.id() + " " + alert.sinceMs() + " " + alert.notified())
+                .collect(Collectors.joining());
+    NodeName host = NodeName.of(subject.getOrDefault(Finding.NODE, "")).orElse(node);
+    Notification notification =
+        Notification.of(key, now, severity, type(first), host, title, text)
+            .withField(Notification.CHECK, first.check());
+    for (Map.Entry<String, String> label : subject.entrySet()) {
+      notification =
+          label.getKey().equals(Finding.NODE)
+              ? notification
+              : notification.withField(label.getKey(), label.getValue());
+    }
+    return notification;
+  }
+}

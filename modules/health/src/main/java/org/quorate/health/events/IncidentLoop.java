@@ -1,0 +1,169 @@
+package org.quorate.health.events;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.quorate.ha.explain.DecisionText;
+import org.quorate.ha.explain.PastDecision;
+import org.quorate.health.Finding;
+import org.quorate.health.checks.ClusterFacts;
+import org.quorate.health.incident.Incident;
+import org.quorate.health.incident.IncidentText;
+import org.quorate.health.incident.Incidents;
+import org.quorate.health.run.JsonFile;
+import org.quorate.model.NodeName;
+import org.quorate.notifications.EventType;
+import org.quorate.notifications.Notification;
+import org.quorate.notifications.Severity;
+import org.quorate.notifications.queue.NotificationQueue;
+import org.quorate.operations.schedule.Scheduler;
+
+/**
+ * Records the incidents in {@code /etc/pve}, on the first reporting node. It only observes the
+ * failover, in another process than the one that carries it out.
+ */
+public final class IncidentLoop {
+  private static final Duration IDLE = Duration.ofSeconds(2);
+
+  /** The resolution of the guests' downtimes. */
+  private static final Duration BUSY = Duration.ofMillis(500);
+
+  /** Older decisions were reported by an earlier daemon or node. */
+  private static final Duration RECENT = Duration.ofMinutes(2);
+
+  private final NodeName node;
+  private final ClusterFacts cluster;
+  private final NotificationQueue queue;
+  private final BiConsumer<Severity, String> clusterLog;
+  private final JsonFile<Incidents> file;
+
+  /** The recent decisions that this daemon has queued; older ones are dropped. */
+  private final Set<PastDecision> queued = new HashSet<>();
+
+  public IncidentLoop(
+      NodeName node,
+      ClusterFacts cluster,
+      NotificationQueue queue,
+      BiConsumer<Severity, String> clusterLog) {
+    this.node = node;
+    this.cluster = cluster;
+    this.queue = queue;
+    this.clusterLog = clusterLog;
+    this.file =
+        new JsonFile<>(
+            cluster.ha().tree(), "priv/health/incidents.json", Incidents.class, Incidents.NONE);
+  }
+
+  /** Oldest first. */
+  public List<Incident> incidents() throws IOException {
+    return file.read().confirmed();
+  }
+
+  public void schedule(Scheduler scheduler) {
+    scheduler.paced("incidents", IDLE, IDLE, () -> run() ? BUSY : IDLE);
+  }
+
+  /** Observes once, and returns whether a failover is in progress. */
+  public boolean run() throws IOException {
+    if (!cluster.reporting().isFirst(node)) {
+      return false;
+    }
+    Instant now = cluster.clock().instant();
+    ObservedCluster observed = new ObservedCluster(cluster, now.toEpochMilli());
+    Incidents before = file.read();
+    Incidents.Step step;
+    try {
+      step = before.step(observed, now.toEpochMilli());
+    } catch (UncheckedIOException unreadable) {
+      throw unreadable.getCause();
+    }
+    // Messages first: after a crash they are recognized as repetitions, but cannot get lost.
+    step.events().forEach(event -> report(event, now));
+    if (!step.state().equals(before)) {
+      file.write(step.state());
+    }
+    reportRemedies(observed.decisions(), now);
+    return step.state().incidents().stream().anyMatch(incident -> !incident.notified());
+  }
+
+  private void report(Incidents.Event event, Instant now) {
+    Incident incident = event.incident();
+    IncidentText text = new IncidentText(incident, ZoneId.systemDefault());
+    switch (event.kind()) {
+      case LOST ->
+          clusterLog.accept(
+              Severity.ERROR,
+              "node %s was lost (incident %d)".formatted(event.subject(), incident.number()));
+      case FENCED ->
+          clusterLog.accept(Severity.WARNING, "node %s is fenced".formatted(event.subject()));
+      case FAILED_OVER ->
+          incident.guests().stream()
+              .filter(guest -> Integer.toString(guest.vmid()).equals(event.subject()))
+              .forEach(
+                  guest ->
+                      clusterLog.accept(
+                          guest.dataLoss().isEmpty() ? Severity.WARNING : Severity.ERROR,
+                          text.guest(guest)));
+      case SETTLED ->
+          post(event, now, Severity.ERROR, EventType.FENCING, text.title(), text.text(_ -> true));
+      case RETURNED ->
+          post(
+              event,
+              now,
+              Severity.NOTICE,
+              EventType.NODE,
+              text.nodes() + (incident.nodes().size() == 1 ? " is" : " are") + " back online",
+              "Run 'quorate incidents %d' for the timeline, and 'quorate doctor' for the current state.\n"
+                  .formatted(incident.number()));
+    }
+  }
+
+  private void post(
+      Incidents.Event event,
+      Instant now,
+      Severity severity,
+      EventType type,
+      String title,
+      String text) {
+    Incident incident = event.incident();
+    // The time tells incidents apart whose numbers repeat after the record was removed.
+    String key = "incident %d %d %s".formatted(incident.number(), incident.lostMs(), event.kind());
+    queue.postShared(
+        Notification.of(
+            key,
+            now,
+            severity,
+            type,
+            new NodeName(incident.nodes().getFirst().name()),
+            title,
+            text));
+  }
+
+  private void reportRemedies(List<PastDecision> decisions, Instant now) {
+    Predicate<PastDecision> recent =
+        past -> now.getEpochSecond() - past.wallSeconds() < RECENT.toSeconds();
+    queued.removeIf(recent.negate());
+    for (PastDecision past : decisions) {
+      if (DecisionText.isRemedy(past) && recent.test(past) && !queued.contains(past)) {
+        queue.postShared(
+            Notification.of(
+                    past.toString(),
+                    now,
+                    Severity.WARNING,
+                    EventType.FAILOVER,
+                    node,
+                    "HA: " + past.service() + " " + past.sentence(),
+                    "Run 'ha-manager why %s' for the guest's history.\n".formatted(past.service()))
+                .withField(Finding.VMID, past.service().name()));
+        queued.add(past);
+      }
+    }
+  }
+}

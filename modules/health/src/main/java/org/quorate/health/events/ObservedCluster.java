@@ -1,0 +1,188 @@
+package org.quorate.health.events;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.corosync.conf.ConfSettings;
+import org.quorate.guest.GuestStatus;
+import org.quorate.ha.explain.DecisionText;
+import org.quorate.ha.explain.PastDecision;
+import org.quorate.ha.files.DecisionLogJson;
+import org.quorate.ha.files.LedgerFile;
+import org.quorate.health.checks.ClusterFacts;
+import org.quorate.health.incident.Incident;
+import org.quorate.health.incident.IncidentFacts;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Quoted;
+
+/** The {@link IncidentFacts} of one moment. A file that cannot be read ends the observation. */
+final class ObservedCluster implements IncidentFacts {
+  /** corosync.conf(5) */
+  private static final int TOKEN_MS = 3000;
+
+  private static final int TOKEN_COEFFICIENT_MS = 650;
+  private static final double CONSENSUS_TOKENS = 1.2;
+
+  /** HA's decisions are dated by whole seconds, and by another node's clock. */
+  private static final long DECISION_SLACK_MS = 2_000;
+
+  private final ClusterFacts cluster;
+  private final long nowMs;
+
+  /** By VMID; read on first use. */
+  private final Map<Integer, Map<String, Object>> guests = new HashMap<>();
+
+  /** Read on first use. */
+  private @Nullable List<PastDecision> decisions;
+
+  ObservedCluster(ClusterFacts cluster, long nowMs) {
+    this.cluster = cluster;
+    this.nowMs = nowMs;
+  }
+
+  @Override
+  public Map<String, Presence> nodes() {
+    Set<NodeName> members = cluster.members();
+    Map<String, Presence> nodes = new HashMap<>();
+    try {
+      for (NodeName node : cluster.nodes()) {
+        nodes.put(
+            node.value(),
+            members.contains(node)
+                ? Presence.MEMBER
+                : cluster.hasRun(node) && !cluster.leftOnPurpose(node)
+                    ? Presence.LOST
+                    : Presence.PLANNED);
+      }
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+    return nodes;
+  }
+
+  @Override
+  public long detectionMs() {
+    try {
+      ConfSettings totem = ConfSettings.of(cluster.corosyncConf()).section("totem");
+      int token =
+          totem.number("token", TOKEN_MS)
+              + Math.max(0, cluster.nodes().size() - 2)
+                  * totem.number("token_coefficient", TOKEN_COEFFICIENT_MS);
+      return (long) token + totem.number("consensus", (int) (token * CONSENSUS_TOKENS));
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+  }
+
+  /** A lost node's last published status remains, even when HA has already moved its guests. */
+  @Override
+  public List<Incident.AffectedGuest> guestsOf(String node) {
+    List<Incident.AffectedGuest> affected = new ArrayList<>();
+    new PublishedStatus(cluster.view())
+        .guests(new NodeName(node))
+        .forEach(
+            (id, state) -> {
+              Map<String, Object> row =
+                  id.matches("[0-9]{1,9}") ? guests().get(Integer.valueOf(id)) : null;
+              if (row != null && "running".equals(state.get("status"))) {
+                affected.add(
+                    Incident.AffectedGuest.down(
+                        Integer.parseInt(id),
+                        Quoted.of(String.valueOf(row.get("name"))),
+                        node,
+                        row.containsKey("hastate")));
+              }
+            });
+    affected.sort(Comparator.comparingInt(Incident.AffectedGuest::vmid));
+    return affected;
+  }
+
+  private Map<Integer, Map<String, Object>> guests() {
+    if (guests.isEmpty()) {
+      cluster
+          .resources()
+          .guestRows()
+          .forEach(row -> guests.put(Integer.valueOf(String.valueOf(row.get("vmid"))), row));
+    }
+    return guests;
+  }
+
+  @Override
+  public Optional<LedgerView> fencing(String node, long lostMs) {
+    LedgerFile ledger;
+    try {
+      ledger = cluster.ha().ledger(new NodeName(node));
+    } catch (IOException | InvalidInput unreadable) {
+      return Optional.empty();
+    }
+    List<LedgerFile.Entry> entries =
+        !ledger.open().isEmpty() || ledger.history().isEmpty()
+            ? ledger.open()
+            : ledger.history().getLast();
+    if (entries.isEmpty() || (ledger.open().isEmpty() && entries.getLast().wallMs() < lostMs)) {
+      return Optional.empty();
+    }
+    LedgerFile.Proven proven = ledger.proven();
+    return Optional.of(
+        new LedgerView(
+            entries.stream()
+                .map(
+                    entry ->
+                        new Incident.LedgerEntry(
+                            entry.wallMs(), entry.kind(), entry.by(), entry.detail()))
+                .toList(),
+            proven == null ? "" : proven.proof(),
+            proven == null ? 0 : proven.wallMs()));
+  }
+
+  @Override
+  public Optional<GuestStatus> guest(int vmid, long lostMs) {
+    return Optional.ofNullable(guests().get(vmid))
+        .map(
+            row -> {
+              List<PastDecision> own =
+                  decisions().stream()
+                      .filter(
+                          past ->
+                              past.service().name().equals(Integer.toString(vmid))
+                                  && past.wallSeconds() * 1000 + DECISION_SLACK_MS >= lostMs)
+                      .toList();
+              long uptime = row.get("uptime") instanceof Number seconds ? seconds.longValue() : 0;
+              return new GuestStatus(
+                  String.valueOf(row.get("node")),
+                  "running".equals(row.get("status")) ? nowMs - uptime * 1000 : 0,
+                  "error".equals(row.get("hastate")),
+                  own.stream()
+                      .filter(DecisionText::isRecovery)
+                      .mapToLong(past -> past.wallSeconds() * 1000)
+                      .findFirst()
+                      .orElse(0),
+                  own.stream()
+                      .filter(DecisionText::isFromReplica)
+                      .map(PastDecision::sentence)
+                      .findFirst()
+                      .orElse(""));
+            });
+  }
+
+  /** The recent decisions of all nodes' HA daemons. */
+  List<PastDecision> decisions() {
+    if (decisions == null) {
+      decisions =
+          cluster.members().stream()
+              .flatMap(node -> cluster.view().published(node, DecisionLogJson.KEY).stream())
+              .flatMap(value -> DecisionLogJson.parse(value).stream())
+              .toList();
+    }
+    return decisions;
+  }
+}

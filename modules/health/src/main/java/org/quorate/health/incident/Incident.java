@@ -1,0 +1,115 @@
+package org.quorate.health.incident;
+
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * The unplanned loss of one or more nodes, and what became of their guests. Times are milliseconds
+ * since 1970, or 0 for what has not happened.
+ *
+ * @param number counts from 1; 0 while it may still be a short restart of Corosync
+ * @param detectionMs how long Corosync's timeouts take to detect a failure
+ * @param notified whether its message was sent
+ * @param closed whether nothing more is recorded
+ */
+public record Incident(
+    int number,
+    long detectionMs,
+    List<LostNode> nodes,
+    List<AffectedGuest> guests,
+    boolean notified,
+    boolean closed) {
+  /** An entry of the node's fencing ledger. */
+  public record LedgerEntry(long timeMs, String kind, String by, String detail) {}
+
+  /**
+   * @param lostMs when it left the membership
+   * @param proof how it was proven off; empty text if it was not
+   */
+  public record LostNode(
+      String name,
+      long lostMs,
+      List<LedgerEntry> evidence,
+      String proof,
+      long provenMs,
+      long returnedMs) {
+    public LostNode {
+      evidence = List.copyOf(evidence);
+    }
+  }
+
+  /** What is known about a guest that ran on a lost node. */
+  public enum Fate {
+    /** It has not been seen running since. */
+    DOWN,
+    /** HA could not start it. */
+    ERROR,
+    RESTARTED,
+    /** Its node was only cut off. */
+    KEPT_RUNNING,
+    REMOVED
+  }
+
+  /**
+   * @param managed whether HA was to restart it
+   * @param to the node that runs it again; empty text if none does
+   * @param placedMs when HA chose its new node
+   * @param dataLoss what it lost by starting from a replica; empty text if it did not
+   */
+  public record AffectedGuest(
+      int vmid,
+      String name,
+      String from,
+      boolean managed,
+      Fate fate,
+      String to,
+      long placedMs,
+      long runningMs,
+      String dataLoss) {
+    public static AffectedGuest down(int vmid, String name, String from, boolean managed) {
+      return new AffectedGuest(vmid, name, from, managed, Fate.DOWN, "", 0, 0, "");
+    }
+
+    public boolean isDown() {
+      return fate == Fate.DOWN || fate == Fate.ERROR;
+    }
+  }
+
+  public Incident {
+    nodes = List.copyOf(nodes);
+    guests = List.copyOf(guests);
+  }
+
+  /** When its first node left the membership. */
+  public long lostMs() {
+    return nodes.stream().mapToLong(LostNode::lostMs).min().orElse(0);
+  }
+
+  /** When its last node was proven off; 0 if one was not. */
+  public long provenMs() {
+    return nodes.stream().anyMatch(node -> node.provenMs() == 0)
+        ? 0
+        : nodes.stream().mapToLong(LostNode::provenMs).max().orElse(0);
+  }
+
+  /** From the failure until its QEMU ran again; empty unless it was restarted. */
+  public OptionalLong downtimeMs(AffectedGuest guest) {
+    long lostMs =
+        nodes.stream()
+            .filter(node -> node.name().equals(guest.from()))
+            .mapToLong(LostNode::lostMs)
+            .findFirst()
+            .orElse(lostMs());
+    return guest.fate() == Fate.RESTARTED
+        ? OptionalLong.of(detectionMs + Math.max(0, guest.runningMs() - lostMs))
+        : OptionalLong.empty();
+  }
+
+  /** The longest downtime of a guest that HA restarted; empty if it restarted none. */
+  public OptionalLong failoverMs() {
+    return guests.stream()
+        .filter(AffectedGuest::managed)
+        .flatMapToLong(guest -> downtimeMs(guest).stream())
+        .max();
+  }
+}

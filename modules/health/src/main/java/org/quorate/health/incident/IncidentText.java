@@ -1,0 +1,253 @@
+package org.quorate.health.incident;
+
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import org.quorate.health.Words;
+
+/** An incident as people and the API read it. */
+public record IncidentText(Incident incident, ZoneId zone) {
+  private static String seconds(long ms) {
+    return String.format(Locale.ROOT, "%.1f s", ms / 1000.0);
+  }
+
+  public String nodes() {
+    return (incident.nodes().size() == 1 ? "node " : "nodes ")
+        + Words.list(incident.nodes().stream().map(Incident.LostNode::name).toList());
+  }
+
+  public String title() {
+    List<Incident.AffectedGuest> guests = incident.guests();
+    List<String> parts = new ArrayList<>();
+    long failedOver =
+        guests.stream()
+            .filter(guest -> guest.managed() && guest.fate() == Incident.Fate.RESTARTED)
+            .count();
+    long fromReplica = guests.stream().filter(guest -> !guest.dataLoss().isEmpty()).count();
+    long down = guests.stream().filter(Incident.AffectedGuest::isDown).count();
+    incident
+        .failoverMs()
+        .ifPresent(
+            ms ->
+                parts.add(
+                    "HA restarted %s within %s"
+                        .formatted(Words.count(failedOver, "guest"), seconds(ms))));
+    if (fromReplica > 0) {
+      parts.add(fromReplica + " from a replica, with data loss");
+    }
+    if (down > 0) {
+      parts.add(Words.count(down, "guest") + " not recovered");
+    }
+    return nodes() + " failed" + (parts.isEmpty() ? "" : ": " + String.join(", ", parts));
+  }
+
+  /** The milliseconds of each phase that has ended, in their order. */
+  public Map<String, Long> phases() {
+    Map<String, Long> phases = new LinkedHashMap<>();
+    phases.put("detection", incident.detectionMs());
+    long reachedMs = incident.provenMs();
+    if (reachedMs != 0) {
+      phases.put("fencing", Math.max(0, reachedMs - incident.lostMs()));
+      List<Incident.AffectedGuest> restarted =
+          incident.guests().stream()
+              .filter(guest -> guest.managed() && guest.fate() == Incident.Fate.RESTARTED)
+              .toList();
+      if (!restarted.isEmpty()) {
+        long runningMs =
+            Math.max(
+                reachedMs,
+                restarted.stream().mapToLong(Incident.AffectedGuest::runningMs).max().orElse(0));
+        long placedMs =
+            Math.clamp(
+                restarted.stream().mapToLong(Incident.AffectedGuest::placedMs).max().orElse(0),
+                reachedMs,
+                runningMs);
+        phases.put("placement", placedMs - reachedMs);
+        phases.put("start", runningMs - placedMs);
+      }
+    }
+    return phases;
+  }
+
+  /** What became of a guest, as a sentence without a full stop. */
+  public String guest(Incident.AffectedGuest guest) {
+    String outcome =
+        switch (guest.fate()) {
+          case RESTARTED ->
+              "%s on node %s, downtime %s"
+                  .formatted(
+                      guest.managed() && !guest.to().equals(guest.from())
+                          ? "failed over, runs"
+                          : "was started again",
+                      guest.to(),
+                      seconds(incident.downtimeMs(guest).orElse(0)));
+          case KEPT_RUNNING -> "kept running on its node";
+          case REMOVED -> "was removed";
+          case ERROR -> "is in HA state 'error': see 'ha-manager why vm:" + guest.vmid() + "'";
+          case DOWN ->
+              guest.managed()
+                  ? "has not been recovered: see 'ha-manager why vm:" + guest.vmid() + "'"
+                  : "is not managed by HA, and has not been seen running since";
+        };
+    return "VM %d (%s) %s%s"
+        .formatted(
+            guest.vmid(),
+            guest.name(),
+            outcome,
+            guest.dataLoss().isEmpty() ? "" : "; data loss: " + guest.dataLoss());
+  }
+
+  /**
+   * The whole report.
+   *
+   * @param shown which guests to list, by VMID
+   */
+  public String text(IntPredicate shown) {
+    StringBuilder text =
+        new StringBuilder(
+            "Incident %d, %s: %s\n\nTimeline, from the loss of membership:\n"
+                .formatted(incident.number(), Words.time(incident.lostMs(), zone), title()));
+    timeline()
+        .forEach(
+            entry ->
+                text.append(
+                    "  %10s  %s\n"
+                        .formatted(
+                            "+" + seconds(entry.getKey() - incident.lostMs()), entry.getValue())));
+    text.append("\nPhases:\n");
+    phases()
+        .forEach(
+            (phase, ms) ->
+                text.append(
+                    "  %-10s %8s%s\n"
+                        .formatted(
+                            phase,
+                            seconds(ms),
+                            phase.equals("detection")
+                                ? "  (Corosync's timeouts; not measured)"
+                                : "")));
+    text.append(
+        incident.guests().isEmpty()
+            ? "\nNo guest was running there.\n"
+            : "\nGuests (downtime until QEMU ran again, without the guest's boot):\n");
+    incident.guests().stream()
+        .filter(guest -> shown.test(guest.vmid()))
+        .forEach(guest -> text.append("  ").append(guest(guest)).append('\n'));
+    return text.toString();
+  }
+
+  private List<Map.Entry<Long, String>> timeline() {
+    List<Map.Entry<Long, String>> entries = new ArrayList<>();
+    for (Incident.LostNode node : incident.nodes()) {
+      entries.add(Map.entry(node.lostMs(), node.name() + " left the cluster"));
+      node.evidence().stream()
+          .filter(entry -> !Set.of("membership-lost", "returned").contains(entry.kind()))
+          .forEach(
+              entry ->
+                  entries.add(
+                      Map.entry(
+                          entry.timeMs(),
+                          "%s: %s%s, seen by %s"
+                              .formatted(
+                                  node.name(),
+                                  entry.kind(),
+                                  entry.detail().isEmpty() ? "" : " (" + entry.detail() + ")",
+                                  entry.by()))));
+      if (node.provenMs() != 0) {
+        entries.add(
+            Map.entry(node.provenMs(), node.name() + " is fenced, proven by " + node.proof()));
+      }
+      if (node.returnedMs() != 0) {
+        entries.add(Map.entry(node.returnedMs(), node.name() + " is back online"));
+      }
+    }
+    incident.guests().stream()
+        .filter(guest -> guest.managed() && guest.fate() == Incident.Fate.RESTARTED)
+        .mapToLong(Incident.AffectedGuest::runningMs)
+        .max()
+        .ifPresent(
+            last ->
+                entries.add(
+                    Map.entry(
+                        Math.max(last, incident.provenMs()), "the last recovered HA guest runs")));
+    entries.sort(Map.Entry.comparingByKey());
+    return entries;
+  }
+
+  /** As {@link #text}, for the API. Times are seconds. */
+  public Map<String, Object> data(IntPredicate shown) {
+    Map<String, Object> data = new LinkedHashMap<>();
+    data.put("number", incident.number());
+    data.put("time", incident.lostMs() / 1000);
+    data.put("title", title());
+    data.put("open", incident.closed() ? 0 : 1);
+    data.put("nodes", incident.nodes().stream().map(IncidentText::row).toList());
+    data.put(
+        "phases",
+        phases().entrySet().stream()
+            .map(phase -> Map.of("name", phase.getKey(), "seconds", phase.getValue() / 1000.0))
+            .toList());
+    data.put(
+        "guests",
+        incident.guests().stream()
+            .filter(guest -> shown.test(guest.vmid()))
+            .map(this::row)
+            .toList());
+    data.put("text", text(shown));
+    return data;
+  }
+
+  private static Map<String, Object> row(Incident.LostNode node) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("node", node.name());
+    row.put("lost", node.lostMs() / 1000.0);
+    if (node.provenMs() != 0) {
+      row.put("proof", node.proof());
+      row.put("fenced", node.provenMs() / 1000.0);
+    }
+    if (node.returnedMs() != 0) {
+      row.put("returned", node.returnedMs() / 1000.0);
+    }
+    row.put(
+        "evidence",
+        node.evidence().stream()
+            .map(
+                entry ->
+                    Map.of(
+                        "time",
+                        entry.timeMs() / 1000.0,
+                        "kind",
+                        entry.kind(),
+                        "by",
+                        entry.by(),
+                        "detail",
+                        entry.detail()))
+            .toList());
+    return row;
+  }
+
+  private Map<String, Object> row(Incident.AffectedGuest guest) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("vmid", guest.vmid());
+    row.put("name", guest.name());
+    row.put("ha", guest.managed() ? 1 : 0);
+    row.put("from", guest.from());
+    row.put("outcome", guest.fate().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+    incident
+        .downtimeMs(guest)
+        .ifPresent(
+            ms -> {
+              row.put("to", guest.to());
+              row.put("downtime", ms / 1000.0);
+            });
+    if (!guest.dataLoss().isEmpty()) {
+      row.put("data-loss", guest.dataLoss());
+    }
+    return row;
+  }
+}

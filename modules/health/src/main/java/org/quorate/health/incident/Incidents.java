@@ -1,0 +1,321 @@
+package org.quorate.health.incident;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Records incidents from observations of the cluster.
+ *
+ * <pre>
+ * | state     | observation                                | next      | event
+ * | none      | a node leaves as planned                   | none      |
+ * | none      | a node is lost                             | suspected |
+ * | suspected | it returns                                 | none      |
+ * | suspected | it is fenced, or stays away for 15 s       | confirmed | LOST
+ * | confirmed | another node is lost                       | confirmed | LOST
+ * | confirmed | its HA guests run again, or 3 minutes pass | notified  | SETTLED
+ * | notified  | its nodes are back                         | notified  | RETURNED
+ * | notified  | its guests run too, or 10 more minutes     | closed    |
+ * </pre>
+ *
+ * @param incidents oldest first
+ * @param planned the offline nodes whose absence is no incident
+ */
+public record Incidents(List<Incident> incidents, Set<String> planned) {
+  public static final Incidents NONE = new Incidents(List.of(), Set.of());
+
+  /** Longer than a restart of Corosync, as in a package upgrade. */
+  private static final long SUSPECTED_MS = 15_000;
+
+  /** Longer than a failover by watchdog alone. */
+  private static final long SETTLED_MS = 180_000;
+
+  private static final long CLOSED_MS = 600_000;
+
+  /** Until then, a node that has returned may still show its guests' state from before. */
+  private static final long REPUBLISHED_MS = 15_000;
+
+  private static final int INCIDENTS_MAX = 50;
+
+  /** Keeps the record within the size limit of a file in {@code /etc/pve}. */
+  private static final int ENTRIES_MAX = 3000;
+
+  /** What has happened. */
+  public enum Kind {
+    LOST,
+    FENCED,
+    FAILED_OVER,
+    SETTLED,
+    RETURNED
+  }
+
+  /**
+   * @param subject a node's name or a VMID; empty text for the whole incident
+   */
+  public record Event(Kind kind, Incident incident, String subject) {}
+
+  /** The next state, and what has happened since the last. */
+  public record Step(Incidents state, List<Event> events) {}
+
+  public Incidents {
+    incidents = List.copyOf(incidents);
+    planned = Set.copyOf(planned);
+  }
+
+  /** The confirmed incidents, oldest first. */
+  public List<Incident> confirmed() {
+    return incidents.stream().filter(incident -> incident.number() > 0).toList();
+  }
+
+  public Step step(IncidentFacts facts, long nowMs) {
+    Map<String, IncidentFacts.Presence> nodes = facts.nodes();
+    Set<String> stillPlanned = new HashSet<>();
+    List<Incident> next = new ArrayList<>(incidents);
+    new TreeMap<>(nodes)
+        .forEach(
+            (node, presence) -> {
+              if (presence != IncidentFacts.Presence.MEMBER && !isRecordedAsLost(node)) {
+                if (presence == IncidentFacts.Presence.PLANNED || planned.contains(node)) {
+                  stillPlanned.add(node);
+                } else {
+                  add(next, node, facts, nowMs);
+                }
+              }
+            });
+    List<Event> events = new ArrayList<>();
+    List<Incident> followed = new ArrayList<>();
+    int last = incidents.stream().mapToInt(Incident::number).max().orElse(0);
+    for (int i = 0; i < next.size(); i++) {
+      Optional<Incident> now =
+          next.get(i).closed()
+              ? Optional.of(next.get(i))
+              : follow(next.get(i), last + 1, nodes, facts, nowMs);
+      if (now.isPresent()) {
+        followed.add(now.get());
+        last = Math.max(last, now.get().number());
+        addEvents(
+            i < incidents.size() ? Optional.of(incidents.get(i)) : Optional.empty(),
+            now.get(),
+            events);
+      }
+    }
+    return new Step(new Incidents(pruned(followed), stillPlanned), events);
+  }
+
+  private boolean isRecordedAsLost(String node) {
+    return incidents.stream()
+        .filter(incident -> !incident.closed())
+        .flatMap(incident -> incident.nodes().stream())
+        .anyMatch(lost -> lost.name().equals(node) && lost.returnedMs() == 0);
+  }
+
+  /** Nodes that fail before the first message is sent share one incident. */
+  private static void add(List<Incident> incidents, String node, IncidentFacts facts, long nowMs) {
+    Incident incident = new Incident(0, facts.detectionMs(), List.of(), List.of(), false, false);
+    if (!incidents.isEmpty()
+        && !incidents.getLast().notified()
+        && incidents.getLast().nodes().stream().noneMatch(lost -> lost.name().equals(node))) {
+      incident = incidents.removeLast();
+    }
+    Set<Integer> known =
+        incident.guests().stream().map(Incident.AffectedGuest::vmid).collect(Collectors.toSet());
+    incidents.add(
+        new Incident(
+            incident.number(),
+            incident.detectionMs(),
+            Stream.concat(
+                    incident.nodes().stream(),
+                    Stream.of(new Incident.LostNode(node, nowMs, List.of(), "", 0, 0)))
+                .toList(),
+            Stream.concat(
+                    incident.guests().stream(),
+                    facts.guestsOf(node).stream().filter(guest -> !known.contains(guest.vmid())))
+                .toList(),
+            false,
+            false));
+  }
+
+  /** Empty if it turns out to be no incident. */
+  private static Optional<Incident> follow(
+      Incident before,
+      int nextNumber,
+      Map<String, IncidentFacts.Presence> presence,
+      IncidentFacts facts,
+      long nowMs) {
+    List<Incident.LostNode> nodes =
+        before.nodes().stream()
+            .map(
+                node ->
+                    follow(
+                        node,
+                        presence.get(node.name()) == IncidentFacts.Presence.MEMBER,
+                        facts,
+                        nowMs))
+            .toList();
+    long lostMs = nodes.stream().mapToLong(Incident.LostNode::lostMs).min().orElse(nowMs);
+    List<Incident.AffectedGuest> guests =
+        before.guests().stream()
+            .map(guest -> guest.isDown() ? follow(guest, nodes, lostMs, facts, nowMs) : guest)
+            .toList();
+    boolean back =
+        nodes.stream()
+            .allMatch(node -> node.returnedMs() != 0 || !presence.containsKey(node.name()));
+    boolean confirmed =
+        before.number() > 0
+            || nodes.stream().anyMatch(node -> node.provenMs() != 0)
+            || (!back && nowMs - lostMs >= SUSPECTED_MS);
+    if (!confirmed) {
+      return back
+          ? Optional.empty()
+          : Optional.of(new Incident(0, before.detectionMs(), nodes, guests, false, false));
+    }
+    boolean notified =
+        before.notified()
+            || nowMs - lostMs >= SETTLED_MS
+            || guests.stream()
+                .noneMatch(guest -> guest.managed() && guest.fate() == Incident.Fate.DOWN);
+    long returnedMs = nodes.stream().mapToLong(Incident.LostNode::returnedMs).max().orElse(0);
+    boolean closed =
+        notified
+            && back
+            && (guests.stream().noneMatch(Incident.AffectedGuest::isDown)
+                || nowMs - returnedMs >= CLOSED_MS);
+    return Optional.of(
+        new Incident(
+            before.number() > 0 ? before.number() : nextNumber,
+            before.detectionMs(),
+            nodes,
+            guests,
+            notified,
+            closed));
+  }
+
+  private static Incident.LostNode follow(
+      Incident.LostNode node, boolean member, IncidentFacts facts, long nowMs) {
+    if (node.returnedMs() != 0) {
+      return node;
+    }
+    IncidentFacts.LedgerView fencing =
+        facts
+            .fencing(node.name(), node.lostMs())
+            .orElse(new IncidentFacts.LedgerView(node.evidence(), "", 0));
+    long lostMs =
+        fencing.evidence().stream()
+            .mapToLong(Incident.LedgerEntry::timeMs)
+            .reduce(node.lostMs(), Math::min);
+    boolean proven = node.provenMs() != 0;
+    return new Incident.LostNode(
+        node.name(),
+        lostMs,
+        fencing.evidence(),
+        proven ? node.proof() : fencing.proof(),
+        proven ? node.provenMs() : fencing.provenMs(),
+        member ? nowMs : 0);
+  }
+
+  private static Incident.AffectedGuest follow(
+      Incident.AffectedGuest guest,
+      List<Incident.LostNode> nodes,
+      long lostMs,
+      IncidentFacts facts,
+      long nowMs) {
+    IncidentFacts.GuestStatus status = facts.guest(guest.vmid(), lostMs).orElse(null);
+    if (status == null) {
+      return new Incident.AffectedGuest(
+          guest.vmid(),
+          guest.name(),
+          guest.from(),
+          guest.managed(),
+          Incident.Fate.REMOVED,
+          "",
+          guest.placedMs(),
+          0,
+          guest.dataLoss());
+    }
+    boolean outdated =
+        nodes.stream()
+            .anyMatch(
+                node ->
+                    node.name().equals(status.node())
+                        && (node.returnedMs() == 0 || nowMs - node.returnedMs() < REPUBLISHED_MS));
+    boolean runs = status.startedMs() != 0 && !outdated;
+    Incident.Fate fate =
+        !runs
+            ? (status.error() ? Incident.Fate.ERROR : Incident.Fate.DOWN)
+            : status.node().equals(guest.from()) && status.startedMs() < lostMs
+                ? Incident.Fate.KEPT_RUNNING
+                : Incident.Fate.RESTARTED;
+    return new Incident.AffectedGuest(
+        guest.vmid(),
+        guest.name(),
+        guest.from(),
+        guest.managed(),
+        fate,
+        runs ? status.node() : "",
+        guest.placedMs() != 0 ? guest.placedMs() : status.placedMs(),
+        runs ? status.startedMs() : 0,
+        guest.dataLoss().isEmpty() ? status.dataLoss() : guest.dataLoss());
+  }
+
+  /** Nothing is reported of an incident before it is confirmed. */
+  private static void addEvents(Optional<Incident> stored, Incident now, List<Event> events) {
+    Set<List<Object>> known = new HashSet<>();
+    stored.ifPresent(
+        before ->
+            happened(before).forEach(event -> known.add(List.of(event.kind(), event.subject()))));
+    happened(now).stream()
+        .filter(event -> !known.contains(List.of(event.kind(), event.subject())))
+        .forEach(events::add);
+  }
+
+  private static List<Event> happened(Incident incident) {
+    List<Event> events = new ArrayList<>();
+    if (incident.number() == 0) {
+      return events;
+    }
+    for (Incident.LostNode node : incident.nodes()) {
+      events.add(new Event(Kind.LOST, incident, node.name()));
+      if (node.provenMs() != 0) {
+        events.add(new Event(Kind.FENCED, incident, node.name()));
+      }
+    }
+    incident.guests().stream()
+        .filter(guest -> guest.fate() == Incident.Fate.RESTARTED && guest.managed())
+        .forEach(
+            guest ->
+                events.add(new Event(Kind.FAILED_OVER, incident, Integer.toString(guest.vmid()))));
+    if (incident.notified()) {
+      events.add(new Event(Kind.SETTLED, incident, ""));
+      if (incident.nodes().stream().allMatch(node -> node.returnedMs() != 0)) {
+        events.add(new Event(Kind.RETURNED, incident, ""));
+      }
+    }
+    return events;
+  }
+
+  private static List<Incident> pruned(List<Incident> incidents) {
+    List<Incident> kept = new ArrayList<>(incidents);
+    while (kept.size() > INCIDENTS_MAX
+        || kept.stream().mapToInt(Incidents::entries).sum() > ENTRIES_MAX) {
+      Optional<Incident> oldest =
+          kept.subList(0, kept.size() - 1).stream().filter(Incident::closed).findFirst();
+      if (oldest.isEmpty()) {
+        break;
+      }
+      kept.remove(oldest.get());
+    }
+    return kept;
+  }
+
+  private static int entries(Incident incident) {
+    return incident.guests().size()
+        + incident.nodes().stream().mapToInt(node -> node.evidence().size()).sum();
+  }
+}

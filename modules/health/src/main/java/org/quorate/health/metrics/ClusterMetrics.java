@@ -1,0 +1,373 @@
+package org.quorate.health.metrics;
+
+import java.io.IOException;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.corosync.conf.ConfSettings;
+import org.quorate.guest.backup.job.BackupCoverage;
+import org.quorate.ha.status.ManagerStatus;
+import org.quorate.health.CheckOutcome;
+import org.quorate.health.Finding;
+import org.quorate.health.HealthReport;
+import org.quorate.health.backup.BackupRecord;
+import org.quorate.health.backup.BackupRecords;
+import org.quorate.health.checks.ClusterFacts;
+import org.quorate.health.checks.LinkCheck;
+import org.quorate.health.checks.QuorumChecks;
+import org.quorate.health.events.IncidentLoop;
+import org.quorate.health.incident.Incident;
+import org.quorate.health.incident.IncidentText;
+import org.quorate.health.node.NodeReport;
+import org.quorate.health.run.HealthMonitor;
+import org.quorate.metrics.prometheus.Exposition;
+import org.quorate.metrics.prometheus.ResourceMetrics;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+import org.quorate.model.config.GuestConfig;
+
+/**
+ * The page {@code /metrics}. Every node describes the whole cluster; one without quorum describes
+ * only that, because its other data may be outdated.
+ *
+ * @param version the row of {@code /version}
+ */
+public record ClusterMetrics(
+    ClusterFacts cluster,
+    HealthMonitor monitor,
+    IncidentLoop incidents,
+    BackupRecords backups,
+    Callable<BackupCoverage> backupJobs,
+    Map<String, Object> version,
+    Function<VmId, GuestConfig> configs) {
+
+  /**
+   * @param shown whether the caller may see an object, given by the labels of {@link Finding}
+   */
+  public String text(Predicate<Map<String, String>> shown) throws Exception {
+    Exposition out = new Exposition();
+    ClusterInfo info = cluster.info();
+    HealthReport report = monitor.periodic();
+    out.gauge(
+        "pve_version_info",
+        "The version of the API.",
+        1,
+        "release",
+        label(version, "release"),
+        "repoid",
+        label(version, "repoid"),
+        "version",
+        label(version, "version"));
+    if (info.clustered()) {
+      String id = "cluster/" + info.cluster();
+      new ResourceMetrics(out).up(id, info.quorate());
+      out.gauge(
+          "pve_cluster_info",
+          "The cluster.",
+          1,
+          "id",
+          id,
+          "nodes",
+          info.nodes().size(),
+          "quorate",
+          info.quorate() ? 1 : 0,
+          "version",
+          info.configVersion());
+    }
+    checks(out, report, shown);
+    if (info.quorate() || !info.clustered()) {
+      List<Map<String, Object>> guests =
+          cluster.resources().guestRows().stream()
+              .filter(row -> shown.test(Map.of(Finding.VMID, label(row, "vmid"))))
+              .toList();
+      resources(out, guests, shown);
+      membership(out, info, report);
+      backups(out, guests);
+      replication(out, shown);
+      incidents(out);
+    }
+    return out.text();
+  }
+
+  private static String label(Map<String, Object> row, String key) {
+    return String.valueOf(row.get(key));
+  }
+
+  private static void checks(
+      Exposition out, HealthReport report, Predicate<Map<String, String>> shown) {
+    for (HealthReport.Entry check : report.checks()) {
+      out.gauge(
+          "quorate_check_status",
+          "The status of a health check: 0 OK, 1 warning, 2 critical, 3 unknown.",
+          check.outcome().status().exitCode(),
+          "check",
+          check.name());
+      out.gauge(
+          "quorate_check_age_seconds",
+          "The age of the check's result.",
+          check.age().toSeconds(),
+          "check",
+          check.name());
+    }
+    report.findings().stream()
+        .filter(finding -> shown.test(finding.subject()))
+        .forEach(
+            finding ->
+                out.gauge(
+                    "quorate_finding",
+                    "A problem that no other finding explains.",
+                    1,
+                    "check",
+                    finding.check(),
+                    "finding",
+                    finding.id(),
+                    "severity",
+                    finding.status().word()));
+  }
+
+  private void resources(
+      Exposition out, List<Map<String, Object>> guests, Predicate<Map<String, String>> shown)
+      throws IOException {
+    ResourceMetrics metrics = new ResourceMetrics(out);
+    ManagerStatus ha = cluster.ha().managerStatus();
+    Set<NodeName> reporting = cluster.reporting().reports().keySet();
+    for (Map<String, Object> row : cluster.resources().nodeRows()) {
+      NodeName node = new NodeName(label(row, "node"));
+      if (!reporting.contains(node) || !shown.test(Map.of(Finding.NODE, node.value()))) {
+        row.keySet().retainAll(Set.of("id", "node", "status"));
+      }
+      metrics.node(
+          row,
+          cluster.info().node(node).map(ClusterNode::nodeid).orElse(0),
+          Optional.ofNullable(ha.nodes().get(node)).map(state -> state.text()).orElse(""));
+    }
+    Map<String, String> states = new HashMap<>();
+    ha.services().forEach((sid, service) -> states.put(sid.name(), service.state().text()));
+    for (Map<String, Object> row : guests) {
+      boolean onboot = Flag.isOn(configs.apply(VmId.parse(label(row, "vmid"))).get("onboot", "0"));
+      metrics.guest(
+          row,
+          reporting.contains(new NodeName(label(row, "node"))),
+          onboot,
+          states.getOrDefault(label(row, "vmid"), ""));
+    }
+    cluster.storages().stream()
+        .filter(row -> shown.test(Map.of(Finding.STORAGE, label(row, "storage"))))
+        .forEach(metrics::storage);
+    cluster
+        .reported(NodeReport::rootDisk)
+        .forEach(
+            (node, disk) -> {
+              if (shown.test(Map.of(Finding.NODE, node.value()))) {
+                out.gauge(
+                    "quorate_root_disk_usage_ratio",
+                    "The usage of the node's root disk or /var/lib, whichever is fuller.",
+                    disk.usedRatio(),
+                    "id",
+                    "node/" + node);
+              }
+            });
+  }
+
+  private void membership(Exposition out, ClusterInfo info, HealthReport report)
+      throws IOException {
+    if (!info.clustered()) {
+      return;
+    }
+    QuorumChecks quorum = new QuorumChecks(cluster);
+    out.gauge(
+        "quorate_quorum_margin",
+        "How many more nodes can fail before quorum is lost.",
+        quorum.margin());
+    for (LinkCheck.Path path : new LinkCheck(cluster).paths()) {
+      Object[] labels = {"link", path.link(), "node", path.from(), "peer", path.to()};
+      out.gauge(
+          "quorate_link_up",
+          "Whether the Corosync link connects the node to the peer.",
+          path.connected() ? 1 : 0,
+          labels);
+      path.latencyMs()
+          .filter(_ -> path.connected())
+          .ifPresent(
+              ms ->
+                  out.gauge(
+                      "quorate_link_latency_seconds",
+                      "The link's round-trip time.",
+                      ms / 1000,
+                      labels));
+    }
+    Optional<String> witness = quorum.witness();
+    Optional<CheckOutcome> vote =
+        report
+            .check("qdevice")
+            .map(HealthReport.Entry::outcome)
+            .filter(outcome -> !outcome.failed());
+    if (witness.isPresent() && vote.isPresent()) {
+      ConfSettings device =
+          ConfSettings.of(cluster.corosyncConf()).section("quorum").section("device");
+      boolean up = vote.get().findings().isEmpty();
+      String id = "cluster/" + info.cluster();
+      out.gauge(
+          "pve_qdevice_up",
+          "Whether the QDevice votes for all nodes that are online.",
+          up ? 1 : 0,
+          "id",
+          id);
+      out.gauge(
+          "pve_qdevice_info",
+          "The QDevice.",
+          1,
+          "id",
+          id,
+          "model",
+          device.get("model").orElse("net"),
+          "algorithm",
+          device.section("net").get("algorithm").orElse("ffsplit"),
+          "qnetd_host",
+          witness.get(),
+          "tie_breaker",
+          device.section("net").get("tie_breaker").orElse("lowest"),
+          "state",
+          up ? "Connected" : "Disconnected");
+    }
+  }
+
+  private void backups(Exposition out, List<Map<String, Object>> guests) throws Exception {
+    BackupCoverage jobs = backupJobs.call();
+    Map<VmId, BackupRecord> records = backups.all(cluster.nodes());
+    LocalDateTime now = LocalDateTime.ofInstant(cluster.clock().instant(), ZoneId.systemDefault());
+    int uncovered = 0;
+    for (Map<String, Object> row : guests) {
+      VmId vmid = VmId.parse(label(row, "vmid"));
+      String id = label(row, "id");
+      if (jobs.nextRun(vmid, new NodeName(label(row, "node")), now).isEmpty()) {
+        uncovered++;
+        out.gauge(
+            "pve_not_backed_up_info", "A guest that no enabled backup job selects.", 1, "id", id);
+      }
+      BackupRecord record = records.getOrDefault(vmid, BackupRecord.NONE);
+      if (record.success() != 0) {
+        out.gauge(
+            "quorate_backup_age_seconds",
+            "The time since the guest's last successful backup.",
+            cluster.clock().instant().getEpochSecond() - record.success(),
+            "id",
+            id);
+      }
+      if (record.success() != 0 || record.failure() != 0) {
+        out.gauge(
+            "quorate_backup_failed",
+            "Whether the guest's last backup failed.",
+            record.failed() ? 1 : 0,
+            "id",
+            id);
+      }
+    }
+    out.gauge(
+        "pve_not_backed_up_total",
+        "The number of guests that no enabled backup job selects.",
+        uncovered,
+        "id",
+        "cluster/" + cluster.info().cluster());
+  }
+
+  private void replication(Exposition out, Predicate<Map<String, String>> shown) {
+    Set<String> seen = new HashSet<>(); // two nodes report a job while its guest migrates
+    cluster
+        .reported(NodeReport::replication)
+        .forEach(
+            (node, jobs) -> {
+              for (NodeReport.ReplicationStatus job : jobs) {
+                if (shown.test(Map.of(Finding.VMID, job.vmid())) && seen.add(job.id())) {
+                  out.gauge(
+                      "pve_replication_info",
+                      "A replication job.",
+                      1,
+                      "id",
+                      job.id(),
+                      "guest",
+                      "qemu/" + job.vmid(),
+                      "source",
+                      "node/" + node,
+                      "target",
+                      "node/" + job.target(),
+                      "type",
+                      "local");
+                  out.gauge(
+                      "pve_replication_duration_seconds",
+                      "The duration of the last sync.",
+                      job.duration(),
+                      "id",
+                      job.id());
+                  out.gauge(
+                      "pve_replication_last_sync_timestamp_seconds",
+                      "The recovery point of the replica.",
+                      job.lastSync(),
+                      "id",
+                      job.id());
+                  out.gauge(
+                      "pve_replication_last_try_timestamp_seconds",
+                      "When the last sync began.",
+                      job.lastTry(),
+                      "id",
+                      job.id());
+                  out.gauge(
+                      "pve_replication_next_sync_timestamp_seconds",
+                      "When the next sync is due.",
+                      job.nextSync(),
+                      "id",
+                      job.id());
+                  out.gauge(
+                      "pve_replication_failed_syncs",
+                      "The number of consecutive failed syncs.",
+                      job.failures(),
+                      "id",
+                      job.id());
+                }
+              }
+            });
+  }
+
+  private void incidents(Exposition out) throws IOException {
+    List<Incident> all = incidents.incidents();
+    out.counter(
+        "quorate_incidents_total",
+        "The number of incidents in which nodes failed.",
+        all.isEmpty() ? 0 : all.getLast().number());
+    all.reversed().stream()
+        .filter(incident -> incident.failoverMs().isPresent())
+        .findFirst()
+        .ifPresent(
+            last -> {
+              out.gauge(
+                  "quorate_last_failover_seconds",
+                  "The longest downtime of an HA guest in the last failover.",
+                  last.failoverMs().orElse(0) / 1000.0);
+              out.gauge(
+                  "quorate_last_failover_timestamp_seconds",
+                  "When the last failover began.",
+                  last.lostMs() / 1000);
+              new IncidentText(last, ZoneId.systemDefault())
+                  .phases()
+                  .forEach(
+                      (phase, ms) ->
+                          out.gauge(
+                              "quorate_last_failover_phase_seconds",
+                              "The duration of a phase of the last failover.",
+                              ms / 1000.0,
+                              "phase",
+                              phase));
+            });
+  }
+}

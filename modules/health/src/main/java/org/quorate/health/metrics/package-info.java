@@ -1,0 +1,5 @@
+/** The health checks, incidents and backups as Prometheus metrics. */
+@NullMarked
+package org.quorate.health.metrics;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,136 @@
+package org.quorate.health.node;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.quorate.corosync.CorosyncUnavailable;
+import org.quorate.corosync.cfg.Cfg;
+import org.quorate.corosync.cfg.LinkStatus;
+import org.quorate.corosync.cfg.NodeStatus;
+import org.quorate.corosync.cmap.Cmap;
+import org.quorate.corosync.cmap.CmapNode;
+import org.quorate.model.NodeName;
+import org.quorate.model.io.ReadLimit;
+
+/** Reads this host's state for its {@link NodeReport}. */
+public final class HostReadings {
+  private final Path root;
+  private final Path installation;
+
+  /**
+   * @param root the host's {@code /}
+   * @param installation normally {@code /usr/lib/quorate}
+   */
+  public HostReadings(Path root, Path installation) {
+    this.root = root;
+    this.installation = installation;
+  }
+
+  public static HostReadings ofThisHost() {
+    return new HostReadings(
+        Path.of("/"), Path.of(System.getProperty("quorate.home", "/usr/lib/quorate")));
+  }
+
+  /** The version of the installed package. */
+  public String version() throws IOException {
+    try {
+      return ReadLimit.DEFAULT.readString(installation.resolve("version")).strip();
+    } catch (NoSuchFileException notPackaged) {
+      return "development build";
+    }
+  }
+
+  /** Changes with every boot. A container's kernel does not reboot, so its init counts too. */
+  public String bootId() throws IOException {
+    String init = ReadLimit.DEFAULT.readString(root.resolve("proc/1/stat"));
+    int startTimeField = 19; // proc(5), counted from the field after the name
+    return ReadLimit.DEFAULT.readString(root.resolve("proc/sys/kernel/random/boot_id")).strip()
+        + "/"
+        + init.substring(init.lastIndexOf(')') + 2).split(" ", -1)[startTimeField];
+  }
+
+  /** Why the host needs a reboot; empty text if it needs none. */
+  public String rebootReason() throws IOException {
+    if (Files.exists(root.resolve("run/reboot-required"))) {
+      return "a package requested it (/run/reboot-required)";
+    }
+    if (!Files.isDirectory(root.resolve("boot"))) {
+      return "";
+    }
+    double uptime =
+        Double.parseDouble(
+            ReadLimit.DEFAULT.readString(root.resolve("proc/uptime")).split(" ", 2)[0]);
+    Instant booted = Instant.now().minusSeconds((long) uptime);
+    try (DirectoryStream<Path> kernels =
+        Files.newDirectoryStream(root.resolve("boot"), "vmlinuz-*")) {
+      for (Path kernel : kernels) {
+        // dpkg keeps the package's modification time.
+        if (((FileTime) Files.getAttribute(kernel, "unix:ctime")).toInstant().isAfter(booted)) {
+          return "the kernel " + kernel.getFileName() + " was installed after the last boot";
+        }
+      }
+    }
+    return "";
+  }
+
+  /** The file system with the daemons' state and logs; it is the root disk on most hosts. */
+  NodeReport.DiskSpace rootDisk() throws IOException {
+    NodeReport.DiskSpace top = space(root);
+    Path state = root.resolve("var/lib");
+    NodeReport.DiskSpace own = Files.isDirectory(state) ? space(state) : top;
+    return own.usedRatio() > top.usedRatio() ? own : top;
+  }
+
+  private static NodeReport.DiskSpace space(Path path) throws IOException {
+    FileStore store = Files.getFileStore(path);
+    return new NodeReport.DiskSpace(
+        store.getTotalSpace(),
+        store.getTotalSpace() - store.getUnallocatedSpace(),
+        store.getUsableSpace());
+  }
+
+  /** What is wrong with the resolution of a node's name; empty text if nothing is. */
+  static String nameProblem(NodeName node) {
+    try {
+      return Stream.of(InetAddress.getAllByName(node.value()))
+              .allMatch(InetAddress::isLoopbackAddress)
+          ? "resolves only to a loopback address"
+          : "";
+    } catch (UnknownHostException unknown) {
+      return "does not resolve";
+    }
+  }
+
+  /** Queries this node's Corosync. */
+  static List<NodeReport.PeerLink> links() throws CorosyncUnavailable {
+    List<NodeReport.PeerLink> links = new ArrayList<>();
+    try (Cmap cmap = Cmap.connect();
+        Cmap statistics = Cmap.connectToStatistics();
+        Cfg cfg = Cfg.connect()) {
+      int local = cfg.localNodeId();
+      for (CmapNode peer : cmap.nodes()) {
+        if (peer.nodeId() != local) {
+          for (LinkStatus link :
+              cfg.nodeStatus(peer.nodeId()).map(NodeStatus::links).orElse(List.of())) {
+            List<Double> latency = new ArrayList<>();
+            statistics.latencyMs(peer.nodeId(), link.number()).ifPresent(latency::add);
+            links.add(
+                new NodeReport.PeerLink(
+                    link.number(), peer.nodeId(), link.connected(), latency.stream().findFirst()));
+          }
+        }
+      }
+    }
+    return links;
+  }
+}

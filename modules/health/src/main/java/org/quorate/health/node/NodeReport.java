@@ -1,0 +1,90 @@
+package org.quorate.health.node;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.clusterfs.client.status.CompressedJson;
+
+/**
+ * What only a node itself can find out. Each part is empty if the node could not read it.
+ *
+ * @param timeMs when it was published, by that node's clock; so every report differs from the last
+ * @param runningVersion the package version with which quorate-api was started
+ * @param rebootReason why the node needs a reboot; empty text if it needs none
+ * @param nameProblem what is wrong with the resolution of its name; empty text if nothing is
+ */
+public record NodeReport(
+    long timeMs,
+    String runningVersion,
+    Optional<String> installedVersion,
+    Optional<String> rebootReason,
+    Optional<DiskSpace> rootDisk,
+    Optional<List<PeerLink>> links,
+    Optional<String> nameProblem,
+    Optional<List<ReplicationStatus>> replication) {
+  /** The status key, whose value is in {@link CompressedJson}. */
+  public static final String KEY = "quorate-health";
+
+  /** In bytes; what is available excludes the blocks reserved for root. */
+  public record DiskSpace(long total, long used, long available) {
+    /** As df(1) computes it. */
+    public double usedRatio() {
+      return used + available == 0 ? 0 : (double) used / (used + available);
+    }
+  }
+
+  /** One Corosync link from this node to another. */
+  public record PeerLink(int link, int peerId, boolean connected, Optional<Double> latencyMs) {}
+
+  /**
+   * A replication job of one of the node's guests. Times are seconds since 1970, or 0.
+   *
+   * @param nextSync 0 for a disabled job
+   * @param problem why it failed, or why its replica is unusable; empty text if neither
+   */
+  public record ReplicationStatus(
+      String id,
+      String target,
+      long lastSync,
+      long lastTry,
+      long nextSync,
+      double duration,
+      int failures,
+      String problem) {
+    private static final int PROBLEM_MAX = 200;
+
+    /** Converts a row of {@code /nodes/{node}/replication}. */
+    public static ReplicationStatus of(Map<String, Object> row) {
+      String problem = String.valueOf(row.getOrDefault("error", row.getOrDefault("warning", "")));
+      return new ReplicationStatus(
+          String.valueOf(row.get("id")),
+          String.valueOf(row.get("target")),
+          number(row, "last_sync").longValue(),
+          number(row, "last_try").longValue(),
+          number(row, "next_sync").longValue(),
+          number(row, "duration").doubleValue(),
+          number(row, "fail_count").intValue(),
+          problem.substring(0, Math.min(problem.length(), PROBLEM_MAX)));
+    }
+
+    private static Number number(Map<String, Object> row, String key) {
+      return row.get(key) instanceof Number number ? number : 0;
+    }
+
+    public String vmid() {
+      return id.split("-", 2)[0];
+    }
+  }
+
+  NodeReport withoutReplication() {
+    return new NodeReport(
+        timeMs,
+        runningVersion,
+        installedVersion,
+        rebootReason,
+        rootDisk,
+        links,
+        nameProblem,
+        Optional.empty());
+  }
+}

@@ -1,0 +1,102 @@
+package org.quorate.health.node;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.clusterfs.client.status.CompressedJson;
+import org.quorate.health.run.Sample;
+import org.quorate.model.NodeName;
+import org.quorate.operations.schedule.Scheduler;
+
+/** Publishes this node's {@link NodeReport}. A reading that hangs leaves out only its own part. */
+public final class NodeReporter {
+  static final Duration INTERVAL = Duration.ofSeconds(5);
+  private static final Duration SLOW = Duration.ofSeconds(30);
+  private static final Duration WAIT = Duration.ofSeconds(1);
+
+  /** Receives a status value. */
+  @FunctionalInterface
+  public interface Publisher {
+    void publish(String key, byte[] value) throws IOException;
+  }
+
+  private final ClusterView cluster;
+  private final Publisher publisher;
+  private final InstantSource clock;
+  private final String runningVersion;
+  private final Sample<String> version;
+  private final Sample<String> reboot;
+  private final Sample<NodeReport.DiskSpace> disk;
+  private final Sample<List<NodeReport.PeerLink>> links;
+  private final Sample<String> name;
+  private final Sample<List<NodeReport.ReplicationStatus>> replication;
+
+  /**
+   * @param jobs the rows of this node's replication jobs
+   */
+  public NodeReporter(
+      NodeName node,
+      HostReadings host,
+      Callable<List<Map<String, Object>>> jobs,
+      ClusterView cluster,
+      Publisher publisher,
+      InstantSource clock)
+      throws IOException {
+    this.cluster = cluster;
+    this.publisher = publisher;
+    this.clock = clock;
+    runningVersion = host.version();
+    version = sample("version", host::version);
+    reboot = sample("reboot", host::rebootReason);
+    disk = sample("root-disk", host::rootDisk);
+    links = sample("links", () -> cluster.info().clustered() ? HostReadings.links() : List.of());
+    name = sample("host-name", () -> HostReadings.nameProblem(node));
+    replication =
+        sample(
+            "replication",
+            () -> jobs.call().stream().map(NodeReport.ReplicationStatus::of).toList());
+  }
+
+  private static <T> Sample<T> sample(String name, Callable<T> read) {
+    return new Sample<>("report-" + name, read, System::nanoTime);
+  }
+
+  public void schedule(Scheduler scheduler) {
+    scheduler.every("health-report", INTERVAL, this::publish);
+  }
+
+  public void publish() throws IOException, InterruptedException {
+    Object nodes = cluster.info().nodes();
+    List<Sample<?>> samples = List.of(version, reboot, disk, links, name, replication);
+    samples.forEach(sample -> sample.refresh(nodes, sample.equals(name) ? SLOW : Duration.ZERO));
+    long deadlineNs = System.nanoTime() + WAIT.toNanos();
+    for (Sample<?> sample : samples) {
+      sample.await(deadlineNs);
+    }
+    NodeReport report =
+        new NodeReport(
+            clock.millis(),
+            runningVersion,
+            value(version, nodes),
+            value(reboot, nodes),
+            value(disk, nodes),
+            value(links, nodes),
+            value(name, nodes),
+            value(replication, nodes));
+    byte[] bytes = CompressedJson.bytes(report);
+    publisher.publish(
+        NodeReport.KEY,
+        bytes.length <= CompressedJson.MAX_BYTES
+            ? bytes
+            : CompressedJson.bytes(report.withoutReplication()));
+  }
+
+  private static <T> Optional<T> value(Sample<T> sample, Object context) {
+    return sample.valid(context, SLOW).flatMap(Sample.Reading::value);
+  }
+}

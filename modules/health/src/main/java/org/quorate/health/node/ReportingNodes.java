@@ -1,0 +1,103 @@
+package org.quorate.health.node;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.quorate.cluster.status.ClusterResources;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.clusterfs.client.status.CompressedJson;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+
+/**
+ * The current reports of the cluster's members. A status value outlives the daemon that published
+ * it, so a report counts only while it keeps changing. That needs no synchronized clocks.
+ */
+public final class ReportingNodes {
+  /** Covers a restart of quorate-api. */
+  private static final Duration LIFETIME = NodeReporter.INTERVAL.multipliedBy(6);
+
+  /**
+   * @param changedNs empty if the value is known to be old, or not known to be new
+   */
+  private record Seen(byte[] value, Optional<NodeReport> report, OptionalLong changedNs) {}
+
+  private final ClusterView cluster;
+  private final InstantSource clock;
+  private final LongSupplier nanos;
+
+  /** The last value read for each node; replaced when it changes or the node leaves. */
+  private final Map<NodeName, Seen> seen = new HashMap<>();
+
+  public ReportingNodes(ClusterView cluster, InstantSource clock, LongSupplier nanos) {
+    this.cluster = cluster;
+    this.clock = clock;
+    this.nanos = nanos;
+  }
+
+  /** By node; members without a current report are absent. */
+  public synchronized SortedMap<NodeName, NodeReport> reports() {
+    ClusterInfo info = cluster.info();
+    SortedMap<NodeName, NodeReport> reports = new TreeMap<>();
+    for (ClusterNode node : info.nodes()) {
+      boolean online = ClusterResources.isOnline(info, node);
+      cluster
+          .published(node.name(), NodeReport.KEY)
+          .map(value -> see(node.name(), value, online))
+          .filter(
+              now ->
+                  now.changedNs().isPresent()
+                      && nanos.getAsLong() - now.changedNs().getAsLong() < LIFETIME.toNanos())
+          .flatMap(Seen::report)
+          .ifPresent(report -> reports.put(node.name(), report));
+    }
+    return reports;
+  }
+
+  private Seen see(NodeName node, byte[] value, boolean online) {
+    Seen before = seen.get(node);
+    if (before != null
+        && Arrays.equals(before.value(), value)
+        && (online || before.changedNs().isEmpty())) {
+      return before;
+    }
+    Optional<NodeReport> report = CompressedJson.read(value, NodeReport.class);
+    boolean recent =
+        before != null
+            || report
+                .filter(first -> Math.abs(clock.millis() - first.timeMs()) < LIFETIME.toMillis())
+                .isPresent();
+    Seen now =
+        new Seen(
+            value,
+            report,
+            online && recent ? OptionalLong.of(nanos.getAsLong()) : OptionalLong.empty());
+    seen.put(node, now);
+    return now;
+  }
+
+  /** The reporting nodes by name; empty without quorum. */
+  public List<NodeName> quorate() {
+    try {
+      ClusterInfo info = cluster.info();
+      return info.quorate() || !info.clustered() ? List.copyOf(reports().keySet()) : List.of();
+    } catch (Refused unavailable) {
+      return List.of();
+    }
+  }
+
+  /** Whether this node reports the cluster's alerts and incidents. */
+  public boolean isFirst(NodeName node) {
+    return quorate().indexOf(node) == 0;
+  }
+}

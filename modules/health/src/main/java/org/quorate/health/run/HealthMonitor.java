@@ -1,0 +1,133 @@
+package org.quorate.health.run;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.health.CheckOutcome;
+import org.quorate.health.Finding;
+import org.quorate.health.HealthReport;
+import org.quorate.health.Words;
+import org.quorate.model.Refused;
+
+/** Runs the checks in parallel. One that hangs or fails is reported as unknown and delays none. */
+public final class HealthMonitor {
+  /** The only check that means something without quorum, when all other data may be outdated. */
+  public static final String QUORUM = "quorum";
+
+  /** A command gets results that are this recent, if their checks finish in time. */
+  private static final Duration ON_DEMAND = Duration.ofSeconds(2);
+
+  /** Keeps a command's response under one second. */
+  private static final Duration WAIT = Duration.ofMillis(500);
+
+  /** Nodes that do not report the findings keep a result ready for commands. */
+  private static final Duration STANDBY = Duration.ofMinutes(1);
+
+  /** After this, a check's previous result no longer stands in for the running one. */
+  private static final Duration HUNG = Duration.ofSeconds(15);
+
+  private record Monitored(HealthCheck check, Sample<CheckOutcome> sample) {}
+
+  /** A result from before a membership change describes another cluster. */
+  private record Membership(boolean quorate, List<ClusterNode> nodes) {}
+
+  private final List<Monitored> checks;
+  private final ClusterView cluster;
+  private final LongSupplier nanos;
+
+  public HealthMonitor(List<HealthCheck> checks, ClusterView cluster, LongSupplier nanos) {
+    this.checks =
+        checks.stream()
+            .map(
+                check ->
+                    new Monitored(
+                        check, new Sample<>("check-" + check.name(), check.body(), nanos)))
+            .toList();
+    this.cluster = cluster;
+    this.nanos = nanos;
+  }
+
+  /** For commands. A slow check contributes its previous result. */
+  public HealthReport current() throws InterruptedException {
+    return report(_ -> ON_DEMAND, WAIT);
+  }
+
+  /** For alerts and metrics: each check runs at its own interval. */
+  public HealthReport periodic() throws InterruptedException {
+    return report(HealthCheck::interval, WAIT);
+  }
+
+  /** Keeps results ready on a node that does not report. */
+  public HealthReport standby() throws InterruptedException {
+    return report(check -> check.name().equals(QUORUM) ? check.interval() : STANDBY, Duration.ZERO);
+  }
+
+  private HealthReport report(Function<HealthCheck, Duration> maxAge, Duration wait)
+      throws InterruptedException {
+    Membership membership;
+    try {
+      ClusterInfo info = cluster.info();
+      membership = new Membership(info.quorate() || !info.clustered(), info.nodes());
+    } catch (Refused unavailable) {
+      return withoutClusterFs();
+    }
+    List<Monitored> runnable =
+        checks.stream()
+            .filter(one -> membership.quorate() || one.check().name().equals(QUORUM))
+            .toList();
+    runnable.forEach(one -> one.sample().refresh(membership, maxAge.apply(one.check())));
+    long deadlineNs = System.nanoTime() + wait.toNanos();
+    for (Monitored one : runnable) {
+      one.sample().await(deadlineNs);
+    }
+    return new HealthReport(
+        checks.stream()
+            .map(
+                one ->
+                    runnable.contains(one)
+                        ? entry(one, membership)
+                        : unknown(one, "this node has no quorum"))
+            .toList());
+  }
+
+  private HealthReport.Entry entry(Monitored one, Membership membership) {
+    return one.sample()
+        .valid(membership, HUNG)
+        .map(
+            reading ->
+                new HealthReport.Entry(
+                    one.check().name(),
+                    reading.value().orElseGet(() -> CheckOutcome.unknown(reading.error())),
+                    Duration.ofNanos(nanos.getAsLong() - reading.beganNs())))
+        .orElseGet(
+            () ->
+                unknown(
+                    one, "it is still running after " + Words.duration(one.sample().running())));
+  }
+
+  private HealthReport withoutClusterFs() {
+    Finding down =
+        Finding.critical(
+                QUORUM + "/clusterfs",
+                "quorate-clusterfs does not respond on this node",
+                "See 'journalctl -u quorate-clusterfs'.")
+            .notNotified();
+    return new HealthReport(
+        checks.stream()
+            .map(
+                one ->
+                    one.check().name().equals(QUORUM)
+                        ? new HealthReport.Entry(
+                            QUORUM, CheckOutcome.of("", List.of(down)), Duration.ZERO)
+                        : unknown(one, "the cluster file system is unavailable"))
+            .toList());
+  }
+
+  private static HealthReport.Entry unknown(Monitored one, String reason) {
+    return new HealthReport.Entry(one.check().name(), CheckOutcome.unknown(reason), Duration.ZERO);
+  }
+}

@@ -1,0 +1,117 @@
+package org.quorate.health.run;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.quorate.corosync.CorosyncUnavailable;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The last result of a reading that may be slow or hang. One reading runs at a time, on its own
+ * platform thread: a call into a hung file system would occupy the carrier of a virtual thread.
+ */
+public final class Sample<T> {
+  /** Limits a reading to one part in this many of a processor's time. */
+  private static final int SHARE = 20;
+
+  /** A reading that took long, such as one that timed out, is repeated after this at the latest. */
+  private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
+
+  /**
+   * A finished reading.
+   *
+   * @param context the conditions under which it is valid
+   * @param value empty if it failed
+   * @param error why it failed
+   */
+  public record Reading<T>(
+      Object context, long beganNs, long tookNs, Optional<T> value, String error) {}
+
+  private static final Logger LOG = LoggerFactory.getLogger(Sample.class);
+
+  private final String name;
+  private final Callable<T> read;
+  private final LongSupplier nanos;
+
+  /** Replaced when a reading ends. */
+  private @Nullable Reading<T> last;
+
+  /** When the running reading began; empty while none runs. */
+  private OptionalLong runningSinceNs = OptionalLong.empty();
+
+  public Sample(String name, Callable<T> read, LongSupplier nanos) {
+    this.name = name;
+    this.read = read;
+    this.nanos = nanos;
+  }
+
+  /** Starts a reading unless one runs, or the last one is in this context and recent enough. */
+  public synchronized void refresh(Object context, Duration maxAge) {
+    long now = nanos.getAsLong();
+    boolean recent =
+        last != null
+            && last.context().equals(context)
+            && now - last.beganNs()
+                < Math.max(maxAge.toNanos(), Math.min(SHARE * last.tookNs(), PAUSE_MAX.toNanos()));
+    if (runningSinceNs.isEmpty() && !recent) {
+      runningSinceNs = OptionalLong.of(now);
+      Thread.ofPlatform().daemon().name(name).start(() -> run(context, now));
+    }
+  }
+
+  private void run(Object context, long beganNs) {
+    Optional<T> value = Optional.empty();
+    String error = "internal error";
+    try {
+      value = Optional.of(read.call());
+    } catch (IOException
+        | UncheckedIOException
+        | Refused
+        | InvalidInput
+        | CorosyncUnavailable expected) {
+      error = String.valueOf(expected.getMessage());
+    } catch (Exception defect) {
+      LOG.error("{} failed", name, defect);
+      error = "internal error, see 'journalctl -u quorate-api'";
+    } finally {
+      finish(new Reading<>(context, beganNs, nanos.getAsLong() - beganNs, value, error));
+    }
+  }
+
+  private synchronized void finish(Reading<T> reading) {
+    last = reading;
+    runningSinceNs = OptionalLong.empty();
+    notifyAll();
+  }
+
+  /** Waits for the running reading, at most until a time of {@link System#nanoTime}. */
+  public synchronized void await(long deadlineNs) throws InterruptedException {
+    for (long left = deadlineNs - System.nanoTime();
+        runningSinceNs.isPresent() && left > 0;
+        left = deadlineNs - System.nanoTime()) {
+      TimeUnit.NANOSECONDS.timedWait(this, left);
+    }
+  }
+
+  /** The last reading, unless it had another context or the next one has run for too long. */
+  public synchronized Optional<Reading<T>> valid(Object context, Duration patience) {
+    return Optional.ofNullable(last)
+        .filter(reading -> reading.context().equals(context) && running().compareTo(patience) <= 0);
+  }
+
+  /** How long the current reading has run; zero if none runs. */
+  public synchronized Duration running() {
+    return runningSinceNs.isEmpty()
+        ? Duration.ZERO
+        : Duration.ofNanos(nanos.getAsLong() - runningSinceNs.getAsLong());
+  }
+}

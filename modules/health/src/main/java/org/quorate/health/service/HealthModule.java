@@ -1,0 +1,253 @@
+package org.quorate.health.service;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.quorate.cluster.clock.ClockOffset;
+import org.quorate.cluster.status.ClusterResources;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.guest.backup.job.BackupCoverage;
+import org.quorate.guest.backup.job.BackupReport;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.health.backup.BackupNotifications;
+import org.quorate.health.backup.BackupRecords;
+import org.quorate.health.checks.CephCheck;
+import org.quorate.health.checks.ClusterFacts;
+import org.quorate.health.checks.ConfigurationChecks;
+import org.quorate.health.checks.DataProtectionChecks;
+import org.quorate.health.checks.FencingChecks;
+import org.quorate.health.checks.HaChecks;
+import org.quorate.health.checks.HostChecks;
+import org.quorate.health.checks.LinkCheck;
+import org.quorate.health.checks.QuorumChecks;
+import org.quorate.health.checks.StorageChecks;
+import org.quorate.health.events.AlertLoop;
+import org.quorate.health.events.IncidentLoop;
+import org.quorate.health.metrics.ClusterMetrics;
+import org.quorate.health.node.HostReadings;
+import org.quorate.health.node.NodeReporter;
+import org.quorate.health.node.ReportingNodes;
+import org.quorate.health.run.HealthCheck;
+import org.quorate.health.run.HealthMonitor;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.GuestConfig;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
+import org.quorate.notifications.Severity;
+import org.quorate.notifications.queue.NotificationQueue;
+import org.quorate.notifications.send.TargetSender;
+import org.quorate.operations.schedule.Scheduler;
+
+/** Wires the checks, alerts, incidents and notifications of one node. */
+public final class HealthModule {
+  private static final Duration OFTEN = Duration.ofSeconds(5);
+  private static final Duration REGULARLY = Duration.ofSeconds(15);
+  private static final Duration RARELY = Duration.ofMinutes(1);
+
+  /**
+   * What the daemon provides.
+   *
+   * @param state the node's persistent state, normally {@code /var/lib/quorate}
+   * @param log writes to the cluster log
+   */
+  public record Node(
+      NodeName name,
+      ClusterView view,
+      NodeReporter.Publisher publisher,
+      BiConsumer<Severity, String> log,
+      FileLock lock,
+      Path state,
+      HostReadings host,
+      InstantSource clock,
+      LongSupplier nanos) {}
+
+  /**
+   * What the other capabilities provide.
+   *
+   * @param haStatus the rows of {@code ha-manager status}
+   * @param capacity the failover capacity
+   * @param replication the rows of this node's replication jobs
+   */
+  public record Sources(
+      ClusterResources resources,
+      HaFiles ha,
+      Callable<List<Map<String, Object>>> haStatus,
+      Callable<Map<String, Object>> capacity,
+      Supplier<SortedMap<NodeName, ClockOffset>> clocks,
+      CephCheck ceph,
+      Callable<BackupCoverage> backupJobs,
+      Callable<List<Map<String, Object>>> replication,
+      Callable<List<FileNotice>> notices,
+      TargetSender.UserAddresses users) {}
+
+  private final Node node;
+  private final Sources sources;
+  private final ClusterFacts cluster;
+  private final TargetSender sender;
+  private final NotificationQueue queue;
+  private final BackupRecords backups;
+  private final HealthMonitor monitor;
+  private final IncidentLoop incidents;
+  private final AlertLoop alerts;
+  private final NodeReporter reporter;
+
+  /** Set once by {@link #schedule}. */
+  private volatile Runnable saveBackups = () -> {};
+
+  /** Starts nothing; see {@link #schedule}. */
+  public HealthModule(Node node, Sources sources) throws IOException {
+    this.node = node;
+    this.sources = sources;
+    Tree tree = sources.ha().tree();
+    cluster =
+        new ClusterFacts(
+            node.view(),
+            new ReportingNodes(node.view(), node.clock(), node.nanos()),
+            sources.resources(),
+            sources.ha(),
+            node.clock());
+    sender = new TargetSender(node.name(), tree, sources.users(), TargetSender.SENDMAIL);
+    queue =
+        new NotificationQueue(
+            node.name(),
+            tree,
+            node.lock(),
+            node.state().resolve("notifications"),
+            membership(cluster, node),
+            sender,
+            node.clock());
+    backups = new BackupRecords(tree, node.name(), node.clock());
+    monitor = new HealthMonitor(checks(), node.view(), node.nanos());
+    incidents = new IncidentLoop(node.name(), cluster, queue, node.log());
+    alerts = new AlertLoop(node.name(), cluster, monitor, queue);
+    reporter =
+        new NodeReporter(
+            node.name(),
+            node.host(),
+            sources.replication(),
+            node.view(),
+            node.publisher(),
+            node.clock());
+  }
+
+  private static NotificationQueue.Membership membership(ClusterFacts cluster, Node node) {
+    return new NotificationQueue.Membership() {
+      @Override
+      public List<NodeName> senders() {
+        return cluster.reporting().quorate();
+      }
+
+      @Override
+      public void log(Severity severity, String line) {
+        node.log().accept(severity, line);
+      }
+    };
+  }
+
+  /** In the order in which they are shown. */
+  public List<HealthCheck> checks() {
+    QuorumChecks quorum = new QuorumChecks(cluster);
+    HostChecks hosts = new HostChecks(cluster, sources.clocks());
+    StorageChecks storage = new StorageChecks(cluster);
+    FencingChecks fencing = new FencingChecks(cluster);
+    HaChecks ha = new HaChecks(cluster, sources.haStatus(), sources.capacity());
+    DataProtectionChecks data = new DataProtectionChecks(cluster, backups, sources.backupJobs());
+    ConfigurationChecks configuration =
+        new ConfigurationChecks(sources.notices(), sender::targetsInUse, queue::pending);
+    return List.of(
+        new HealthCheck(HealthMonitor.QUORUM, OFTEN, quorum::quorum),
+        new HealthCheck("nodes", OFTEN, quorum::nodes),
+        new HealthCheck("qdevice", OFTEN, quorum::qdevice),
+        new HealthCheck("links", OFTEN, new LinkCheck(cluster)::run),
+        new HealthCheck("clocks", REGULARLY, hosts::clocks),
+        new HealthCheck("names", REGULARLY, hosts::names),
+        new HealthCheck("versions", REGULARLY, hosts::versions),
+        new HealthCheck("certificates", RARELY, hosts::certificates),
+        new HealthCheck("space", OFTEN, storage::space),
+        new HealthCheck("storages", OFTEN, storage::storages),
+        new HealthCheck("ceph", RARELY, sources.ceph()::run),
+        new HealthCheck("watchdogs", REGULARLY, fencing::watchdogs),
+        new HealthCheck("fence-devices", REGULARLY, fencing::fenceDevices),
+        new HealthCheck("ha", REGULARLY, ha::ha),
+        new HealthCheck("failover", RARELY, ha::failover),
+        new HealthCheck("guests", REGULARLY, ha::guests),
+        new HealthCheck("backups", REGULARLY, data::backups),
+        new HealthCheck("replication", REGULARLY, data::replication),
+        new HealthCheck("configuration", RARELY, configuration::configuration),
+        new HealthCheck("notifications", REGULARLY, configuration::notifications));
+  }
+
+  public void schedule(Scheduler scheduler) {
+    reporter.schedule(scheduler);
+    queue.schedule(scheduler);
+    incidents.schedule(scheduler);
+    alerts.schedule(scheduler);
+    saveBackups = scheduler.after("backup-results", REGULARLY, RARELY, this::saveBackups)::wake;
+  }
+
+  /** Records this node's backup results in {@code /etc/pve}. */
+  public void saveBackups() throws Exception {
+    if (!cluster.reporting().quorate().isEmpty()) {
+      Map<VmId, NodeName> guests = new HashMap<>();
+      sources
+          .resources()
+          .guestRows()
+          .forEach(
+              row ->
+                  guests.put(
+                      VmId.parse(String.valueOf(row.get("vmid"))),
+                      new NodeName(String.valueOf(row.get("node")))));
+      backups.save(guests, sources.backupJobs().call());
+    }
+  }
+
+  /** Records and notifies the result of a backup. */
+  public void backupFinished(BackupReport report, Progress log) {
+    backups.add(report);
+    saveBackups.run();
+    new BackupNotifications(node.name(), queue, TargetSender.SENDMAIL, node.clock())
+        .finished(report, log);
+  }
+
+  public ClusterFacts cluster() {
+    return cluster;
+  }
+
+  public HealthMonitor monitor() {
+    return monitor;
+  }
+
+  public AlertLoop alerts() {
+    return alerts;
+  }
+
+  public IncidentLoop incidents() {
+    return incidents;
+  }
+
+  public NotificationQueue queue() {
+    return queue;
+  }
+
+  public TargetSender sender() {
+    return sender;
+  }
+
+  public ClusterMetrics metrics(Map<String, Object> version, Function<VmId, GuestConfig> configs) {
+    return new ClusterMetrics(
+        cluster, monitor, incidents, backups, sources.backupJobs(), version, configs);
+  }
+}

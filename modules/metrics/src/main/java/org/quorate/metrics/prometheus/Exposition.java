@@ -1,0 +1,46 @@
+package org.quorate.metrics.prometheus;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Collects samples and writes them in the Prometheus text format 0.0.4. */
+public final class Exposition {
+  public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+  /** The lines of each family, which the format wants together. */
+  private final Map<String, StringBuilder> families = new LinkedHashMap<>();
+
+  /**
+   * Adds a sample of a gauge.
+   *
+   * @param labels alternating names and values
+   */
+  public void gauge(String name, String help, Number value, Object... labels) {
+    add(name, "gauge", help, value, labels);
+  }
+
+  /** As {@link #gauge}, for a value that only grows until its source restarts. */
+  public void counter(String name, String help, Number value, Object... labels) {
+    add(name, "counter", help, value, labels);
+  }
+
+  private void add(String name, String type, String help, Number value, Object[] labels) {
+    StringBuilder out =
+        families.computeIfAbsent(
+            name,
+            _ ->
+                new StringBuilder(
+                    "# HELP %s %s\n# TYPE %s %s\n".formatted(name, help, name, type)));
+    out.append(name);
+    for (int i = 0; i < labels.length; i += 2) {
+      String text =
+          labels[i + 1].toString().replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+      out.append(i == 0 ? '{' : ',').append(labels[i]).append("=\"").append(text).append('"');
+    }
+    out.append(labels.length == 0 ? " " : "} ").append(value).append('\n');
+  }
+
+  public String text() {
+    return String.join("", families.values());
+  }
+}

@@ -1,0 +1,99 @@
+package org.quorate.notifications;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.model.NodeName;
+import org.quorate.model.tree.TextDigest;
+
+/**
+ * One event. It is stored as JSON while it waits for delivery.
+ *
+ * @param key identifies the event: a second notification with this key is dropped
+ * @param time seconds since 1970
+ * @param fields what matchers select by; always has {@code type} and {@code hostname}
+ * @param title one line
+ * @param data further variables for templates
+ * @param mailto if present, these recipients get a mail through sendmail and no matcher applies; an
+ *     empty list leaves only the entry in the cluster log
+ */
+public record Notification(
+    String key,
+    long time,
+    Severity severity,
+    Map<String, String> fields,
+    String title,
+    String text,
+    Map<String, Object> data,
+    Optional<List<String>> mailto) {
+  public static final String TYPE = "type";
+  public static final String HOSTNAME = "hostname";
+  public static final String JOB_ID = "job-id";
+  public static final String CHECK = "check";
+
+  private static final int TITLE_MAX = 250;
+
+  /** Leaves room for hundreds of guests, and keeps a full queue within a few MiB. */
+  private static final int TEXT_MAX = 30_000;
+
+  public Notification {
+    fields = Map.copyOf(fields);
+    data = Map.copyOf(data);
+    title = cut(title.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]+", " ").strip(), TITLE_MAX);
+    text = cut(text, TEXT_MAX);
+  }
+
+  /** A notification about a node, which the matchers route. */
+  public static Notification of(
+      String key,
+      Instant time,
+      Severity severity,
+      EventType type,
+      NodeName node,
+      String title,
+      String text) {
+    return new Notification(
+        key,
+        time.getEpochSecond(),
+        severity,
+        Map.of(TYPE, type.word(), HOSTNAME, node.value()),
+        title,
+        text,
+        Map.of(),
+        Optional.empty());
+  }
+
+  public Notification withField(String name, String value) {
+    Map<String, String> more = new HashMap<>(fields);
+    more.put(name, value);
+    return new Notification(key, time, severity, more, title, text, data, mailto);
+  }
+
+  public Notification withData(Map<String, Object> variables) {
+    return new Notification(key, time, severity, fields, title, text, variables, mailto);
+  }
+
+  public Notification onlyTo(List<String> recipients) {
+    return new Notification(
+        key, time, severity, fields, title, text, data, Optional.of(List.copyOf(recipients)));
+  }
+
+  public String type() {
+    return fields.getOrDefault(TYPE, "");
+  }
+
+  /** The key as hexadecimal digits, for file names and the {@code Message-ID} of mails. */
+  public String id() {
+    return TextDigest.of(key);
+  }
+
+  private static String cut(String text, int max) {
+    if (text.length() <= max) {
+      return text;
+    }
+    int end = Character.isHighSurrogate(text.charAt(max - 2)) ? max - 2 : max - 1;
+    return text.substring(0, end) + "…";
+  }
+}

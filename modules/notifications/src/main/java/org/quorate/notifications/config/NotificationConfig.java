@@ -1,0 +1,190 @@
+package org.quorate.notifications.config;
+
+import java.io.IOException;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.Flag;
+import org.quorate.model.config.Section;
+import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tree.Tree;
+import org.quorate.notifications.Notification;
+import org.quorate.notifications.match.NotificationMatcher;
+
+/**
+ * The content of {@code notifications.cfg}, completed by the built-in target and matcher. An
+ * invalid section disables only itself.
+ */
+public final class NotificationConfig {
+  public static final String FILE = "notifications.cfg";
+  public static final String PRIVATE_FILE = "priv/" + FILE;
+
+  private static final SectionConfig BUILT_IN =
+      SectionConfig.parse(
+          """
+          sendmail: mail-to-root
+          \tcomment Send mail to the email address of root@pam
+          \tmailto-user root@pam
+
+          matcher: default-matcher
+          \tcomment Send all notifications to mail-to-root
+          \tmode all
+          \ttarget mail-to-root
+          """);
+
+  private final SectionConfig file;
+
+  public NotificationConfig(SectionConfig file) {
+    this.file = file;
+  }
+
+  public static NotificationConfig read(Tree tree) throws IOException {
+    return new NotificationConfig(SectionConfig.parse(tree.read(FILE).orElse("")));
+  }
+
+  /** The sections of known types, including invalid ones. */
+  public List<Section> entries() {
+    return Stream.concat(
+            BUILT_IN.sections().stream().filter(entry -> file.section(entry.id()).isEmpty()),
+            file.sections().stream().filter(entry -> EntryType.of(entry).isPresent()))
+        .toList();
+  }
+
+  public List<Section> entries(EntryType type) {
+    return entries().stream().filter(entry -> entry.type().equals(type.word())).toList();
+  }
+
+  public List<Section> targets() {
+    return entries().stream()
+        .filter(entry -> !entry.type().equals(EntryType.MATCHER.word()))
+        .toList();
+  }
+
+  public Optional<Section> target(String name) {
+    return targets().stream().filter(entry -> entry.id().equals(name)).findFirst();
+  }
+
+  /** {@code builtin}, {@code modified-builtin} or {@code user-created}. */
+  public String origin(Section entry) {
+    return BUILT_IN
+        .section(entry.id())
+        .map(
+            builtIn ->
+                builtIn.equals(entry) && sameLists(builtIn, entry) ? "builtin" : "modified-builtin")
+        .orElse("user-created");
+  }
+
+  private static boolean sameLists(Section first, Section second) {
+    return first.properties().keySet().stream()
+        .allMatch(key -> first.all(key).equals(second.all(key)));
+  }
+
+  static boolean isBuiltIn(String name) {
+    return BUILT_IN.section(name).isPresent();
+  }
+
+  /**
+   * The enabled targets that the valid, enabled matchers select, each once. An invalid target is
+   * included, so that its notifications wait until it is corrected.
+   */
+  public List<Section> route(Notification notification, ZoneId zone) {
+    Set<String> names = new HashSet<>();
+    for (Section entry : entries(EntryType.MATCHER)) {
+      if (error(entry).isEmpty() && isEnabled(entry)) {
+        NotificationMatcher matcher = NotificationMatcher.of(entry);
+        if (matcher.matches(notification, zone)) {
+          names.addAll(matcher.targets());
+        }
+      }
+    }
+    return targets().stream()
+        .filter(target -> names.contains(target.id()) && isEnabled(target))
+        .toList();
+  }
+
+  /** The enabled targets that an enabled matcher names. */
+  public List<Section> targetsInUse() {
+    Set<String> names =
+        entries(EntryType.MATCHER).stream()
+            .filter(NotificationConfig::isEnabled)
+            .flatMap(matcher -> matcher.all("target").stream())
+            .collect(Collectors.toSet());
+    return targets().stream()
+        .filter(target -> names.contains(target.id()) && isEnabled(target))
+        .toList();
+  }
+
+  private static boolean isEnabled(Section entry) {
+    return !Flag.isOn(entry.get("disable").orElse("0"));
+  }
+
+  /** Why a section cannot be used; empty if it is valid. */
+  public static Optional<String> error(Section entry) {
+    try {
+      EntryCheck.require(
+          EntryType.of(entry).orElseThrow(() -> new InvalidInput("its type is not supported")),
+          entry);
+      return Optional.empty();
+    } catch (InvalidInput invalid) {
+      return Optional.of(String.valueOf(invalid.getMessage()));
+    }
+  }
+
+  /** The lines and sections that have no effect. */
+  public List<FileNotice> notices() {
+    List<FileNotice> notices = new ArrayList<>();
+    // The reader of section files reports every repeated key, but here that is how lists are
+    // written.
+    file.problems().stream()
+        .filter(problem -> !isRepeatedListKey(problem.reason()))
+        .forEach(problem -> notices.add(problem.in(FILE)));
+    for (Section entry : file.sections()) {
+      String subject = "%s '%s'".formatted(entry.type(), Quoted.of(entry.id()));
+      error(entry)
+          .ifPresent(why -> notices.add(entry.notice(FILE, subject + " is not used: " + why)));
+      entry.all("target").stream()
+          .filter(name -> target(name).isEmpty())
+          .forEach(
+              name ->
+                  notices.add(
+                      entry.notice(
+                          FILE,
+                          "%s: target '%s' does not exist".formatted(subject, Quoted.of(name)))));
+      unknownKeys(entry)
+          .forEach(
+              key ->
+                  notices.add(
+                      entry.notice(
+                          FILE,
+                          "%s: option '%s' has no effect".formatted(subject, Quoted.of(key)))));
+    }
+    return notices;
+  }
+
+  private static boolean isRepeatedListKey(String reason) {
+    return Stream.of(EntryType.values())
+        .flatMap(type -> type.listKeys().stream())
+        .anyMatch(key -> reason.startsWith("'" + key + "' of "));
+  }
+
+  private static List<String> unknownKeys(Section entry) {
+    return EntryType.of(entry).stream()
+        .flatMap(
+            type ->
+                entry.properties().keySet().stream()
+                    .filter(
+                        key ->
+                            !type.singleKeys().contains(key)
+                                && !type.listKeys().contains(key)
+                                && !key.equals("origin")))
+        .toList();
+  }
+}

@@ -1,0 +1,5 @@
+/** The rules by which matchers select notifications. */
+@NullMarked
+package org.quorate.notifications.match;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,32 @@
+package org.quorate.notifications.queue;
+
+import java.util.Comparator;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The stored form of a {@link Delivery}. Fields of later releases are ignored. */
+final class DeliveryJson {
+  private static final Logger LOG = LoggerFactory.getLogger(DeliveryJson.class);
+
+  static final Comparator<Delivery> OLDEST_FIRST =
+      Comparator.comparingLong(delivery -> delivery.notification().time());
+
+  private DeliveryJson() {}
+
+  static String text(Delivery delivery) {
+    return JsonMapper.shared().writeValueAsString(delivery);
+  }
+
+  /** Empty if the text is damaged. */
+  static Optional<Delivery> parse(String file, String text) {
+    try {
+      return Optional.ofNullable(JsonMapper.shared().readValue(text, Delivery.class));
+    } catch (JacksonException damaged) {
+      LOG.warn("dropping the damaged notification {}", file);
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,231 @@
+package org.quorate.notifications.queue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.config.Section;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
+import org.quorate.notifications.Notification;
+import org.quorate.notifications.Notifier;
+import org.quorate.notifications.Severity;
+import org.quorate.notifications.send.TargetSender;
+import org.quorate.operations.schedule.Job;
+import org.quorate.operations.schedule.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delivers notifications at least once to each target. A node hands its notifications to the queue
+ * in {@code /etc/pve}, from which one node at a time sends them. While it cannot write there, it
+ * sends them itself.
+ */
+public final class NotificationQueue implements Notifier {
+  private static final Logger LOG = LoggerFactory.getLogger(NotificationQueue.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(3);
+
+  /** What the queue needs from the cluster. */
+  public interface Membership {
+    /** The nodes that can send, in the same order on every node; empty without quorum. */
+    List<NodeName> senders();
+
+    /** Adds a line to the cluster log, if possible. */
+    void log(Severity severity, String line);
+  }
+
+  private final NodeName node;
+  private final Membership cluster;
+  private final TargetSender sender;
+  private final InstantSource clock;
+  private final LocalQueue local;
+  private final SharedQueue shared;
+
+  /** Set once by {@link #schedule}. */
+  private volatile Runnable wake = () -> {};
+
+  /**
+   * @param directory for this node's own queue
+   */
+  public NotificationQueue(
+      NodeName node,
+      Tree tree,
+      FileLock lock,
+      Path directory,
+      Membership cluster,
+      TargetSender sender,
+      InstantSource clock) {
+    this.node = node;
+    this.cluster = cluster;
+    this.sender = sender;
+    this.clock = clock;
+    this.local = new LocalQueue(directory);
+    this.shared = new SharedQueue(tree, lock);
+  }
+
+  /** Two jobs, so that a target that hangs does not delay the handover to the cluster. */
+  public void schedule(Scheduler scheduler) {
+    Job delivery = scheduler.after("notification-delivery", INTERVAL, INTERVAL, this::deliver);
+    Job handOver =
+        scheduler.after(
+            "notification-queue",
+            INTERVAL,
+            INTERVAL,
+            () -> {
+              if (handOver()) {
+                delivery.wake();
+              }
+            });
+    wake = handOver::wake;
+  }
+
+  @Override
+  public void post(Notification notification) {
+    local.add(notification);
+    wake.run();
+  }
+
+  /**
+   * Queues a notification in {@code /etc/pve} before it returns, for a caller that then records
+   * there that it was sent.
+   *
+   * @throws Refused if that is not possible
+   */
+  public void postShared(Notification notification) {
+    if (shared.add(notification)) {
+      log(notification);
+    }
+  }
+
+  private void log(Notification notification) {
+    LOG.info("{}: {}", notification.severity().word(), notification.title());
+    cluster.log(notification.severity(), notification.title());
+  }
+
+  /** Moves this node's new notifications to the shared queue, and returns whether it had any. */
+  public boolean handOver() throws IOException, InterruptedException {
+    List<Delivery> own = local.all();
+    for (Delivery delivery : own) {
+      if (delivery.attempts() == 0) {
+        if (share(delivery.notification())) {
+          local.finish(delivery.notification());
+        } else {
+          log(delivery.notification());
+        }
+      }
+    }
+    deliver(local, List.of(node), own::contains);
+    return !own.isEmpty();
+  }
+
+  private boolean share(Notification notification) {
+    try {
+      if (!cluster.senders().isEmpty()) {
+        postShared(notification);
+        return true;
+      }
+    } catch (Refused unwritable) {
+      LOG.info("sending a notification from this node: {}", unwritable.getMessage());
+    }
+    return false;
+  }
+
+  /** Makes the attempts of the shared queue that are this node's turn. */
+  public void deliver() throws IOException, InterruptedException {
+    List<NodeName> senders = cluster.senders();
+    if (!senders.isEmpty()) {
+      deliver(shared, senders, _ -> true);
+    }
+  }
+
+  private void deliver(DeliveryStore store, List<NodeName> senders, Predicate<Delivery> chosen)
+      throws IOException, InterruptedException {
+    // A target that has failed is not tried again in this pass: each try may take its whole
+    // timeout.
+    Map<String, String> failing = new HashMap<>();
+    for (Delivery delivery : store.all()) {
+      if (chosen.test(delivery) && delivery.isDue(node, senders, clock.millis())) {
+        attempt(store, delivery, failing);
+      }
+    }
+  }
+
+  private void attempt(DeliveryStore store, Delivery queued, Map<String, String> failing)
+      throws IOException, InterruptedException {
+    Notification notification = queued.notification();
+    List<Section> targets =
+        sender.targets(notification).stream()
+            .filter(target -> !queued.delivered().contains(target.id()))
+            .toList();
+    Delivery delivery = queued.begun(node, clock.millis());
+    if (!targets.isEmpty() && !store.replace(queued, delivery)) {
+      return;
+    }
+    Map<String, String> errors = new TreeMap<>();
+    for (Section target : targets) {
+      Optional<String> error = Optional.ofNullable(failing.get(target.id()));
+      if (error.isEmpty()) {
+        error = send(target, notification);
+      }
+      if (error.isPresent()) {
+        errors.put(target.id(), error.get());
+        continue;
+      }
+      Delivery next = delivery.deliveredTo(target.id());
+      if (!store.replace(delivery, next)) {
+        return;
+      }
+      delivery = next;
+    }
+    // A message that its target keeps refusing must not hold up the later ones.
+    if (queued.attempts() < 2) {
+      errors.forEach(
+          (target, error) -> {
+            if (!target.equals(TargetSender.DIRECT_MAIL)) {
+              failing.put(target, error);
+            }
+          });
+    }
+    end(store, delivery, errors);
+  }
+
+  private Optional<String> send(Section target, Notification notification)
+      throws InterruptedException {
+    try {
+      sender.send(target, notification);
+      return Optional.empty();
+    } catch (IOException failed) {
+      LOG.warn("cannot send a notification to target '{}': {}", target.id(), failed.getMessage());
+      return Optional.of(String.valueOf(failed.getMessage()));
+    }
+  }
+
+  private void end(DeliveryStore store, Delivery delivery, Map<String, String> errors)
+      throws IOException {
+    if (errors.isEmpty()) {
+      store.finish(delivery.notification());
+    } else if (delivery.hasExpired(clock.millis())) {
+      store.finish(delivery.notification());
+      cluster.log(
+          Severity.ERROR,
+          "notification '%s' could not be sent to %s within a day and was dropped"
+              .formatted(delivery.notification().title(), String.join(", ", errors.keySet())));
+    } else {
+      var recorded = store.replace(delivery, delivery.failed(errors, clock.millis()));
+    }
+  }
+
+  /** The notifications that still wait for a target, in the cluster and on this node. */
+  public List<Delivery> pending() throws IOException {
+    return Stream.concat(shared.all().stream(), local.all().stream()).toList();
+  }
+}

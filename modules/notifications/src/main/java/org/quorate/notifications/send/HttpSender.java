@@ -1,0 +1,195 @@
+package org.quorate.notifications.send;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.hc.client5.http.auth.AuthScope;
+import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
+import org.apache.hc.client5.http.config.ConnectionConfig;
+import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.impl.auth.CredentialsProviderBuilder;
+import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
+import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
+import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
+import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.HttpHost;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.core5.util.Timeout;
+import org.quorate.model.Secret;
+import org.quorate.model.config.Section;
+import org.quorate.model.tls.HttpProxy;
+import org.quorate.notifications.config.NamedValue;
+import org.quorate.notifications.template.RenderedMessage;
+import org.quorate.notifications.template.Templates;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Sends to webhooks and Gotify. No message shows more of a URL than its host: it may be secret. */
+final class HttpSender {
+  /** The library computes these. */
+  private static final Set<String> OWN_HEADERS = Set.of("content-length", "transfer-encoding");
+
+  private final Duration timeout;
+
+  HttpSender(Duration timeout) {
+    this.timeout = timeout;
+  }
+
+  void toWebhook(
+      Section target, List<String> secrets, Optional<HttpProxy> proxy, RenderedMessage message)
+      throws IOException {
+    Map<String, String> values = new HashMap<>();
+    secrets.stream()
+        .map(NamedValue::parse)
+        .forEach(secret -> values.put(secret.name(), secret.text()));
+    Map<String, Object> variables = message.variables();
+    variables.put("secrets", values);
+    String method = target.get("method").orElseThrow().toUpperCase(Locale.ROOT);
+    HttpUriRequestBase request =
+        new HttpUriRequestBase(
+            method, uri(Templates.text(target.get("url").orElseThrow(), variables)));
+    for (String text : target.all("header")) {
+      NamedValue header = NamedValue.parse(text);
+      if (!OWN_HEADERS.contains(header.name().toLowerCase(Locale.ROOT))) {
+        request.addHeader(header.name(), headerValue(Templates.text(header.text(), variables)));
+      }
+    }
+    String body = Templates.text(NamedValue.decode(target.get("body").orElse("")), variables);
+    if (!body.isEmpty()) {
+      request.setEntity(new ByteArrayEntity(body.getBytes(UTF_8), null));
+    }
+    send(request, proxy);
+  }
+
+  void toGotify(Section target, Secret token, Optional<HttpProxy> proxy, RenderedMessage message)
+      throws IOException {
+    HttpUriRequestBase request =
+        new HttpUriRequestBase(
+            "POST", uri(target.get("server").orElseThrow().replaceFirst("/+$", "") + "/message"));
+    request.addHeader("X-Gotify-Key", headerValue(token.reveal()));
+    request.addHeader("Content-Type", "application/json");
+    int priority =
+        switch (message.notification().severity()) {
+          case INFO -> 1;
+          case NOTICE, UNKNOWN -> 3;
+          case WARNING -> 5;
+          case ERROR -> 9;
+        };
+    Map<String, Object> body =
+        Map.of("title", message.title(), "message", message.text(), "priority", priority);
+    request.setEntity(new ByteArrayEntity(JsonMapper.shared().writeValueAsBytes(body), null));
+    send(request, proxy);
+  }
+
+  /** One line of printable ASCII; other text becomes an encoded word (RFC 2047). */
+  private static String headerValue(String text) {
+    String line = text.replaceAll("\\p{Cc}+", " ").strip();
+    return line.chars().allMatch(c -> c < 0x7f)
+        ? line
+        : "=?UTF-8?B?" + Base64.getEncoder().encodeToString(line.getBytes(UTF_8)) + "?=";
+  }
+
+  private static URI uri(String text) throws IOException {
+    try {
+      return new URI(new URI(text).toASCIIString());
+    } catch (java.net.URISyntaxException invalid) {
+      throw new IOException(
+          "the URL is invalid at position %d: use {{ url-encode NAME }} for variables"
+              .formatted(invalid.getIndex()));
+    }
+  }
+
+  private void send(HttpUriRequestBase request, Optional<HttpProxy> proxy) throws IOException {
+    if (request.getAuthority() == null) {
+      throw new IOException("the URL has no host");
+    }
+    String host = request.getAuthority().getHostName();
+    moveCredentialsToHeader(request);
+    // The socket's timeout alone would let a server that sends slowly block all other targets.
+    CompletableFuture<Void> deadline =
+        CompletableFuture.runAsync(
+            request::cancel,
+            CompletableFuture.delayedExecutor(2 * timeout.toMillis(), TimeUnit.MILLISECONDS));
+    int status;
+    try (CloseableHttpClient client = client(proxy)) {
+      ClassicHttpResponse response = client.executeOpen(null, request, null);
+      status = response.getCode();
+      request.cancel(); // the body is not needed, and may be endless
+    } catch (IOException | IllegalArgumentException | IllegalStateException failed) {
+      throw new IOException(
+          host
+              + ": "
+              + (request.isCancelled() ? "the request timed out" : Failures.reason(failed)));
+    } finally {
+      deadline.cancel(false);
+    }
+    if (status / 100 != 2) {
+      throw new IOException("%s returned HTTP status %d".formatted(host, status));
+    }
+  }
+
+  /** HTTP does not allow {@code user:password@} in a request. */
+  private static void moveCredentialsToHeader(HttpUriRequestBase request) {
+    var authority = request.getAuthority();
+    if (authority.getUserInfo() != null) {
+      request.setHeader(
+          "Authorization",
+          "Basic " + Base64.getEncoder().encodeToString(authority.getUserInfo().getBytes(UTF_8)));
+      request.setAuthority(
+          new org.apache.hc.core5.net.URIAuthority(authority.getHostName(), authority.getPort()));
+    }
+  }
+
+  private CloseableHttpClient client(Optional<HttpProxy> proxy) {
+    ConnectionConfig limits =
+        ConnectionConfig.custom()
+            .setConnectTimeout(Timeout.of(timeout))
+            .setSocketTimeout(Timeout.of(timeout))
+            .build();
+    HttpClientBuilder builder =
+        HttpClients.custom()
+            .setConnectionManager(
+                PoolingHttpClientConnectionManagerBuilder.create()
+                    .setTlsSocketStrategy(
+                        new DefaultClientTlsStrategy(TrustedAuthorities.context()))
+                    .setDefaultConnectionConfig(limits)
+                    .build())
+            .setDefaultRequestConfig(
+                RequestConfig.custom().setProtocolUpgradeEnabled(false).build())
+            .setUserAgent("Quorate")
+            .disableRedirectHandling() // a redirect would take the secrets to another server
+            .disableAutomaticRetries()
+            .disableCookieManagement()
+            .disableContentCompression();
+    proxy.ifPresent(via -> useProxy(builder, via));
+    return builder.build();
+  }
+
+  private static void useProxy(HttpClientBuilder builder, HttpProxy proxy) {
+    HttpHost host = new HttpHost(proxy.host(), proxy.port());
+    builder.setProxy(host);
+    proxy
+        .authorization()
+        .ifPresent(
+            basic -> {
+              String[] login =
+                  NamedValue.decode(basic.reveal().substring("Basic ".length())).split(":", 2);
+              builder.setDefaultCredentialsProvider(
+                  CredentialsProviderBuilder.create()
+                      .add(new AuthScope(host), login[0], login[1].toCharArray())
+                      .build());
+            });
+  }
+}

@@ -1,0 +1,187 @@
+package org.quorate.notifications.send;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+import org.quorate.model.Secret;
+import org.quorate.model.config.GuestConfig;
+import org.quorate.model.config.Section;
+import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tls.HttpProxy;
+import org.quorate.model.tree.Tree;
+import org.quorate.notifications.EventType;
+import org.quorate.notifications.Notification;
+import org.quorate.notifications.Severity;
+import org.quorate.notifications.config.EntryType;
+import org.quorate.notifications.config.NotificationConfig;
+import org.quorate.notifications.template.RenderedMessage;
+
+/** Sends one notification to one target, once. */
+public final class TargetSender {
+  public static final Path SENDMAIL = Path.of("/usr/sbin/sendmail");
+
+  /** The name of the target that stands for the {@code mailto} of a backup. */
+  public static final String DIRECT_MAIL = "(mailto)";
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final String AUTHOR = "Quorate";
+
+  /** Finds the email addresses of users. */
+  @FunctionalInterface
+  public interface UserAddresses {
+    /** Empty if there is no such user, or the user has no address. */
+    Optional<String> of(String user);
+  }
+
+  private final NodeName node;
+  private final Tree tree;
+  private final UserAddresses users;
+  private final MailSender mail;
+  private final HttpSender http = new HttpSender(TIMEOUT);
+
+  public TargetSender(NodeName node, Tree tree, UserAddresses users, Path sendmail) {
+    this.node = node;
+    this.tree = tree;
+    this.users = users;
+    this.mail = new MailSender(node, sendmail, TIMEOUT);
+  }
+
+  /** The targets of a notification under the current configuration. */
+  public List<Section> targets(Notification notification) throws IOException {
+    if (notification.mailto().isEmpty()) {
+      NotificationConfig config = NotificationConfig.read(tree);
+      return config.route(notification, ZoneId.systemDefault()).stream()
+          .filter(target -> isConfigured(config, target))
+          .toList();
+    }
+    List<String> recipients =
+        notification.mailto().get().stream().map(name -> users.of(name).orElse(name)).toList();
+    return recipients.isEmpty()
+        ? List.of()
+        : List.of(Section.of(EntryType.SENDMAIL.word(), DIRECT_MAIL).withAll("mailto", recipients));
+  }
+
+  /** The names of the targets that can get notifications. */
+  public List<String> targetsInUse() throws IOException {
+    NotificationConfig config = NotificationConfig.read(tree);
+    return config.targetsInUse().stream()
+        .filter(target -> isConfigured(config, target))
+        .map(Section::id)
+        .toList();
+  }
+
+  /** The built-in target is idle, not failing, until root@pam has an email address. */
+  private boolean isConfigured(NotificationConfig config, Section target) {
+    return !config.origin(target).equals("builtin") || !recipients(target).isEmpty();
+  }
+
+  /**
+   * @throws IOException if the target may not have received it; the message contains no secret
+   */
+  public void send(Section target, Notification notification)
+      throws IOException, InterruptedException {
+    Optional<String> error = NotificationConfig.error(target);
+    if (error.isPresent()) {
+      throw new IOException("its configuration is invalid: " + error.get());
+    }
+    RenderedMessage message = RenderedMessage.of(notification, tree);
+    try {
+      String datacenter = tree.read("datacenter.cfg").orElse("");
+      Section secrets =
+          SectionConfig.parse(tree.read(NotificationConfig.PRIVATE_FILE).orElse(""))
+              .section(target.id())
+              .orElse(Section.of(target.type(), target.id()));
+      switch (EntryType.of(target).orElseThrow()) {
+        case SENDMAIL -> mail.bySendmail(envelope(target, datacenter), message);
+        case SMTP ->
+            mail.bySmtp(
+                target,
+                secrets.get("password").map(Secret::of),
+                envelope(target, datacenter),
+                message);
+        case GOTIFY ->
+            http.toGotify(
+                target,
+                secrets
+                    .get("token")
+                    .map(Secret::of)
+                    .orElseThrow(() -> new IOException("it has no token")),
+                HttpProxy.of(datacenter),
+                message);
+        case WEBHOOK ->
+            http.toWebhook(target, secrets.all("secret"), HttpProxy.of(datacenter), message);
+        case MATCHER -> throw new IOException("it is a matcher");
+      }
+    } catch (InvalidInput invalid) {
+      throw new IOException(invalid.getMessage(), invalid);
+    }
+  }
+
+  private List<String> recipients(Section target) {
+    return Stream.concat(
+            target.all("mailto").stream(),
+            target.all("mailto-user").stream().flatMap(user -> users.of(user).stream()))
+        .distinct()
+        .toList();
+  }
+
+  private MailSender.Envelope envelope(Section target, String datacenter) throws IOException {
+    List<String> recipients = recipients(target);
+    if (recipients.isEmpty()) {
+      throw new IOException(
+          "none of its users has an email address: set one with 'pveum user modify USER --email ADDRESS'");
+    }
+    String from =
+        target
+            .get("from-address")
+            .orElseGet(
+                () ->
+                    GuestConfig.parse(datacenter)
+                        .get("email_from", "root@" + node)
+                        .replace("$hostname", node.value()));
+    return new MailSender.Envelope(target.get("author").orElse(AUTHOR), from, recipients);
+  }
+
+  /**
+   * Sends a test message now, also to a disabled target.
+   *
+   * @throws Refused if it fails
+   */
+  public void test(String name, Instant now) throws IOException, InterruptedException {
+    Section target =
+        NotificationConfig.read(tree)
+            .target(name)
+            .orElseThrow(
+                () ->
+                    new Refused(
+                        Refused.Reason.NOT_FOUND,
+                        "target '" + Quoted.of(name) + "' does not exist"));
+    try {
+      send(
+          target,
+          Notification.of(
+                  UUID.randomUUID().toString(),
+                  now,
+                  Severity.INFO,
+                  EventType.TEST,
+                  node,
+                  "Test notification",
+                  "This is a test of the notification target '%s', sent by node %s.\n"
+                      .formatted(name, node))
+              .withData(Map.of("target", name)));
+    } catch (IOException failed) {
+      throw new Refused("cannot send to target '%s': %s".formatted(name, failed.getMessage()));
+    }
+  }
+}

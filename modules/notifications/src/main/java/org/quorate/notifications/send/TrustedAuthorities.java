@@ -1,0 +1,19 @@
+package org.quorate.notifications.send;
+
+import java.io.IOException;
+import javax.net.ssl.SSLContext;
+import org.quorate.model.tls.HostTrust;
+
+/** The CAs by which the servers of targets are verified. */
+final class TrustedAuthorities {
+  private TrustedAuthorities() {}
+
+  /** The host's CAs, read anew so that an added one applies at once; else the Java runtime's. */
+  static SSLContext context() {
+    try {
+      return HostTrust.context(HostTrust.USUAL);
+    } catch (IOException none) {
+      return org.apache.hc.core5.ssl.SSLContexts.createDefault();
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package org.quorate.notifications.template;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.tree.Tree;
+import org.quorate.notifications.Notification;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A notification's texts, after the administrator's templates were applied.
+ *
+ * @param title one line
+ * @param html only mail has this part
+ */
+public record RenderedMessage(Notification notification, String title, String text, String html) {
+  private static final Logger LOG = LoggerFactory.getLogger(RenderedMessage.class);
+  private static final String DIRECTORY = "notification-templates/default/";
+
+  /** A template that is missing or fails is replaced by the built-in text. */
+  public static RenderedMessage of(Notification notification, Tree tree) {
+    Map<String, Object> variables =
+        variables(notification, notification.title(), notification.text());
+    String prefix = DIRECTORY + notification.type();
+    String title =
+        custom(tree, prefix + "-subject.txt.hbs", variables).orElse(notification.title());
+    String text = custom(tree, prefix + "-body.txt.hbs", variables).orElse(notification.text());
+    String html =
+        custom(tree, prefix + "-body.html.hbs", variables)
+            .orElseGet(
+                () ->
+                    "<html><body><pre style=\"white-space: pre-wrap\">"
+                        + TemplateHelpers.html(text)
+                        + "</pre></body></html>");
+    return new RenderedMessage(
+        notification, title.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]+", " ").strip(), text, html);
+  }
+
+  private static Optional<String> custom(Tree tree, String path, Map<String, Object> variables) {
+    try {
+      Optional<String> template = tree.read(path).filter(text -> !text.isBlank());
+      if (template.isEmpty()) {
+        return template;
+      }
+      return Optional.of(
+          path.endsWith(".html.hbs")
+              ? Templates.html(template.get(), variables)
+              : Templates.text(template.get(), variables));
+    } catch (IOException | InvalidInput failed) {
+      LOG.warn("using the built-in text instead of /etc/pve/{}: {}", path, failed.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** The variables of a webhook's templates, without its secrets. */
+  public Map<String, Object> variables() {
+    return variables(notification, title, text);
+  }
+
+  private static Map<String, Object> variables(
+      Notification notification, String title, String text) {
+    Map<String, Object> variables = new HashMap<>(notification.data());
+    variables.put("title", title);
+    variables.put("message", text);
+    variables.put("severity", notification.severity().word());
+    variables.put("timestamp", notification.time());
+    variables.put("fields", new TreeMap<>(notification.fields()));
+    variables.put("hostname", notification.fields().getOrDefault(Notification.HOSTNAME, ""));
+    return variables;
+  }
+}

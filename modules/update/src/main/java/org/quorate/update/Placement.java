@@ -1,0 +1,57 @@
+package org.quorate.update;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.quorate.model.ByteSize;
+
+/** Chooses where the guests of a node go while it is updated. */
+public final class Placement {
+  /**
+   * A guest that has to leave.
+   *
+   * @param targets the nodes to which it can migrate
+   * @param obstacle why it cannot, if there is no such node
+   */
+  public record Candidate(int vmid, long memoryBytes, Set<String> targets, String obstacle) {}
+
+  private Placement() {}
+
+  /**
+   * Gives each guest, the largest first, the possible node with the most free memory.
+   *
+   * @param freeBytes of the nodes that can take guests
+   */
+  public static Map<Integer, UpdateFacts.Destination> of(
+      List<Candidate> guests, Map<String, Long> freeBytes) {
+    Map<String, Long> free = new TreeMap<>(freeBytes);
+    Map<Integer, UpdateFacts.Destination> destinations = new TreeMap<>();
+    for (Candidate guest :
+        guests.stream()
+            .sorted(Comparator.comparingLong(Candidate::memoryBytes).reversed())
+            .toList()) {
+      Optional<Map.Entry<String, Long>> best =
+          free.entrySet().stream()
+              .filter(node -> guest.targets().contains(node.getKey()))
+              .max(Map.Entry.comparingByValue());
+      if (best.isEmpty()) {
+        destinations.put(
+            guest.vmid(),
+            new UpdateFacts.Destination(
+                "", guest.obstacle().isEmpty() ? "no other node is available" : guest.obstacle()));
+      } else if (best.get().getValue() < guest.memoryBytes()) {
+        destinations.put(
+            guest.vmid(),
+            new UpdateFacts.Destination(
+                "", "no other node has " + ByteSize.text(guest.memoryBytes()) + " of free memory"));
+      } else {
+        destinations.put(guest.vmid(), new UpdateFacts.Destination(best.get().getKey(), ""));
+        free.merge(best.get().getKey(), -guest.memoryBytes(), Long::sum);
+      }
+    }
+    return destinations;
+  }
+}

@@ -1,0 +1,54 @@
+package org.quorate.update;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What {@link UpdateMachine} observes. It asks only for what it needs. */
+public interface UpdateFacts {
+  /**
+   * A guest.
+   *
+   * @param busy whether it is migrating, or HA is changing its state
+   */
+  record GuestFacts(int vmid, String node, boolean running, boolean busy, boolean managed) {}
+
+  /** Where a running guest can go: exactly one of the two is not empty. */
+  record Destination(String node, String obstacle) {}
+
+  /**
+   * HA's maintenance mode.
+   *
+   * @param needed whether HA manages any guest
+   * @param settled whether it has executed all commands
+   */
+  record Maintenance(boolean needed, boolean settled, Set<String> nodes) {}
+
+  /** Empty if the node is offline, or its daemon does not report. */
+  Optional<AgentStatus> agent(String node);
+
+  List<GuestFacts> guests();
+
+  /** For each guest that runs on the node and is not busy. */
+  Map<Integer, Destination> destinations(String node);
+
+  /** Why the cluster cannot do without the node now; unknown counts as an obstacle. */
+  List<String> obstacles(String node);
+
+  /** Why the node is not yet back in service: membership, version, storages, Ceph. */
+  List<String> defects(String node);
+
+  /** Whether this step has started an action on the guest that may not have shown its effect. */
+  boolean isPending(int vmid);
+
+  /** Why that action failed; empty if it has not. */
+  Optional<String> failure(int vmid);
+
+  Maintenance maintenance();
+
+  boolean hasCeph();
+
+  /** Empty if Ceph does not answer. */
+  Optional<Boolean> noout();
+}

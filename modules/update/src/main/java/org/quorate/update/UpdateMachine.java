@@ -1,0 +1,402 @@
+package org.quorate.update;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.quorate.update.NodeProgress.Step;
+import org.quorate.update.UpdateRun.State;
+
+/**
+ * Advances a rolling update by one step. It acts on what it observes, not on what it remembers, so
+ * any node can continue a stored run.
+ *
+ * <pre>
+ * | step     | until                                                   | next
+ * | DOWNLOAD | all nodes have the same versions of their packages      | PENDING, or DONE with nothing to do
+ * | PENDING  | the node before it is done, and the run is not paused   | CHECK
+ * | CHECK    | the cluster can spare it, and its guests can move       | EVACUATE
+ * | EVACUATE | no guest runs on it, and the cluster can still spare it | INSTALL, or RECHECK without packages
+ * | INSTALL  | its packages are installed                              | RECHECK, or VERIFY without a reboot
+ * | RECHECK  | no guest runs on it, and the cluster can still spare it | REBOOT
+ * | REBOOT   | it reports another boot ID                              | VERIFY
+ * | VERIFY   | it is back in service                                   | RETURN
+ * | RETURN   | its guests are back, or have failed to return           | DONE
+ * </pre>
+ *
+ * <p>A failed action or an expired wait fails the run, except in RETURN, where it is a warning.
+ */
+public final class UpdateMachine {
+  /** Migrations take as long as the guests are large. */
+  private static final int MIGRATION_FACTOR = 4;
+
+  private static final int WARNINGS_MAX = 100;
+
+  /** The next state, to be stored before the commands are executed. */
+  public record Result(UpdateRun run, List<UpdateCommand> commands) {}
+
+  private final UpdateRun run;
+  private final UpdateFacts facts;
+  private final long nowMs;
+  private final List<UpdateCommand> commands = new ArrayList<>();
+  private final GuestMoves moves;
+
+  // The parts of the next state; each begins as a copy.
+  private final List<NodeProgress> nodes;
+  private final Set<String> maintenance;
+  private final Set<String> warnings;
+  private boolean noout;
+  private State state;
+  private String reason;
+
+  private UpdateMachine(UpdateRun run, UpdateFacts facts, long nowMs) {
+    this.run = run;
+    this.facts = facts;
+    this.nowMs = nowMs;
+    moves = new GuestMoves(facts, commands);
+    nodes = new ArrayList<>(run.nodes());
+    maintenance = new TreeSet<>(run.suspended().maintenance());
+    warnings = new LinkedHashSet<>(run.warnings());
+    noout = run.suspended().noout();
+    state = run.state();
+    reason = run.reason();
+  }
+
+  public static Result step(UpdateRun run, UpdateFacts facts, long nowMs) {
+    UpdateMachine machine = new UpdateMachine(run, facts, nowMs);
+    if (run.state().hasEnded()) {
+      machine.nodes.replaceAll(node -> machine.warned(machine.moves.restart(node)).progress());
+    } else {
+      machine.advance();
+    }
+    machine.restoreOrSuspend();
+    return machine.result();
+  }
+
+  private Result result() {
+    return new Result(
+        new UpdateRun(
+            run.id(),
+            run.attempt(),
+            run.options(),
+            state,
+            run.leader(),
+            run.startMs(),
+            nodes,
+            new UpdateRun.Suspended(maintenance, noout),
+            reason,
+            warnings.stream().limit(WARNINGS_MAX).toList()),
+        List.copyOf(commands));
+  }
+
+  private void advance() {
+    Optional<NodeProgress> current = run.current();
+    Optional<NodeProgress> next =
+        nodes.stream().filter(node -> node.step() == Step.PENDING).findFirst();
+    if (current.isPresent()) {
+      put(work(current.get()));
+    } else if (state == State.ABORTING) {
+      state = State.ABORTED;
+    } else if (nodes.stream().anyMatch(node -> node.step() == Step.DOWNLOAD)) {
+      download();
+    } else if (next.isEmpty()) {
+      state = State.DONE;
+    } else if (state == State.RUNNING) {
+      put(next.get().in(Step.CHECK, nowMs));
+    }
+  }
+
+  private void put(NodeProgress changed) {
+    nodes.replaceAll(node -> node.node().equals(changed.node()) ? changed : node);
+  }
+
+  private void download() {
+    if (nowMs < run.startMs()) {
+      return;
+    }
+    Map<String, AgentStatus> ready = new TreeMap<>();
+    for (NodeProgress node : run.nodes()) {
+      Optional<AgentStatus> answer = answer(node);
+      if (answer.filter(status -> !status.error().isEmpty()).isPresent()) {
+        put(fail(node, answer.get().error()));
+      } else if (answer.filter(status -> status.done() == NodeOrder.DOWNLOAD).isPresent()) {
+        ready.put(node.node(), answer.get());
+        put(node.waiting("the other nodes' downloads"));
+      } else {
+        put(
+            await(
+                node,
+                facts.agent(node.node()).isPresent() ? "its download" : "the node to report"));
+      }
+    }
+    if (ready.size() == nodes.size() && haveSameVersions(ready)) {
+      nodes.replaceAll(node -> planned(node, Objects.requireNonNull(ready.get(node.node()))));
+    }
+  }
+
+  private boolean haveSameVersions(Map<String, AgentStatus> downloads) {
+    Map<String, String> versions = new HashMap<>();
+    downloads.forEach(
+        (node, status) ->
+            new TreeMap<>(status.packages())
+                .forEach(
+                    (name, version) -> {
+                      String other = versions.putIfAbsent(name, version);
+                      if (other != null && !other.equals(version) && state != State.FAILED) {
+                        state = State.FAILED;
+                        reason =
+                            "node %s would get %s %s, and another node %s: give all nodes the same repositories"
+                                .formatted(node, name, version, other);
+                      }
+                    }));
+    return state != State.FAILED;
+  }
+
+  private NodeProgress planned(NodeProgress node, AgentStatus status) {
+    boolean reboot = run.options().reboots(status.rebootNeeded());
+    boolean hasGuestsAway = !node.migrated().isEmpty() || !node.stopped().isEmpty();
+    return node.planned(status.packages().size(), reboot)
+        .in(
+            reboot || hasGuestsAway || !status.packages().isEmpty() ? Step.PENDING : Step.DONE,
+            nowMs);
+  }
+
+  private Optional<AgentStatus> answer(NodeProgress node) {
+    return facts.agent(node.node()).filter(status -> status.attemptId().equals(run.attemptId()));
+  }
+
+  private NodeProgress work(NodeProgress node) {
+    boolean aborting = state == State.ABORTING;
+    return switch (node.step()) {
+      case CHECK -> aborting ? node.in(Step.RETURN, nowMs) : check(node);
+      case EVACUATE ->
+          aborting
+              ? node.in(Step.RETURN, nowMs)
+              : evacuate(
+                  node,
+                  node.packages() > 0 ? Step.INSTALL : node.reboot() ? Step.RECHECK : Step.VERIFY);
+      case INSTALL -> install(node);
+      case RECHECK -> aborting ? node.in(Step.VERIFY, nowMs) : evacuate(node, Step.REBOOT);
+      case REBOOT -> reboot(node);
+      case VERIFY -> verify(node);
+      case RETURN -> giveBack(node);
+      case DOWNLOAD, PENDING, DONE -> throw new IllegalStateException(node.toString());
+    };
+  }
+
+  /** Guests that are to return are recorded before the maintenance mode moves them. */
+  private NodeProgress check(NodeProgress node) {
+    List<String> obstacles = new ArrayList<>(facts.obstacles(node.node()));
+    if (!obstacles.isEmpty()) {
+      return await(node, String.join("; ", obstacles));
+    }
+    Set<Integer> migrated = new HashSet<>(node.migrated());
+    new TreeMap<>(facts.destinations(node.node()))
+        .forEach(
+            (vmid, to) -> {
+              if (to.obstacle().isEmpty()) {
+                migrated.add(vmid);
+              } else if (!run.options().stopGuests()) {
+                obstacles.add("VM " + vmid + " cannot migrate: " + to.obstacle());
+              }
+            });
+    return obstacles.isEmpty()
+        ? node.withGuests(migrated, node.stopped()).in(Step.EVACUATE, nowMs)
+        : await(node, String.join("; ", obstacles));
+  }
+
+  private NodeProgress evacuate(NodeProgress before, Step next) {
+    Optional<AgentStatus> agent = facts.agent(before.node());
+    if (agent.isEmpty()) {
+      return await(before, "the node to report");
+    }
+    UpdateFacts.Maintenance ha = facts.maintenance();
+    if (ha.needed() && !(ha.settled() && ha.nodes().contains(before.node()))) {
+      return await(before, "HA's maintenance mode");
+    }
+    // While the cluster is disturbed, a guest may seem to have no place to go.
+    List<String> obstacles = facts.obstacles(before.node());
+    if (!obstacles.isEmpty()) {
+      return await(before, String.join("; ", obstacles));
+    }
+    GuestMoves.Result result = moves.evacuate(before, run.options().stopGuests());
+    NodeProgress node = result.progress();
+    if (!result.errors().isEmpty()) {
+      return fail(node, result.errors().getFirst());
+    }
+    if (!result.waitingFor().isEmpty()) {
+      return await(node, result.waitingFor());
+    }
+    if (facts.hasCeph() && !facts.noout().orElse(false)) {
+      return await(node, "Ceph's flag noout");
+    }
+    return node.booted(agent.get().bootId()).in(next, nowMs);
+  }
+
+  private NodeProgress install(NodeProgress node) {
+    Optional<AgentStatus> answer = answer(node);
+    if (answer.filter(status -> !status.error().isEmpty()).isPresent()) {
+      return fail(node, answer.get().error());
+    }
+    if (answer.filter(status -> status.done() == NodeOrder.INSTALL).isEmpty()) {
+      return await(node, withGuests(node, "the installation"));
+    }
+    boolean reboot = node.reboot() || run.options().reboots(answer.get().rebootNeeded());
+    return node.planned(node.packages(), reboot).in(reboot ? Step.RECHECK : Step.VERIFY, nowMs);
+  }
+
+  private NodeProgress reboot(NodeProgress node) {
+    Optional<AgentStatus> agent = facts.agent(node.node());
+    if (agent.filter(status -> !status.bootId().equals(node.bootId())).isPresent()) {
+      return node.in(Step.VERIFY, nowMs);
+    }
+    Optional<String> error = answer(node).map(AgentStatus::error).filter(text -> !text.isEmpty());
+    return error.isPresent()
+        ? fail(node, error.get())
+        : await(
+            node,
+            agent.isPresent() ? withGuests(node, "the node to shut down") : "the node to boot");
+  }
+
+  /** A node does not obey while a guest runs on it that somebody has started meanwhile. */
+  private String withGuests(NodeProgress node, String awaited) {
+    return facts.guests().stream()
+        .filter(guest -> guest.running() && guest.node().equals(node.node()))
+        .findFirst()
+        .map(
+            guest ->
+                "VM "
+                    + guest.vmid()
+                    + ", which was started on the emptied node, to be migrated or stopped")
+        .orElse(awaited);
+  }
+
+  private NodeProgress verify(NodeProgress node) {
+    List<String> defects = facts.defects(node.node());
+    return defects.isEmpty()
+        ? node.in(Step.RETURN, nowMs)
+        : await(node, String.join("; ", defects));
+  }
+
+  private NodeProgress giveBack(NodeProgress before) {
+    if (facts.agent(before.node()).isEmpty()) {
+      if (state == State.ABORTING) {
+        warnings.add("node " + before.node() + " is offline, so its guests stay where they are");
+        return before.in(Step.DONE, nowMs);
+      }
+      return await(before, "the node to report");
+    }
+    if (maintenance.contains(before.node())) {
+      return await(before, "the end of HA's maintenance mode");
+    }
+    GuestMoves.Result started = warned(moves.restart(before));
+    GuestMoves.Result returned = moves.bringBack(started.progress(), nowMs);
+    NodeProgress node = returned.progress();
+    String awaited = returned.waitingFor().isEmpty() ? started.waitingFor() : returned.waitingFor();
+    if (!awaited.isEmpty() && !hasExpired(node)) {
+      return node.waiting(awaited);
+    }
+    warnings.addAll(returned.errors());
+    if (!awaited.isEmpty()) {
+      warnings.add("node " + node.node() + ": timed out waiting for " + awaited);
+    }
+    return node.withGuests(Set.of(), Set.of()).in(Step.DONE, nowMs);
+  }
+
+  private GuestMoves.Result warned(GuestMoves.Result result) {
+    warnings.addAll(result.errors());
+    return result;
+  }
+
+  private NodeProgress await(NodeProgress node, String what) {
+    return hasExpired(node) ? fail(node, "timed out waiting for: " + what) : node.waiting(what);
+  }
+
+  private boolean hasExpired(NodeProgress node) {
+    long minutes =
+        (long) run.options().timeoutMinutes()
+            * (node.step() == Step.EVACUATE || node.step() == Step.RETURN ? MIGRATION_FACTOR : 1);
+    return nowMs - node.sinceMs() >= minutes * 60_000;
+  }
+
+  private NodeProgress fail(NodeProgress node, String why) {
+    if (state != State.FAILED) {
+      state = State.FAILED;
+      reason = "node %s, step %s: %s".formatted(node.node(), node.step().word(), why);
+    }
+    return node.waiting("");
+  }
+
+  /** After a failure, a node whose software may be half changed stays in maintenance mode. */
+  private void restoreOrSuspend() {
+    Optional<NodeProgress> current =
+        nodes.stream().filter(node -> node.step().isEmptied()).findFirst();
+    Optional<String> emptied =
+        current
+            .filter(
+                node -> !state.hasEnded() || (state == State.FAILED && node.step().isChanging()))
+            .map(NodeProgress::node);
+    // A resumed or new run must not send guests back to such a node before its turn.
+    Set<String> unfinished =
+        nodes.stream()
+            .filter(
+                node ->
+                    !state.hasEnded()
+                        && state != State.ABORTING
+                        && node.step().compareTo(Step.CHECK) <= 0)
+            .map(NodeProgress::node)
+            .collect(Collectors.toSet());
+    if (emptied.isPresent() || !maintenance.isEmpty()) {
+      setMaintenance(emptied, unfinished);
+    }
+    boolean wanted = current.isPresent() && !state.hasEnded();
+    if ((wanted || noout) && facts.hasCeph()) {
+      facts.noout().ifPresent(set -> setNoout(wanted, set));
+    }
+  }
+
+  private void setMaintenance(Optional<String> emptied, Set<String> kept) {
+    UpdateFacts.Maintenance ha = facts.maintenance();
+    if (!ha.settled()) {
+      return;
+    }
+    for (String node : List.copyOf(maintenance)) {
+      if (!emptied.equals(Optional.of(node)) && !kept.contains(node)) {
+        if (ha.nodes().contains(node)) {
+          commands.add(new UpdateCommand.SetMaintenance(node, false));
+        } else {
+          maintenance.remove(node);
+        }
+      }
+    }
+    emptied
+        .filter(
+            node ->
+                !state.hasEnded()
+                    && ha.needed()
+                    && !ha.nodes().contains(node)
+                    && facts.agent(node).isPresent())
+        .ifPresent(
+            node -> {
+              maintenance.add(node);
+              commands.add(new UpdateCommand.SetMaintenance(node, true));
+            });
+  }
+
+  private void setNoout(boolean wanted, boolean set) {
+    if (wanted != set) {
+      noout = true;
+      commands.add(new UpdateCommand.SetNoout(wanted));
+    } else if (!wanted) {
+      noout = false;
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package org.quorate.update.agent;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Tree;
+import org.quorate.update.UpdateRun;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/** {@code /etc/pve/priv/rolling-update.json}: the current or last run. */
+public record RunFile(Tree tree, FileLock lock) {
+  public static final String PATH = "priv/rolling-update.json";
+
+  private static final Logger LOG = LoggerFactory.getLogger(RunFile.class);
+
+  /** A damaged file counts as none, so that it does not block the next run. */
+  public Optional<UpdateRun> read() throws IOException {
+    try {
+      return tree.read(PATH).map(text -> JsonMapper.shared().readValue(text, UpdateRun.class));
+    } catch (JacksonException damaged) {
+      LOG.debug("/etc/pve/{} is damaged: {}", PATH, damaged.getOriginalMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Changes the run under the cluster's lock, and returns the result. */
+  public UpdateRun edit(Function<Optional<UpdateRun>, UpdateRun> change) {
+    List<UpdateRun> result = new ArrayList<>();
+    lock.edit(
+        PATH,
+        () -> {
+          Optional<UpdateRun> before = read();
+          UpdateRun after = change.apply(before);
+          if (!before.equals(Optional.of(after))) {
+            tree.directories("priv");
+            tree.write(PATH, JsonMapper.shared().writeValueAsString(after) + "\n");
+          }
+          result.add(after);
+        });
+    return result.getFirst();
+  }
+}

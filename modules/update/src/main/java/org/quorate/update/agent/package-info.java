@@ -1,0 +1,5 @@
+/** Carries out the part of a rolling update that concerns this node. */
+@NullMarked
+package org.quorate.update.agent;
+
+import org.jspecify.annotations.NullMarked;

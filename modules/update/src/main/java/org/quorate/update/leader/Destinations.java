@@ -1,0 +1,120 @@
+package org.quorate.update.leader;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.quorate.health.checks.ClusterFacts;
+import org.quorate.model.NodeName;
+import org.quorate.update.Placement;
+import org.quorate.update.UpdateFacts;
+
+/** Asks the nodes where their guests can migrate. */
+final class Destinations {
+  private static final Duration KEPT = Duration.ofSeconds(30);
+
+  private record Asked(String node, Placement.Candidate candidate, long timeMs) {}
+
+  private final UpdateContext context;
+
+  /** The last answer for each guest; asking costs a request to every other node. */
+  private final Map<Integer, Asked> answers = new HashMap<>();
+
+  Destinations(UpdateContext context) {
+    this.context = context;
+  }
+
+  /** A migration, or HA, is changing the guest's state. */
+  static boolean isBusy(Map<String, Object> row) {
+    return "migrate".equals(row.get("lock"))
+        || Set.of("migrate", "relocate", "request_stop", "request_start", "request_start_balance")
+            .contains(String.valueOf(row.get("hastate")));
+  }
+
+  static long number(Map<String, Object> row, String key) {
+    return row.get(key) instanceof Number number ? number.longValue() : 0;
+  }
+
+  /** For each guest that runs on the node and is not busy. */
+  Map<Integer, UpdateFacts.Destination> of(String node) throws IOException {
+    ClusterFacts cluster = context.cluster();
+    Set<NodeName> maintenance = cluster.ha().managerStatus().maintenanceRequests();
+    Map<String, Long> free = new HashMap<>();
+    for (Map<String, Object> row : cluster.resources().nodeRows()) {
+      String name = String.valueOf(row.get("node"));
+      if (!name.equals(node)
+          && "online".equals(row.get("status"))
+          && !maintenance.contains(new NodeName(name))) {
+        free.put(name, number(row, "maxmem") - number(row, "mem"));
+      }
+    }
+    Map<String, String> held = new HashMap<>();
+    context.evacuation().left(new NodeName(node)).stream()
+        .filter(guest -> guest.managed() && guest.stays())
+        .forEach(guest -> held.put(guest.sid().name(), guest.why()));
+    List<Placement.Candidate> candidates = new ArrayList<>();
+    for (Map<String, Object> row : cluster.resources().guestRows()) {
+      if (node.equals(row.get("node")) && "running".equals(row.get("status")) && !isBusy(row)) {
+        int vmid = (int) number(row, "vmid");
+        long memory = number(row, "mem") > 0 ? number(row, "mem") : number(row, "maxmem");
+        String why = held.get(Integer.toString(vmid));
+        Optional<Placement.Candidate> candidate =
+            why == null
+                ? ask(node, vmid, memory)
+                : Optional.of(new Placement.Candidate(vmid, memory, Set.of(), why));
+        candidate.ifPresent(candidates::add);
+      }
+    }
+    return Placement.of(candidates, free);
+  }
+
+  /** Empty if the guest has left or begun to migrate meanwhile. */
+  private Optional<Placement.Candidate> ask(String node, int vmid, long memory) throws IOException {
+    long nowMs = context.cluster().clock().millis();
+    Asked known = answers.get(vmid);
+    if (known != null
+        && known.node().equals(node)
+        && known.candidate().obstacle().isEmpty()
+        && nowMs - known.timeMs() < KEPT.toMillis()) {
+      return Optional.of(known.candidate());
+    }
+    Object answer;
+    try {
+      answer = context.nodes().get(node, "qemu/" + vmid + "/migrate", Map.of());
+    } catch (IOException failed) {
+      if (isSettledOn(node, vmid)) {
+        throw failed;
+      }
+      return Optional.empty();
+    }
+    Map<?, ?> told = answer instanceof Map<?, ?> map ? map : Map.of();
+    Set<String> targets =
+        told.get("allowed_nodes") instanceof List<?> names
+            ? names.stream().map(String::valueOf).collect(Collectors.toSet())
+            : Set.of();
+    Set<String> reasons = new LinkedHashSet<>();
+    if (targets.isEmpty() && told.get("not_allowed_nodes") instanceof Map<?, ?> refused) {
+      for (Object refusal : refused.values()) {
+        if (refusal instanceof Map<?, ?> why && why.get("reasons") instanceof List<?> texts) {
+          texts.forEach(text -> reasons.add(String.valueOf(text)));
+        }
+      }
+    }
+    Placement.Candidate candidate =
+        new Placement.Candidate(vmid, memory, targets, String.join("; ", reasons));
+    answers.put(vmid, new Asked(node, candidate, nowMs));
+    return Optional.of(candidate).filter(_ -> !targets.isEmpty() || isSettledOn(node, vmid));
+  }
+
+  private boolean isSettledOn(String node, int vmid) {
+    return context.cluster().resources().guestRows().stream()
+        .anyMatch(
+            row -> number(row, "vmid") == vmid && node.equals(row.get("node")) && !isBusy(row));
+  }
+}

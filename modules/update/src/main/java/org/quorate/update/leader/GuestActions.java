@@ -1,0 +1,101 @@
+package org.quorate.update.leader;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.model.Upid;
+
+/** Starts the guests' tasks for one step of a run, and follows them. A new leader starts anew. */
+final class GuestActions {
+  /** A task for an HA guest ends when the request is queued, and its effect shows later. */
+  private static final Duration SETTLE = Duration.ofSeconds(30);
+
+  /**
+   * @param upid empty text once the task has ended
+   * @param error empty text unless it failed
+   */
+  private record Action(String node, String upid, long changedMs, String error) {}
+
+  private final NodeCalls nodes;
+  private final InstantSource clock;
+
+  /** By VMID; emptied when the step changes. */
+  private final Map<Integer, Action> actions = new HashMap<>();
+
+  /** The step that the actions belong to. */
+  private String step = "";
+
+  GuestActions(NodeCalls nodes, InstantSource clock) {
+    this.nodes = nodes;
+    this.clock = clock;
+  }
+
+  /** Asks for the state of the running tasks. */
+  void refresh(String currentStep) {
+    if (!currentStep.equals(step)) {
+      step = currentStep;
+      actions.clear();
+    }
+    actions.replaceAll((_, action) -> action.upid().isEmpty() ? action : polled(action));
+  }
+
+  private Action polled(Action action) {
+    try {
+      if (nodes.get(action.node(), "tasks/" + Upid.pathSegment(action.upid()) + "/status", Map.of())
+              instanceof Map<?, ?> task
+          && "stopped".equals(task.get("status"))) {
+        String result = String.valueOf(task.get("exitstatus"));
+        return new Action(
+            action.node(),
+            "",
+            clock.millis(),
+            result.equals("OK") || result.startsWith("WARNINGS") ? "" : result);
+      }
+    } catch (IOException unreachable) {
+      // The step's time limit applies.
+    }
+    return action;
+  }
+
+  boolean isPending(int vmid) {
+    Action action = actions.get(vmid);
+    return action != null
+        && action.error().isEmpty()
+        && (!action.upid().isEmpty() || clock.millis() - action.changedMs() < SETTLE.toMillis());
+  }
+
+  boolean isRunning(int vmid) {
+    Action action = actions.get(vmid);
+    return action != null && !action.upid().isEmpty();
+  }
+
+  Optional<String> failure(int vmid) {
+    return Optional.ofNullable(actions.get(vmid))
+        .map(Action::error)
+        .filter(error -> !error.isEmpty());
+  }
+
+  /** Each guest gets one attempt in a step: being asked again means that it had no effect. */
+  void start(int vmid, String node, String method, Map<String, String> parameters) {
+    if (actions.containsKey(vmid)) {
+      actions.put(
+          vmid,
+          new Action(node, "", clock.millis(), "the request had no effect; see the guest's tasks"));
+      return;
+    }
+    try {
+      actions.put(
+          vmid,
+          new Action(
+              node,
+              String.valueOf(nodes.post(node, "qemu/" + vmid + "/" + method, parameters)),
+              clock.millis(),
+              ""));
+    } catch (IOException refused) {
+      actions.put(vmid, new Action(node, "", clock.millis(), String.valueOf(refused.getMessage())));
+    }
+  }
+}

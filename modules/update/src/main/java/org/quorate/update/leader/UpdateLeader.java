@@ -1,0 +1,132 @@
+package org.quorate.update.leader;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.quorate.ceph.OsdFlags;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.notifications.queue.NotificationQueue;
+import org.quorate.operations.schedule.Scheduler;
+import org.quorate.update.UpdateCommand;
+import org.quorate.update.UpdateMachine;
+import org.quorate.update.UpdateRun;
+import org.quorate.update.agent.RunFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Advances the run while this node leads it, and takes it over when its leader stops reporting. */
+public final class UpdateLeader {
+  private static final Logger LOG = LoggerFactory.getLogger(UpdateLeader.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  private final UpdateContext context;
+  private final RunFile file;
+  private final NotificationQueue notifications;
+  private final Consumer<String> clusterLog;
+  private final Destinations destinations;
+  private final GuestActions actions;
+
+  public UpdateLeader(
+      UpdateContext context,
+      RunFile file,
+      NotificationQueue notifications,
+      Consumer<String> clusterLog) {
+    this.context = context;
+    this.file = file;
+    this.notifications = notifications;
+    this.clusterLog = clusterLog;
+    this.destinations = new Destinations(context);
+    this.actions = new GuestActions(context.nodes(), context.cluster().clock());
+  }
+
+  public void schedule(Scheduler scheduler) {
+    scheduler.after("update-leader", INTERVAL, INTERVAL, this::run);
+  }
+
+  private void run() throws IOException {
+    List<String> reporting =
+        context.cluster().reporting().quorate().stream().map(NodeName::value).toList();
+    Optional<UpdateRun> stored =
+        reporting.isEmpty() ? Optional.empty() : file.read().filter(run -> !run.isSettled());
+    if (stored.isEmpty()) {
+      return;
+    }
+    UpdateRun run = stored.get();
+    String self = context.node().value();
+    if (run.leader().equals(self)) {
+      lead(run);
+    } else if (!reporting.contains(run.leader())
+        && reporting.getFirst().equals(self)
+        && replace(run, run.ledBy(self))) {
+      clusterLog.accept(
+          "%s: node %s takes over from node %s"
+              .formatted(run.options().noun(), self, run.leader()));
+    }
+  }
+
+  private void lead(UpdateRun run) throws IOException {
+    actions.refresh(step(run));
+    Instant now = context.cluster().clock().instant();
+    UpdateMachine.Result result =
+        UpdateMachine.step(
+            run, new LiveFacts(context, run.options(), destinations, actions), now.toEpochMilli());
+    UpdateRun next = result.run();
+    if (!replace(run, next)) {
+      return; // paused, aborted or taken over meanwhile
+    }
+    if (!step(next).equals(step(run))) {
+      next.current()
+          .filter(_ -> !next.state().hasEnded())
+          .ifPresent(
+              node ->
+                  clusterLog.accept(
+                      "%s: node %s: %s"
+                          .formatted(run.options().noun(), node.node(), node.step().word())));
+    }
+    if (next.state().hasEnded() && !run.state().hasEnded()) {
+      notifications.post(UpdateStatus.notification(next, context.node(), now));
+    }
+    for (UpdateCommand command : result.commands()) {
+      execute(command);
+    }
+  }
+
+  private static String step(UpdateRun run) {
+    return run.attemptId()
+        + run.current().map(node -> node.node() + node.step()).orElse("")
+        + run.state().hasEnded();
+  }
+
+  /** Commands are executed only for a state that is stored, and only by its leader. */
+  private boolean replace(UpdateRun expected, UpdateRun next) throws IOException {
+    if (expected.equals(next)) {
+      return file.read().equals(Optional.of(expected));
+    }
+    return file.edit(stored -> stored.filter(run -> !run.equals(expected)).orElse(next))
+        .equals(next);
+  }
+
+  private void execute(UpdateCommand command) {
+    try {
+      switch (command) {
+        case UpdateCommand.Migrate(int vmid, String from, String to) ->
+            actions.start(vmid, from, "migrate", Map.of("target", to, "online", "1"));
+        case UpdateCommand.ShutDown(int vmid, String node) ->
+            actions.start(vmid, node, "status/shutdown", Map.of());
+        case UpdateCommand.Start(int vmid, String node) ->
+            actions.start(vmid, node, "status/start", Map.of());
+        case UpdateCommand.SetMaintenance(String node, boolean enabled) ->
+            context.ha().maintenance(new NodeName(node), enabled);
+        case UpdateCommand.SetNoout(boolean set) ->
+            new OsdFlags(context.ceph()).change("noout", set);
+      }
+    } catch (IOException | Refused failed) {
+      LOG.warn("rolling update: {} failed and will be repeated: {}", command, failed.getMessage());
+    }
+  }
+}
