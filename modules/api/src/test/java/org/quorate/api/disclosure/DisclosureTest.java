@@ -410,7 +410,7 @@ class DisclosureTest {
             (path, view) ->
                 assertThat(table.find(Verb.PUT, path).method().parameters().declared())
                     .extracting(Parameters.Declared::name)
-                    .filteredOn(name -> !others.contains(name) && !name.startsWith("otel-"))
+                    .filteredOn(name -> !others.contains(name) && !name.equals("otel-headers"))
                     .isNotEmpty()
                     .allMatch(name -> view.lists(name) || Redaction.isSecretName(name)));
   }

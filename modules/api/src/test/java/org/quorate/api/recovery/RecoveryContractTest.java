@@ -33,7 +33,7 @@ class RecoveryContractTest {
               List.of(
                   new NetworkReloadScenario(),
                   new ClusterFormationScenario(),
-                  new CaRenewalScenario()),
+                  new CaRenewalScenario(), new PackageInstallScenario()),
               GuestScenarios.all())
           .flatMap(List::stream)
           .toList();
