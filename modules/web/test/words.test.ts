@@ -10,7 +10,7 @@ import { parse as route } from '../src/frame/route';
 import { find, guestsIn, haWord, sign, type Resource } from '../src/guests/guests';
 import { checks } from '../src/overview/checks';
 import { consequence } from '../src/overview/forecast';
-import { attention, verdict, type StatusRow } from '../src/overview/health';
+import { attention, verdict, type Check, type Finding, type Report, type StatusRow } from '../src/overview/health';
 import { progress } from '../src/tasks/progress';
 import { merged, outcome, parse, pathOf, title } from '../src/tasks/tasks';
 import { duration, size, sizeOf } from '../src/ui/units';
@@ -22,51 +22,51 @@ const cluster = (quorate: number, ...online: number[]): StatusRow[] => [
   ...online.map((is, index) => ({ type: 'node' as const, name: `node${index + 1}`, online: is })),
 ];
 
-test('the verdict says how many nodes may fail', () => {
-  const status = cluster(1, 1, 1, 1);
-  assert.equal(verdict({ status, capacity: { absorbs: 1, text: 'the cluster tolerates 1 node failure' } }).sentence, 'Healthy; the cluster tolerates 1 node failure.');
-  assert.equal(verdict({ status, capacity: { absorbs: 0, text: 'the cluster cannot tolerate a node failure' } }).sentence, 'The cluster is running, but cannot tolerate a node failure.');
-  assert.equal(plain(verdict({ status, capacity: { absorbs: 1, text: '' } }, 2).sentence), '2 issues need attention; the cluster tolerates 1 node failure.');
-  assert.equal(verdict({ status }).sentence, 'The cluster is healthy.', 'while the capacity is being found out');
-  assert.match(plain(verdict({ status, unprotected: 1 }).detail), /1 running guest is not managed by HA and would not fail over\.$/);
+const passed: Report = { status: 'ok', checks: [], findings: [], hidden: 0 };
+const finding = (id: string, more: Partial<Finding> = {}): Finding => ({ id, check: id.split('/')[0], status: 'warning', title: 'it failed', remedy: 'Repair it.', effects: [], ...more });
+
+test('only the server declares the cluster healthy', () => {
+  const known = { status: cluster(1, 1, 1, 1), capacity: { absorbs: 1, text: 'the cluster tolerates 1 node failure' } };
+  const said = (report?: Report) => plain(verdict({ ...known, report }).sentence);
+  assert.equal(said(passed), 'Healthy; the cluster tolerates 1 node failure.');
+  assert.equal(said(), 'The cluster’s health is unknown.');
+  assert.equal(said({ ...passed, status: 'unknown' }), 'Some health checks could not be completed.');
+  assert.equal(said({ ...passed, status: 'warning', hidden: 1 }), 'Warning: 1 issue needs attention.');
+  assert.equal(said({ ...passed, status: 'critical', findings: [finding('links/0')], hidden: 1 }), 'Critical: 2 issues need attention.');
+  assert.match(plain(verdict({ ...known, unprotected: 1 }).detail), /1 running guest is not managed by HA and would not fail over\.$/);
 });
 
-test('without quorum the verdict names who is missing', () => {
-  const { sentence, detail, online } = verdict({ status: cluster(0, 1, 0, 0) });
-  assert.equal(sentence, 'No quorum: nothing can be started or changed.');
-  assert.match(plain(detail), /1 of 3 nodes .* Bring node2 and node3 back online\./);
+test('without quorum the verdict counts the reachable nodes', () => {
+  const { detail, online } = verdict({ status: cluster(0, 1, 0, 0) });
+  assert.match(plain(detail), /^No quorum: .* 1 of 3 nodes/);
   assert.deepEqual(online, [true, false, false]);
 });
 
 test('a single node is not called highly available', () => {
-  assert.equal(verdict({ status: [{ type: 'node', name: 'node1', online: 1 }] }).sentence, 'This is a standalone node.');
+  const { sentence, detail } = verdict({ report: passed, status: [{ type: 'node', name: 'node1', online: 1 }], capacity: { absorbs: 0, text: '' } });
+  assert.equal(sentence, 'All health checks passed.');
+  assert.match(detail, /^This is a standalone node\./);
 });
 
-test('attention: errors first, a lost node once', () => {
-  const found = attention({
-    status: cluster(1, 1, 0, 1),
-    ha: [
-      { type: 'ledger', node: 'node2', status: 'node2 lost (membership-lost 0.0 s; proven off by fence-agent)' },
-      { type: 'lrm', node: 'node2', status: 'node2 (old timestamp - dead?, Fri Dec 18 10:42:07 2026)' },
-      { type: 'service', node: 'node1', sid: 'vm:107', state: 'error', status: '' },
-      { type: 'service', node: 'node1', sid: 'vm:100', state: 'started', status: '' },
-    ],
-    names: new Map([['107', 'dns-1']]),
-    notices: [{ file: 'ha/rules.cfg', line: 12, reason: 'no such guest' }],
-  });
-  assert.deepEqual(found.map(notice => notice.title), ['HA cannot currently run dns-1 (107)', 'node2 has failed', 'Part of ha/rules.cfg is ignored']);
-  assert.equal(found[0].href, '#/guest/107');
-  assert.match(found[1].text, /^The node is proven off by fence-agent, so/);
+test('a finding has the age of its check; checks that are incomplete for one reason share a notice', () => {
+  const unknown = (name: string, summary: string, age = 0): Check => ({ name, status: 'unknown', summary, age });
+  const results: Check[] = [{ name: 'ha', status: 'critical', summary: '1 problem', age: 7 }, unknown('links', 'not checked on node2'), unknown('ceph', 'could not be checked: it timed out'), unknown('clocks', 'not checked on node2', 3)];
+  const found = attention({ report: { ...passed, checks: results, findings: [finding('ha/vm:107', { status: 'critical', title: 'vm:107 is down' })] } });
+  assert.deepEqual(found.map(notice => [notice.status, notice.title, notice.text, notice.age]), [
+    ['critical', 'vm:107 is down', 'Repair it.', 7],
+    ['unknown', 'Incomplete checks: links and clocks', 'Not checked on node2', 3],
+    ['unknown', 'Incomplete check: ceph', 'It timed out', 0],
+  ]);
 });
 
-test('attention: a full disk is an error, low space is not', () => {
-  const found = attention({
-    status: [
-      { type: 'node', name: 'node1', online: 1, 'space-level': 'low', 'space-warning': 'it is low' },
-      { type: 'node', name: 'node2', online: 1, 'space-level': 'reserve', 'space-warning': 'it is full' },
-    ],
-  });
-  assert.deepEqual(found.map(notice => [notice.title, notice.bad]), [['node2 is running out of disk space', true], ['node1 is running out of disk space', false]]);
+test('a finding links to the page of its subject', () => {
+  const findings = [finding('ha/vm:107', { vmid: '107' }), finding('space/storage:local:a', { storage: 'local', node: 'a' }), finding('fence-devices/a:bmc', { node: 'a' }), finding('links/0', { node: 'a' }), finding('configuration/jobs.cfg'), finding('versions/mixed')];
+  assert.deepEqual(attention({ report: { ...passed, findings } }).map(notice => notice.href), ['#/guest/107', '#/storage/local?node=a', '#/ha', '#/node/a', '#/backup', undefined]);
+});
+
+test('a QDevice is offered to a cluster of two nodes only', () => {
+  const report = { ...passed, findings: [finding('quorum/margin')] };
+  assert.deepEqual([cluster(1, 1, 1), cluster(1, 1, 1, 1)].map(status => attention({ report, status })[0].remedy), ['witness', undefined]);
 });
 
 test('nodes that say the same share a line', () => {
@@ -188,20 +188,4 @@ test('how far a task is, from its log', () => {
   assert.equal(progress('INFO: 62% (5.0 GiB) in 9 s'), 0.62);
   assert.equal(progress('waiting for the target'), undefined);
   assert.equal(progress('0.0 B of 0.0 B'), undefined);
-});
-
-test('a guest that HA cannot start needs attention, with the reason', () => {
-  const down = { type: 'down', node: 'node2', sid: 'vm:370', state: 'waiting', status: "vm:370 (node2, cannot start yet: storage 'nas' is offline)" };
-  const [notice] = attention({ status: cluster(1, 1, 1, 1), ha: [down] });
-  assert.equal(notice.title, 'HA cannot currently run vm:370');
-  assert.match(notice.text, /storage 'nas' is offline/);
-});
-
-test('a lying fence device needs attention before one that only failed its check', () => {
-  const row = (node: string, state: string) => ({ type: 'fence-device', node, state, status: '', warning: `it is ${state}` });
-  const notices = attention({ status: cluster(1, 1, 1, 1), ha: [row('node1', 'verified'), row('node2', 'lying')] });
-  assert.deepEqual(notices.map(notice => [notice.title, notice.text]), [
-    ['A fence device of node2 is not trusted', 'It is lying.'],
-    ['A fence device of node1 failed its check', 'It is verified.'],
-  ]);
 });

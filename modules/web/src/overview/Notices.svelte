@@ -3,10 +3,12 @@
   import { open } from '../frame/dialogs.svelte';
   import Witness from '../nodes/Witness.svelte';
   import Icon from '../ui/Icon.svelte';
+  import { duration } from '../ui/units';
   import { t } from '../ui/words';
-  import type { Notice } from './health';
+  import { sign, type Notice } from './health';
 
-  const { notices }: { notices: Notice[] } = $props();
+  /** `elapsed` is the age of the report in seconds. */
+  const { notices, elapsed }: { notices: Notice[]; elapsed: number } = $props();
 
   const SHOWN = 3;
 
@@ -17,10 +19,13 @@
 {#if notices.length}
   <div class="notices">
     {#each shown as notice, index (index)}
-      <section class="notice" class:is-bad={notice.bad}>
-        <Icon shape="warn" word={t('needs attention')} />
+      {@const { shape, word } = sign(notice.status)}
+      <section class="notice" class:is-bad={notice.status === 'critical'}>
+        <Icon {shape} />
         <h2>{notice.title}</h2>
         <p class="text">{notice.text}</p>
+        {#if notice.effects?.length}<p class="text">{t('Effects: {effects}', { effects: notice.effects.join('; ') })}</p>{/if}
+        <p class="text"><strong>{word}</strong>{#if notice.age !== undefined}&nbsp;· {t('last run {time} ago', { time: duration(notice.age + elapsed) })}{/if}</p>
         {#if notice.remedy && current()?.user === 'root@pam'}<div class="actions"><button class="button is-main" onclick={() => open(Witness, {})}>{t('Add a QDevice…')}</button></div>{/if}
         {#if notice.href}<div class="actions"><a class="button" href={notice.href}>{t('Details')}</a></div>{/if}
       </section>

@@ -1,9 +1,9 @@
 <script lang="ts">
   // The overview: health, warnings and nodes.
-  import { live, liveEach, lookAgain, type Answer } from '../api/live.svelte';
+  import { live, lookAgain, type Answer } from '../api/live.svelte';
   import { current } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';
-  import { guestsIn, onlineIn, storagesIn, type Resource } from '../guests/guests';
+  import { guestsIn, type Resource } from '../guests/guests';
   import { incident, losses, type Ledger } from '../incidents/losses';
   import AddNode from '../nodes/AddNode.svelte';
   import CreateCluster from '../nodes/CreateCluster.svelte';
@@ -12,34 +12,26 @@
   import Icon from '../ui/Icon.svelte';
   import Section from '../ui/Section.svelte';
   import { moment } from '../ui/units';
-  import { capital, t } from '../ui/words';
-  import Checks from './Checks.svelte';
+  import { capital, n, t } from '../ui/words';
   import type { Forecast } from './forecast';
-  import { attention, verdict, type Capacity, type ConfigNotice, type HaRow, type StatusRow } from './health';
-  import { inspect, type Certificate, type Clocks, type Link } from './infrastructure';
+  import { attention, verdict, type Capacity, type Notice, type Report, type StatusRow } from './health';
+  import HealthChecks from './HealthChecks.svelte';
   import Nodes from './Nodes.svelte';
   import Notices from './Notices.svelte';
   import Ring from './Ring.svelte';
 
   const { resources }: { resources: Answer<Resource[]> } = $props();
 
-  const STALE_MS = 10_000;
-  const MINUTE_MS = 60_000;
+  /** Two polls of the health report. */
+  const STALE_MS = 20_000;
 
   const status = live<StatusRow[]>(() => '/cluster/status', 3);
-  const ha = live<HaRow[]>(() => '/cluster/ha/status/current', 5);
+  const health = live<Report>(() => '/cluster/quorate/health', 10);
   const capacity = live<Capacity>(() => '/cluster/ha/quorate/capacity', 30);
   const forecasts = live<Forecast[]>(() => '/cluster/ha/quorate/forecast', 20);
   const ledgers = live<Ledger[]>(() => '/cluster/ha/ledger', 15);
-  const notices = live<ConfigNotice[]>(() => '/cluster/quorate/notices', 60);
 
   const inCluster = $derived(status.data?.some(row => row.type === 'cluster'));
-  const here = $derived(status.data?.find(row => row.local)?.name);
-  const links = live<Link[]>(() => (inCluster ? '/cluster/quorate/links' : ''), 30);
-  const witness = live<Record<string, string>>(() => (inCluster ? '/cluster/config/qdevice' : ''), 15);
-  const clocks = live<Clocks>(() => (inCluster && here ? `/nodes/${here}/quorate/clock` : ''), 60);
-  const there = $derived(onlineIn(resources.data).map(node => node.node));
-  const certificates = liveEach<Certificate[]>(() => there.map(node => `/nodes/${node}/certificates/info`), 3600);
 
   // When the set of online nodes last changed; older forecasts are invalid.
   let since = $state(0);
@@ -48,7 +40,7 @@
   $effect(() => {
     if (members && online !== members) {
       since = Date.now();
-      lookAgain(/ha/);
+      lookAgain(/ha|health/);
     }
     members = online;
   });
@@ -62,31 +54,20 @@
   const foreseen = $derived(forecasts.at >= since ? forecasts.data : undefined);
   const isRoot = current()?.user === 'root@pam';
 
+  // The previous report outlives a failed request, and must not be presented as current.
+  const report = $derived(health.error ? undefined : health.data);
   const known = $derived({
-    needsWitness: (status.data ?? []).filter(row => row.type === 'node').length === 2 && (foreseen ?? []).some(one => one.lost.length === 1 && !one.quorate),
-    status: status.data,
-    ha: ha.data,
-    capacity: capacity.at >= since ? capacity.data : undefined,
-    notices: notices.data,
-    names: new Map(guestsIn(resources.data).map(guest => [String(guest.vmid), guest.name])),
+    report,
+    status: status.error ? undefined : status.data,
+    capacity: capacity.at >= since && !capacity.error ? capacity.data : undefined,
     unprotected: guestsIn(resources.data).filter(guest => guest.status === 'running' && !guest.hastate).length,
   });
-  const infrastructure = $derived(
-    inspect({
-      links: links.data,
-      witness: witness.data,
-      clocks: clocks.data,
-      certificates: new Map(certificates.answers.map((answer, index) => [there[index], answer.data ?? []])),
-      storages: resources.data && storagesIn(resources.data).filter(storage => there.includes(storage.node)),
-      now: Math.round(now / MINUTE_MS) * 60,
-    }),
-  );
-  const troubles = $derived([...attention(known), ...infrastructure.notices]);
-  const found = $derived(status.data && verdict(known, troubles.length));
+  const found = $derived(verdict(known));
+  const notices: Notice[] = $derived(health.error ? [{ status: 'unknown', title: t('Could not get the health report'), text: capital(health.error.message) }] : attention(known));
   // Rendered together, so that the layout does not shift when a response arrives.
-  const ready = $derived([status, ha, notices].every(answer => answer.data !== undefined || answer.error));
+  const ready = $derived([status, health].every(answer => answer.data !== undefined || answer.error));
   const last = $derived(losses(ledgers.data ?? [])[0]);
-  const age = $derived(now - status.at);
+  const age = $derived(Math.max(0, now - health.at));
 </script>
 
 {#snippet add()}
@@ -98,27 +79,23 @@
 {/snippet}
 
 <div class="verdict">
-  {#if found}
-    <Ring online={found.online} />
-    <div><h1 aria-live="polite">{found.sentence}</h1><p>{capital(found.detail)}</p></div>
-    <p class="age" class:warn={age > STALE_MS}>{age > STALE_MS ? t('updated {n}\u00a0s ago', { n: Math.round(age / 1000) }) : t('live')}</p>
-  {:else}
-    {#if status.error}<Icon shape="warn" tone="warn" />{:else}<span class="ring-room"></span>{/if}
-    <div><h1>{status.error ? t('Only part of the cluster status is available.') : '\u00a0'}</h1><p>{capital(status.error?.message ?? '\u00a0')}</p></div>
-  {/if}
+  {#if known.status}<Ring online={found.online} />{:else if status.error}<Icon shape="warn" tone="warn" />{:else}<span class="ring-room"></span>{/if}
+  <div><h1 aria-live="polite">{ready ? found.sentence : '\u00a0'}</h1><p>{capital(status.error?.message ?? found.detail) || '\u00a0'}</p></div>
+  {#if report}<p class="age" class:warn={age > STALE_MS}>{age > STALE_MS ? t('updated {n}\u00a0s ago', { n: Math.round(age / 1000) }) : t('live')}</p>{/if}
 </div>
 {#if !ready}
-  <Awaited of={status.data ? ha : status} />
+  <Awaited of={status.data ? health : status} />
 {:else}
   <div class="stack">
-    <Notices notices={troubles} />
+    <Notices {notices} elapsed={age / 1000} />
+    {#if report?.hidden}<p>{n(report.hidden, '{n}\u00a0issue is hidden: you lack the privilege to audit its guest, storage or node.', '{n}\u00a0issues are hidden: you lack the privilege to audit their guests, storages or nodes.')}</p>{/if}
     <div class="columns c-main">
       <Section title={t('Nodes')} end={isRoot ? add : undefined}>
         <Awaited of={resources} />
         {#if resources.data}<Nodes resources={resources.data} forecasts={foreseen} />{/if}
         {#if last}<p class="last dim">{t('Last incident:')} <a href={incident(last.node, last.at / 1000)}>{t('{node} failed, {when}', { node: last.node, when: moment(last.at / 1000) })}</a></p>{/if}
       </Section>
-      <Checks status={ha} facts={infrastructure.facts} />
+      {#if report}<HealthChecks checks={report.checks} />{/if}
     </div>
   </div>
 {/if}

@@ -1,5 +1,5 @@
-// The cluster's health: a one-sentence summary, and the problems that need attention.
-import { moment } from '../ui/units';
+// Presents the server's health report: a one-sentence summary, and the findings.
+import type { Shape } from '../ui/shapes';
 import { capital, list, n, t } from '../ui/words';
 
 /** A row of /cluster/status. */
@@ -10,9 +10,6 @@ export interface StatusRow {
   online?: number;
   /** Whether it is the responding node. */
   local?: number;
-  /** Only while the node's database is short of disk space. */
-  'space-level'?: 'low' | 'reserve' | 'critical';
-  'space-warning'?: string;
 }
 
 /** A row of /cluster/ha/status/current. */
@@ -38,30 +35,56 @@ export interface Capacity {
   text: string;
 }
 
-export interface ConfigNotice {
-  file: string;
-  line?: number;
-  reason: string;
+/** `unknown` = it could not be checked, or not on every node. */
+export type Status = 'ok' | 'unknown' | 'warning' | 'critical';
+
+export interface Check {
+  name: string;
+  status: Status;
+  summary: string;
+  /** Seconds since its run began. */
+  age: number;
 }
 
-/** Each is undefined while it loads, or if the user may not see it. */
+export interface Finding {
+  id: string;
+  check: string;
+  status: Status;
+  title: string;
+  remedy: string;
+  /** The titles of the findings that this one explains. */
+  effects: string[];
+  node?: string;
+  storage?: string;
+  vmid?: string;
+}
+
+/** The response of /cluster/quorate/health. */
+export interface Report {
+  status: Status;
+  checks: Check[];
+  /** The worst first. */
+  findings: Finding[];
+  /** The number of further findings, which the user may not see. */
+  hidden: number;
+}
+
+/** Each is undefined while it loads, or if its request failed. */
 export interface Known {
+  report?: Report;
   status?: StatusRow[];
-  ha?: HaRow[];
   capacity?: Capacity;
-  notices?: ConfigNotice[];
-  /** Two nodes without a third vote, so neither may fail. */
-  needsWitness?: boolean;
-  /** Guest names by VMID. */
-  names?: Map<string, string>;
   /** How many guests run without HA. */
   unprotected?: number;
 }
 
 export interface Notice {
+  status: Status;
   title: string;
   text: string;
-  bad?: boolean;
+  effects?: string[];
+  /** Seconds since its check began, at the time of the report. */
+  age?: number;
   href?: string;
   /** The remedy that the console offers. */
   remedy?: 'witness';
@@ -77,135 +100,101 @@ const nodesOf = (known: Known) => (known.status ?? []).filter(row => row.type ==
 
 const quorate = (online: number, all: number) => n(all, 'The cluster is quorate with {online} of {n} node.', 'The cluster is quorate with {online} of {n} nodes.', { online });
 
-/** @param troubles how many things need attention */
-export function verdict(known: Known, troubles = 0): Verdict {
-  const cluster = known.status?.find(row => row.type === 'cluster');
-  const nodes = nodesOf(known);
-  const online = nodes.map(node => node.online === 1);
-  const missing = nodes.filter(node => !node.online).map(node => node.name);
-  const there = nodes.length - missing.length;
-  if (!cluster) {
-    return { online, sentence: t('This is a standalone node.'), detail: t('If it fails, its guests stay down until it returns. Join a cluster so that they can fail over.') };
+export function sign(status: Status): { shape: Shape; tone: string; word: string } {
+  switch (status) {
+    case 'ok':
+      return { shape: 'ok', tone: 'ok', word: t('OK') };
+    case 'warning':
+      return { shape: 'warn', tone: 'warn', word: t('Warning') };
+    case 'critical':
+      return { shape: 'warn', tone: 'bad', word: t('Critical') };
+    default:
+      return { shape: 'unknown', tone: 'warn', word: t('Could not be checked') };
   }
-  if (!cluster.quorate) {
-    const reached = n(nodes.length, 'Only {online} of {n} node is reachable from this node.', 'Only {online} of {n} nodes are reachable from this node.', { online: there });
-    const bring = missing.length ? t('Bring {nodes} back online.', { nodes: list(missing) }) : t('Check the cluster links between the nodes.');
-    return { online, sentence: t('No quorum: nothing can be started or changed.'), detail: `${reached} ${bring}` };
-  }
-  const bears = known.capacity && capital(`${known.capacity.text}.`);
-  const alone = known.unprotected ? n(known.unprotected, '{n}\u00a0running guest is not managed by HA and would not fail over.', '{n}\u00a0running guests are not managed by HA and would not fail over.') : '';
-  const detail = [quorate(there, nodes.length), bears, alone].filter(Boolean).join(' ');
-  const spare = known.capacity?.absorbs;
-  if (missing.length) {
-    return { online, detail, sentence: [n(missing.length, '{nodes} is offline.', '{nodes} are offline.', { nodes: list(missing) }), further(spare)].filter(Boolean).join(' ') };
-  }
-  const attends = n(troubles, '{n}\u00a0issue needs attention', '{n}\u00a0issues need attention');
-  if (spare === undefined) {
-    return { online, detail, sentence: troubles ? `${attends}.` : t('The cluster is healthy.') };
-  }
-  if (spare === 0) {
-    return { online, detail, sentence: troubles ? t('{attends}; the cluster cannot tolerate a node failure.', { attends }) : t('The cluster is running, but cannot tolerate a node failure.') };
-  }
-  const well = troubles ? attends : t('Healthy');
-  return { online, detail, sentence: n(spare, '{well}; the cluster tolerates 1 node failure.', '{well}; the cluster tolerates {n} node failures.', { well }) };
 }
 
-function further(spare: number | undefined) {
-  if (spare === undefined) {
+/** Only the server's status `ok` is presented as healthy. */
+function sentence({ report, capacity }: Known): string {
+  if (!report) {
+    return t('The cluster’s health is unknown.');
+  }
+  if (report.status === 'ok') {
+    return capacity?.absorbs ? n(capacity.absorbs, 'Healthy; the cluster tolerates 1 node failure.', 'Healthy; the cluster tolerates {n} node failures.') : t('All health checks passed.');
+  }
+  const count = report.findings.length + report.hidden;
+  return count ? n(count, '{severity}: {n}\u00a0issue needs attention.', '{severity}: {n}\u00a0issues need attention.', { severity: sign(report.status).word }) : t('Some health checks could not be completed.');
+}
+
+function membership(known: Known): string {
+  if (!known.status) {
     return '';
   }
-  return spare === 0 ? t('The cluster cannot tolerate another node failure.') : n(spare, 'The cluster tolerates 1 more node failure.', 'The cluster tolerates {n} more node failures.');
-}
-
-/** "node2 lost (membership-lost 0.0 s; proven off by fence-agent)" */
-const proof = (status: string) =>
-  /; not proven off\)$/.test(status)
-    ? t('The node is not fenced yet; its HA guests cannot fail over until it is.')
-    : t('The node is {proof}, so its HA guests can fail over.', { proof: /; ([^;]*)\)$/.exec(status)?.[1] ?? t('fenced') });
-
-/** Empty if it was unplanned. */
-const armedAgain = (row: HaRow) => (row['armed-again'] ? t('Guests do not fail over. HA is armed again automatically: {time}.', { time: moment(row['armed-again']) }) : undefined);
-
-function haNotice(row: HaRow, known: Known): Notice[] {
-  const id = row.sid?.replace(/^\w+:/, '') ?? '';
-  const guest = known.names?.has(id) ? `${known.names.get(id)} (${id})` : (row.sid ?? '');
-  const text = capital(`${row.status}.`);
-  const { node } = row;
-  switch (row.type) {
-    case 'fencing':
-      return /disarm/.test(row['armed-state'] ?? '')
-        ? [{ title: t('HA is disarmed'), text: armedAgain(row) ?? t('Guests do not fail over until HA is armed again.'), href: '#/ha' }]
-        : [];
-    case 'service':
-      return row.state === 'error' || row.state === 'fence' || row.state === 'recovery'
-        ? [{ title: t('HA cannot currently run {guest}', { guest }), text: t('Its HA state is {state}. See the guest’s page for the reason and the next action.', { state: row.state }), bad: row.state === 'error', href: `#/guest/${id}` }]
-        : [];
-    case 'down':
-      // The rows of the service and of the ledger already report a failed node.
-      return row.state === 'recovery' || row.state === 'unknown' ? [] : [{ title: t('HA cannot currently run {guest}', { guest }), text: `${row.status}.`, bad: row.state !== 'starting', href: `#/guest/${id}` }];
-    case 'fence-device':
-      return [
-        {
-          title: row.state === 'verified' ? t('A fence device of {node} failed its check', { node }) : t('A fence device of {node} is not trusted', { node }),
-          text: capital(`${row.warning ?? row.status}.`),
-          bad: row.state === 'lying' || row.state === 'ineffective',
-          href: '#/ha',
-        },
-      ];
-    case 'probe':
-      return row.healthy === 0 ? [{ title: t('{guest} is failing its health probe', { guest }), text, href: `#/guest/${id}` }] : [];
-    case 'ledger':
-      return [{ title: t('{node} has failed', { node }), text: `${proof(row.status)} ${t('Bring it back online, or remove it permanently with "pvecm delnode {node}".', { node })}`, href: `#/incident/${node}` }];
-    case 'lrm':
-    case 'master':
-      return /dead\?|time drift/.test(row.status)
-        ? [{ title: row.type === 'lrm' ? t('The HA daemon on {node} is not responding', { node }) : t('The HA master is not responding'), text: `${text} ${t('Check "systemctl status quorate-ha" on that node, and check that the clocks are synchronized.')}` }]
-        : [];
-    default:
-      return [];
+  const cluster = known.status.find(row => row.type === 'cluster');
+  const nodes = nodesOf(known);
+  const online = nodes.filter(node => node.online).length;
+  if (!cluster) {
+    return `${t('This is a standalone node.')} ${t('If it fails, its guests stay down until it returns. Join a cluster so that they can fail over.')}`;
   }
+  if (!cluster.quorate) {
+    return `${t('No quorum: nothing can be started or changed.')} ${n(nodes.length, 'Only {online} of {n} node is reachable from this node.', 'Only {online} of {n} nodes are reachable from this node.', { online })}`;
+  }
+  const tolerance = known.capacity && capital(`${known.capacity.text}.`);
+  const alone = known.unprotected ? n(known.unprotected, '{n}\u00a0running guest is not managed by HA and would not fail over.', '{n}\u00a0running guests are not managed by HA and would not fail over.') : '';
+  return [quorate(online, nodes.length), tolerance, alone].filter(Boolean).join(' ');
 }
 
-/** The page that edits a file's settings. */
-const PLACES: [file: RegExp, href: string][] = [
-  [/^ha\//, '#/ha'],
-  [/^storage\.cfg$/, '#/storage'],
-  [/^jobs\.cfg$/, '#/backup'],
-  [/^replication\.cfg$/, '#/replication'],
-  [/^user\.cfg$/, '#/access'],
-  [/^datacenter\.cfg$/, '#/options'],
+export const verdict = (known: Known): Verdict => ({ sentence: sentence(known), detail: membership(known), online: nodesOf(known).map(node => node.online === 1) });
+
+/** The page that deals with a finding, by the finding's ID. */
+const PLACES: [id: RegExp, href: string][] = [
+  [/^(ha|fence-devices|configuration\/ha)\//, '#/ha'],
+  [/^failover\/capacity$/, '#/what-if'],
+  [/^ceph\//, '#/ceph'],
+  [/^configuration\/storage\.cfg$/, '#/storage'],
+  [/^backups\/|^configuration\/jobs\.cfg$/, '#/backup'],
+  [/^replication\/|^configuration\/replication\.cfg$/, '#/replication'],
+  [/^configuration\/user\.cfg$/, '#/access'],
+  [/^configuration\/datacenter\.cfg$/, '#/options'],
 ];
 
-const placeOf = (file: string) => PLACES.find(([pattern]) => pattern.test(file))?.[1];
+function placeOf({ id, check, vmid, storage, node }: Finding): string | undefined {
+  if (vmid && check !== 'replication') {
+    return `#/guest/${vmid}`;
+  }
+  if (storage) {
+    return `#/storage/${storage}${node ? `?node=${node}` : ''}`;
+  }
+  return PLACES.find(([pattern]) => pattern.test(id))?.[1] ?? (node && `#/node/${node}`);
+}
 
-/** The worst first. */
+/** Checks that are incomplete for the same reason share a notice; without quorum, nearly all are. */
+function incomplete(checks: Check[]): Notice[] {
+  const unknown = checks.filter(check => check.status === 'unknown');
+  return [...new Set(unknown.map(check => check.summary))].map(summary => {
+    const same = unknown.filter(check => check.summary === summary);
+    return {
+      status: 'unknown',
+      title: n(same.length, 'Incomplete check: {names}', 'Incomplete checks: {names}', { names: list(same.map(check => check.name)) }),
+      text: capital(summary.replace(/^could not be checked: /, '')),
+      age: Math.max(...same.map(check => check.age)),
+    };
+  });
+}
+
+/** The findings in the server's order, then what could not be checked. */
 export function attention(known: Known): Notice[] {
-  const found: Notice[] = [];
-  const lost = new Set((known.ha ?? []).filter(row => row.type === 'ledger').map(row => row.node));
-  const silent = new Set(nodesOf(known).filter(node => !node.online).map(node => node.name));
-  for (const node of silent) {
-    if (!lost.has(node)) {
-      found.push({ title: t('{node} is offline', { node }), text: t('Power it on, or check its cluster links with "pvecm status" on that node.') });
-    }
-  }
-  for (const { name: node, 'space-level': level, 'space-warning': warning } of nodesOf(known)) {
-    if (warning) {
-      found.push({ title: t('{node} is running out of disk space', { node }), text: capital(warning), bad: level !== 'low' });
-    }
-  }
-  for (const row of known.ha ?? []) {
-    if (row.type !== 'lrm' || !silent.has(row.node)) {
-      found.push(...haNotice(row, known));
-    }
-  }
-  if (known.needsWitness) {
-    found.push({ title: t('Two-node cluster without a third vote'), text: t('If one node fails, the other loses quorum and cannot start guests. Add a QDevice on a small third host to prevent this.'), remedy: 'witness' });
-  }
-  if (known.capacity?.kept === 0) {
-    found.push({ title: t('HA is at risk'), text: capital(`${known.capacity.text}.`), href: '#/what-if' });
-  }
-  for (const { file, line, reason } of known.notices ?? []) {
-    found.push({ title: t('Part of {file} is ignored', { file }), text: line ? t('Line {line}: {reason}', { line, reason }) : reason, href: placeOf(file) });
-  }
-  return found.sort((a, b) => Number(b.bad ?? false) - Number(a.bad ?? false));
+  const { findings = [], checks = [] } = known.report ?? {};
+  const found = findings.map(
+    (finding): Notice => ({
+      status: finding.status,
+      // A title may begin with an identifier such as vm:100, which keeps its case.
+      title: finding.title.replace(/^[a-z]+ /, capital),
+      text: finding.remedy,
+      effects: finding.effects,
+      age: checks.find(check => check.name === finding.check)?.age,
+      href: placeOf(finding),
+      remedy: finding.id === 'quorum/margin' && nodesOf(known).length === 2 ? 'witness' : undefined,
+    }),
+  );
+  return [...found, ...incomplete(checks)];
 }

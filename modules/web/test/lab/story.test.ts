@@ -81,7 +81,7 @@ test('three hosts become a cluster, and a guest survives the loss of its node', 
 
   const one = await at(1);
   await step('a cluster is created', async () => {
-    await seen(one.getByRole('heading', { name: 'This is a standalone node.' }));
+    await seen(one.getByText('This is a standalone node.'));
     await one.getByRole('button', { name: 'Create a cluster' }).click();
     await dialog(one).getByLabel('Name').fill('lyon');
     await dialog(one).getByLabel(/Cluster network address/).fill('10.70.0.1');
@@ -104,8 +104,8 @@ test('three hosts become a cluster, and a guest survives the loss of its node', 
       await dialog(one).getByRole('button', { name: 'Next' }).click();
       await one.waitForFunction(before => document.querySelector<HTMLTextAreaElement>('dialog textarea')?.value !== before, command);
     }
-    await seen(one.getByText('10.70.3.3, connected'));
-    await seen(one.getByRole('heading', { name: /tolerates 1 node failure/ }));
+    await seen(one.getByText('the QDevice 10.70.3.3 votes'));
+    await seen(one.getByText('quorate with 2 of 2 nodes; tolerates 1 node failure'));
   });
 
   await step('a third node joins', async () => {

@@ -1,6 +1,7 @@
 // What the API would answer, by method and path.
 import type { FenceDevice, HaRule } from '../../src/ha/rules';
 import { GIB, LOST_AGO, now, type Cluster } from './cluster';
+import { health } from './health';
 import { history } from './history';
 
 export class Refusal extends Error {
@@ -98,7 +99,7 @@ const TABLE: Record<string, Answer> = {
   'POST /cluster/config/qdevice': (_, __, { authority, certificate }) => (certificate ? { done: 'yes' } : authority ? { paste: 'corosync-qnetd-certutil -s', answer: 'certificate' } : { paste: 'corosync-qnetd-certutil -i', answer: 'authority' }),
   'GET /cluster/ha/quorate/capacity': () => ({ absorbs: 1, kept: 1, text: 'the cluster tolerates 1 node failure with all HA guests recovered; without node1 and node2 there is no quorum' }),
   'GET /cluster/ha/quorate/forecast': (cluster, _, { lose }) => (lose ? [cluster.forecast(lose.split(','))] : cluster.nodes.map(({ node }) => cluster.forecast([node]))),
-  'GET /cluster/quorate/notices': () => [{ file: 'ha/rules.cfg', line: 12, reason: "the rule 'apart' names vm:200, which does not exist" }],
+  'GET /cluster/quorate/health': health,
   'GET /cluster/tasks': ({ tasks }) => tasks,
   'GET /cluster/ha/quorate/why/vm:(\\d+)': (cluster, [id]) => ({
     sid: `vm:${id}`,
@@ -217,9 +218,6 @@ const TABLE: Record<string, Answer> = {
   }),
   'GET /nodes/\\w+/ceph/pool': () => [{ pool_name: 'vm-pool', size: 3, min_size: 2, pg_num: 128, bytes_used: 5200 * GIB, percent_used: 0.61 }],
   'GET /nodes/\\w+/ceph/mon': ({ nodes }) => nodes.map(({ node }) => ({ name: node, host: node, state: 'running', quorum: 1, ceph_version_short: '18.2.7' })),
-  'GET /cluster/quorate/links': ({ nodes }) => nodes.flatMap(({ node }, index) => [0, 1].map(link => ({ link, node, address: `10.0.${link}.${index + 1}`, connected: 1 }))),
-  'GET /nodes/\\w+/quorate/clock': ({ nodes }) => ({ 'time-ms': Date.now(), others: nodes.slice(1).map(({ node }) => ({ node, 'ahead-ms': 12, 'error-ms': 3 })), findings: [] }),
-  'GET /nodes/\\w+/certificates/info': () => [{ filename: 'pve-ssl.pem', notafter: now() + 500 * 86400 }],
   'GET /cluster/ha/rules': ({ rules }) => rules,
   'POST /cluster/ha/rules': ({ rules }, _, wanted) => {
     if (!wanted.resources) {
