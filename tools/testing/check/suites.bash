@@ -148,6 +148,11 @@ suite_package() {
   stage "installation on three hosts" bin/test-installation
 }
 
+suite_monitoring() {
+  prepare lab monitoring
+  tagged monitoring
+}
+
 suite_update() {
   prepare_package lab
   stage "a rolling update of three hosts" bin/test-update

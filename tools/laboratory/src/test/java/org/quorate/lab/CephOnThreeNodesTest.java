@@ -72,6 +72,25 @@ class CephOnThreeNodesTest {
     assertThat(LAB.run(NODE3, "pvesm", "list", "ceph-pool")).doesNotContain("vm-200");
   }
 
+  @Test
+  void theGuidesHealthScriptRunsAsPrinted() {
+    String script =
+        """
+        pvecm status; ha-manager status; ceph health detail; ceph osd tree; pvesr status
+        pvesh get /nodes/node1/status --output-format json | jq '{cpu: .cpu, memory_used: (.memory.used/.memory.total*100|round), uptime: .uptime}'
+        """;
+    assertThat(LAB.run(NODE2, "bash", "-e", "-o", "pipefail", "-c", script))
+        .contains("Quorate:", "quorum OK", "HEALTH_", "osd.2", "JobID")
+        .containsPattern("\"memory_used\": \\d+");
+    LAB.waitFor(
+        "the check 'ceph' to have a result",
+        NODE2,
+        () ->
+            Pattern.compile("(?m)^ceph +(OK|WARNING) ")
+                .matcher(LAB.shell.command(NODE2, "quorate", "doctor").run().out())
+                .find());
+  }
+
   private static void awaitDatagramsOf(String boot) {
     LAB.waitFor(
         "the guest's heartbeat",

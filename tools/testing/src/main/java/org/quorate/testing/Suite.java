@@ -23,6 +23,9 @@ public final class Suite {
   /** What limited accounts can read, change and do over REST in a lab. */
   public static final String ACCESS = "access";
 
+  /** Notifications, incidents and the shipped Prometheus rules in a lab. */
+  public static final String MONITORING = "monitoring";
+
   /** Guests in real QEMU on one host. */
   public static final String GUESTS = "guests";
 
