@@ -154,7 +154,7 @@ suite_monitoring() {
 }
 
 suite_update() {
-  prepare_package lab
+  prepare_package lab monitoring
   stage "a rolling update of three hosts" bin/test-update
 }
 

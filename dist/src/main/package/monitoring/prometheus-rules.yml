@@ -17,7 +17,7 @@ groups:
         annotations:
           summary: "{{ $labels.id }} has no quorum"
       - alert: QuorateNodeDown
-        expr: max by (job, id) (pve_up{id=~"node/.*"}) == 0 and on (job) max by (job) (quorate_finding{check="nodes", severity="critical"})
+        expr: max by (job, id) (label_replace(quorate_finding{check="nodes", severity="critical"}, "id", "node/$1", "finding", "nodes/offline:(.*)"))
         for: 15s
         labels: {severity: critical}
         annotations:
@@ -53,7 +53,9 @@ groups:
         annotations:
           summary: "Health check {{ $labels.check }} is critical ({{ $labels.finding }}): run 'quorate doctor'"
       - alert: QuorateWarningFinding
-        expr: max by (job, check, finding) (quorate_finding{severity="warning", check!~"links|space"})
+        expr: >
+          max by (job, check, finding) (quorate_finding{severity="warning", check!~"links|space|replication"})
+          unless on (job, finding) label_replace(quorate_backup_failed == 1, "finding", "backups/$1", "id", ".*/(.*)")
         for: 1h
         labels: {severity: warning}
         annotations:

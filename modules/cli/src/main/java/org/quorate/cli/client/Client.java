@@ -18,7 +18,14 @@ public final class Client {
   private Client() {}
 
   public static void main(String[] args) {
-    System.exit(run(meant(Arrays.asList(args))));
+    List<String> argv = meant(Arrays.asList(args));
+    System.exit(exitCode(argv, run(argv)));
+  }
+
+  /** {@code quorate doctor} is a monitoring plugin, whose codes end at 3, unknown. */
+  static int exitCode(List<String> argv, int code) {
+    boolean plugin = argv.size() > 1 && argv.subList(0, 2).equals(List.of("quorate", "doctor"));
+    return plugin && code == CANNOT_RUN ? 3 : code;
   }
 
   /** Every program reports its version, even without the daemon. */

@@ -76,8 +76,7 @@ public final class AlertLoop {
     List<Finding> lost =
         quorum.outcome().findings().stream().filter(AlertLoop::isLostQuorum).toList();
     boolean booting = !hadQuorum && now.toEpochMilli() - startedMs < FIRST_QUORUM.toMillis();
-    if (quorum.outcome().failed()
-        || (!lost.isEmpty() && (booting || !cluster.members().first().equals(node)))) {
+    if (quorum.outcome().failed() || (!lost.isEmpty() && (booting || !isFirstOfPartition()))) {
       return;
     }
     HealthReport only =
@@ -87,6 +86,11 @@ public final class AlertLoop {
     Alerts.Step step = own.step(only, now.toEpochMilli());
     own = step.state();
     new AlertMessages(node, only, now).of(step).forEach(queue::post);
+  }
+
+  /** A member whose daemon is down cannot send the message. */
+  private boolean isFirstOfPartition() {
+    return cluster.reporting().reports().headMap(node).isEmpty();
   }
 
   private static boolean isLostQuorum(Finding finding) {

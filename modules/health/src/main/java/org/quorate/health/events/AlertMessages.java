@@ -27,10 +27,15 @@ record AlertMessages(NodeName node, HealthReport report, Instant now) {
 
   List<Notification> of(Alerts.Step step) {
     List<Notification> messages = new ArrayList<>();
-    groups(step.raised(), raised -> raised.alert().check())
+    groups(step.raised(), raised -> group(raised.alert()))
         .forEach(group -> messages.add(raised(group)));
-    groups(step.resolved(), Alert::check).forEach(group -> messages.add(resolved(group)));
+    groups(step.resolved(), AlertMessages::group).forEach(group -> messages.add(resolved(group)));
     return messages;
+  }
+
+  /** A replication job has messages of its own, because matchers select them by its ID. */
+  private static String group(Alert alert) {
+    return type(alert) == EventType.REPLICATION ? alert.id() : alert.check();
   }
 
   private static <T> List<List<T>> groups(List<T> items, Function<T, String> check) {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.Upid;
 
-/** Starts the guests' tasks for one step of a run, and follows them. A new leader starts anew. */
+/** Starts the guests' tasks for one step of a run, and follows them. A new leader starts again. */
 final class GuestActions {
   /** A task for an HA guest ends when the request is queued, and its effect shows later. */
   private static final Duration SETTLE = Duration.ofSeconds(30);

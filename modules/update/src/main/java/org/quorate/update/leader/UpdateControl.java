@@ -182,7 +182,11 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
                     ? "scheduled for " + Words.time(start.toEpochMilli(), zone)
                     : "started",
                 user));
-    return UpdateStatus.data(run);
+    return data(run);
+  }
+
+  private Map<String, Object> data(UpdateRun run) {
+    return UpdateStatus.data(run, context.cluster().clock().instant());
   }
 
   private static void requireNoRun(Optional<UpdateRun> stored) {
@@ -199,7 +203,7 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
   /** Only the state {@code none} if there has been no run. */
   public Map<String, Object> status() throws IOException {
     return file.read()
-        .map(UpdateStatus::data)
+        .map(this::data)
         .orElse(
             Map.of("state", "none", "ended", 1, "summary", "no rolling update has been started"));
   }
@@ -223,6 +227,6 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
                 change.apply(
                     stored.orElseThrow(() -> new Refused("no rolling update has been started"))));
     clusterLog.accept("%s %s by %s".formatted(run.options().noun(), verb, user));
-    return UpdateStatus.data(run);
+    return data(run);
   }
 }

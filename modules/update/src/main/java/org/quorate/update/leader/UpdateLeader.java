@@ -76,6 +76,10 @@ public final class UpdateLeader {
         UpdateMachine.step(
             run, new LiveFacts(context, run.options(), destinations, actions), now.toEpochMilli());
     UpdateRun next = result.run();
+    if (next.state().hasEnded() && !run.state().hasEnded()) {
+      // The message first: after a crash it is recognized as a repetition, but cannot get lost.
+      notifications.post(UpdateStatus.notification(next, context.node(), now));
+    }
     if (!replace(run, next)) {
       return; // paused, aborted or taken over meanwhile
     }
@@ -87,9 +91,6 @@ public final class UpdateLeader {
                   clusterLog.accept(
                       "%s: node %s: %s"
                           .formatted(run.options().noun(), node.node(), node.step().word())));
-    }
-    if (next.state().hasEnded() && !run.state().hasEnded()) {
-      notifications.post(UpdateStatus.notification(next, context.node(), now));
     }
     for (UpdateCommand command : result.commands()) {
       execute(command);

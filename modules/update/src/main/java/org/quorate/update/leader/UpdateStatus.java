@@ -1,6 +1,7 @@
 package org.quorate.update.leader;
 
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.quorate.update.UpdateRun;
 public final class UpdateStatus {
   private UpdateStatus() {}
 
-  public static Map<String, Object> data(UpdateRun run) {
+  public static Map<String, Object> data(UpdateRun run, Instant now) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("id", run.id());
     data.put("kind", run.options().packages() ? "update" : "reboot");
@@ -26,7 +27,15 @@ public final class UpdateStatus {
     data.put("ended", run.state().hasEnded() ? 1 : 0);
     data.put("leader", run.leader());
     data.put("start", run.startMs() / 1000);
-    data.put("summary", title(run));
+    boolean scheduled =
+        run.state() == UpdateRun.State.RUNNING && now.toEpochMilli() < run.startMs();
+    data.put(
+        "summary",
+        scheduled
+            ? run.options().noun()
+                + " is scheduled for "
+                + Words.time(run.startMs(), ZoneId.systemDefault())
+            : title(run));
     data.put(
         "nodes",
         run.nodes().stream()
