@@ -45,5 +45,10 @@
       <groupId>org.quorate</groupId>
       <artifactId>testing</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -13,6 +13,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,6 +26,7 @@ import org.quorate.api.Verb;
 import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.guest.backup.job.BackupJobs;
+import org.quorate.guest.backup.job.BackupRecipients;
 import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
@@ -48,6 +50,7 @@ class BackupMethodsTest {
   private BackupJobs jobs;
   private LocalDateTime now = START;
   private final List<String> log = new ArrayList<>();
+  private final List<BackupRecipients> recipients = new ArrayList<>();
   private final Tasks tasks = new TasksAtOnce(NODE, log);
 
   @BeforeEach
@@ -77,7 +80,7 @@ class BackupMethodsTest {
             () -> "demo",
             this::instant,
             BackupDefaults.in(dir.resolve("vzdump.conf")),
-            (_, _) -> {});
+            (report, _) -> recipients.add(report.recipients()));
     jobs = new BackupJobs(file, run, guests.ownership(), NODE, this::instant);
     table =
         new MethodTable(
@@ -250,10 +253,12 @@ class BackupMethodsTest {
     call(
         Verb.POST, VZDUMP, Map.of("vmid", "101", "mailto", "root", "script", "/x", "tmpdir", "/y"));
     assertThat(log)
-        .anyMatch(line -> line.startsWith("WARN: option 'mailto' has no effect: no notifications"))
+        .noneMatch(line -> line.contains("'mailto'"))
         .anyMatch(line -> line.startsWith("WARN: option 'script' has no effect: hook scripts"))
         .anyMatch(line -> line.startsWith("INFO: option 'tmpdir' has no effect"))
         .contains("INFO: Finished Backup of VM 101");
+    assertThat(recipients)
+        .containsExactly(new BackupRecipients(Optional.empty(), true, List.of("root"), false));
   }
 
   @Test
@@ -269,7 +274,8 @@ class BackupMethodsTest {
     assertThat(dir.resolve("store/dump").resolve(files().getLast())).hasContent("node1: 101");
     assertThat(log)
         .anyMatch(line -> line.contains("vzdump.conf line 4 has no effect: bwlimit"))
-        .anyMatch(line -> line.startsWith("WARN: vzdump.conf: option 'mailto'"));
+        .noneMatch(line -> line.contains("'mailto'"));
+    assertThat(recipients).hasSize(2).allMatch(to -> to.mailto().equals(List.of("root")));
     now = START.plusDays(2);
     call(Verb.POST, VZDUMP, Map.of("vmid", "101", "prune-backups", "keep-last=5"));
     assertThat(files()).hasSize(4);

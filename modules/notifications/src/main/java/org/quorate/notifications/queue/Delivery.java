@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.quorate.model.NodeName;
 import org.quorate.notifications.Notification;
@@ -35,6 +36,7 @@ public record Delivery(
   private static final Duration LIFETIME = Duration.ofDays(1);
 
   public Delivery {
+    Objects.requireNonNull(notification); // a damaged file may lack it
     delivered = Set.copyOf(delivered);
     errors = Map.copyOf(errors);
   }

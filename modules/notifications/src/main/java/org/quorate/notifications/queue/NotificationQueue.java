@@ -19,6 +19,7 @@ import org.quorate.model.tree.Tree;
 import org.quorate.notifications.Notification;
 import org.quorate.notifications.Notifier;
 import org.quorate.notifications.Severity;
+import org.quorate.notifications.config.NotificationConfig;
 import org.quorate.notifications.send.TargetSender;
 import org.quorate.operations.schedule.Job;
 import org.quorate.operations.schedule.Scheduler;
@@ -44,6 +45,7 @@ public final class NotificationQueue implements Notifier {
   }
 
   private final NodeName node;
+  private final Tree tree;
   private final Membership cluster;
   private final TargetSender sender;
   private final InstantSource clock;
@@ -65,6 +67,7 @@ public final class NotificationQueue implements Notifier {
       TargetSender sender,
       InstantSource clock) {
     this.node = node;
+    this.tree = tree;
     this.cluster = cluster;
     this.sender = sender;
     this.clock = clock;
@@ -149,8 +152,7 @@ public final class NotificationQueue implements Notifier {
 
   private void deliver(DeliveryStore store, List<NodeName> senders, Predicate<Delivery> chosen)
       throws IOException, InterruptedException {
-    // A target that has failed is not tried again in this pass: each try may take its whole
-    // timeout.
+    // A target that has failed is not tried again in this pass: each try may take a full timeout.
     Map<String, String> failing = new HashMap<>();
     for (Delivery delivery : store.all()) {
       if (chosen.test(delivery) && delivery.isDue(node, senders, clock.millis())) {
@@ -162,10 +164,24 @@ public final class NotificationQueue implements Notifier {
   private void attempt(DeliveryStore store, Delivery queued, Map<String, String> failing)
       throws IOException, InterruptedException {
     Notification notification = queued.notification();
+    if (notification.mailto().isEmpty() && !isConfigurationReadable()) {
+      Delivery waiting = queued.begun(node, clock.millis());
+      if (store.replace(queued, waiting)) {
+        end(store, waiting, Map.of("(all)", "/etc/pve is not mounted"));
+      }
+      return;
+    }
     List<Section> targets =
         sender.targets(notification).stream()
             .filter(target -> !queued.delivered().contains(target.id()))
             .toList();
+    if (queued.attempts() > 0
+        && !queued.hasExpired(clock.millis())
+        && !targets.isEmpty()
+        && targets.stream().allMatch(target -> failing.containsKey(target.id()))) {
+      // It stays due, so that it is tried while a message that the target keeps refusing waits.
+      return;
+    }
     Delivery delivery = queued.begun(node, clock.millis());
     if (!targets.isEmpty() && !store.replace(queued, delivery)) {
       return;
@@ -186,16 +202,16 @@ public final class NotificationQueue implements Notifier {
       }
       delivery = next;
     }
-    // A message that its target keeps refusing must not hold up the later ones.
-    if (queued.attempts() < 2) {
-      errors.forEach(
-          (target, error) -> {
-            if (!target.equals(TargetSender.DIRECT_MAIL)) {
-              failing.put(target, error);
-            }
-          });
-    }
+    failing.putAll(errors);
+    failing.remove(TargetSender.DIRECT_MAIL); // each such mail has its own recipients
     end(store, delivery, errors);
+  }
+
+  /** An unmounted /etc/pve shows no targets, which must not be taken as fact. */
+  private boolean isConfigurationReadable() throws IOException {
+    return !cluster.senders().isEmpty()
+        || tree.exists(".version")
+        || tree.exists(NotificationConfig.FILE);
   }
 
   private Optional<String> send(Section target, Notification notification)
@@ -206,6 +222,11 @@ public final class NotificationQueue implements Notifier {
     } catch (IOException failed) {
       LOG.warn("cannot send a notification to target '{}': {}", target.id(), failed.getMessage());
       return Optional.of(String.valueOf(failed.getMessage()));
+    } catch (RuntimeException unexpected) {
+      // It must not stop the other targets. A library's message may contain a secret.
+      String reason = "unexpected " + unexpected.getClass().getName();
+      LOG.warn("cannot send a notification to target '{}': {}", target.id(), reason);
+      return Optional.of(reason);
     }
   }
 

@@ -1,15 +1,31 @@
 package org.quorate.notifications.send;
 
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
+import org.quorate.model.Secret;
 
 /** Describes the failures of the mail and HTTP libraries in one line. */
 final class Failures {
   private static final int REASON_MAX = 200;
 
+  /** Masking a shorter secret would garble the message, and thereby reveal the secret. */
+  private static final int MASKED_MIN = 4;
+
   private Failures() {}
 
+  static String masked(String text, Collection<String> secrets) {
+    String masked = text;
+    for (String secret : secrets) {
+      if (secret.length() >= MASKED_MIN) {
+        masked = masked.replace(secret, Secret.MASK);
+      }
+    }
+    return masked;
+  }
+
   /** The innermost cause, which names what went wrong on the connection. */
-  static String reason(Throwable failure) {
+  static String reason(Throwable failure, String... secrets) {
     Throwable cause = failure;
     while (cause.getCause() != null) {
       cause = cause.getCause();
@@ -21,7 +37,9 @@ final class Failures {
       return "the server's certificate is not trusted for this host name: add its CA with update-ca-certificates";
     }
     String text =
-        Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName())
+        masked(
+                Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName()),
+                List.of(secrets))
             .replaceAll("\\p{Cntrl}+", " ")
             .strip();
     return text.substring(0, Math.min(text.length(), REASON_MAX));

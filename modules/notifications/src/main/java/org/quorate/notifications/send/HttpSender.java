@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLDecoder;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
@@ -42,8 +44,10 @@ final class HttpSender {
   private static final Set<String> OWN_HEADERS = Set.of("content-length", "transfer-encoding");
 
   private final Duration timeout;
+  private final Path authorities;
 
-  HttpSender(Duration timeout) {
+  HttpSender(Duration timeout, Path authorities) {
+    this.authorities = authorities;
     this.timeout = timeout;
   }
 
@@ -58,8 +62,7 @@ final class HttpSender {
     variables.put("secrets", values);
     String method = target.get("method").orElseThrow().toUpperCase(Locale.ROOT);
     HttpUriRequestBase request =
-        new HttpUriRequestBase(
-            method, uri(Templates.text(target.get("url").orElseThrow(), variables)));
+        request(method, Templates.text(target.get("url").orElseThrow(), variables));
     for (String text : target.all("header")) {
       NamedValue header = NamedValue.parse(text);
       if (!OWN_HEADERS.contains(header.name().toLowerCase(Locale.ROOT))) {
@@ -70,14 +73,18 @@ final class HttpSender {
     if (!body.isEmpty()) {
       request.setEntity(new ByteArrayEntity(body.getBytes(UTF_8), null));
     }
-    send(request, proxy);
+    try {
+      send(request, proxy);
+    } catch (IOException failed) {
+      // A secret may be part of the host name.
+      throw new IOException(Failures.masked(String.valueOf(failed.getMessage()), values.values()));
+    }
   }
 
   void toGotify(Section target, Secret token, Optional<HttpProxy> proxy, RenderedMessage message)
       throws IOException {
     HttpUriRequestBase request =
-        new HttpUriRequestBase(
-            "POST", uri(target.get("server").orElseThrow().replaceFirst("/+$", "") + "/message"));
+        request("POST", target.get("server").orElseThrow().replaceFirst("/+$", "") + "/message");
     request.addHeader("X-Gotify-Key", headerValue(token.reveal()));
     request.addHeader("Content-Type", "application/json");
     int priority =
@@ -101,9 +108,11 @@ final class HttpSender {
         : "=?UTF-8?B?" + Base64.getEncoder().encodeToString(line.getBytes(UTF_8)) + "?=";
   }
 
-  private static URI uri(String text) throws IOException {
+  private static HttpUriRequestBase request(String method, String url) throws IOException {
     try {
-      return new URI(new URI(text).toASCIIString());
+      return new HttpUriRequestBase(method, new URI(new URI(url).toASCIIString()));
+    } catch (IllegalArgumentException invalid) {
+      throw new IOException("the URL has an invalid host or port");
     } catch (java.net.URISyntaxException invalid) {
       throw new IOException(
           "the URL is invalid at position %d: use {{ url-encode NAME }} for variables"
@@ -113,7 +122,7 @@ final class HttpSender {
 
   private void send(HttpUriRequestBase request, Optional<HttpProxy> proxy) throws IOException {
     if (request.getAuthority() == null) {
-      throw new IOException("the URL has no host");
+      throw new IOException("the URL has an invalid host or port");
     }
     String host = request.getAuthority().getHostName();
     moveCredentialsToHeader(request);
@@ -144,9 +153,9 @@ final class HttpSender {
   private static void moveCredentialsToHeader(HttpUriRequestBase request) {
     var authority = request.getAuthority();
     if (authority.getUserInfo() != null) {
+      String login = URLDecoder.decode(authority.getUserInfo().replace("+", "%2B"), UTF_8);
       request.setHeader(
-          "Authorization",
-          "Basic " + Base64.getEncoder().encodeToString(authority.getUserInfo().getBytes(UTF_8)));
+          "Authorization", "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)));
       request.setAuthority(
           new org.apache.hc.core5.net.URIAuthority(authority.getHostName(), authority.getPort()));
     }
@@ -163,7 +172,7 @@ final class HttpSender {
             .setConnectionManager(
                 PoolingHttpClientConnectionManagerBuilder.create()
                     .setTlsSocketStrategy(
-                        new DefaultClientTlsStrategy(TrustedAuthorities.context()))
+                        new DefaultClientTlsStrategy(TrustedAuthorities.context(authorities)))
                     .setDefaultConnectionConfig(limits)
                     .build())
             .setDefaultRequestConfig(

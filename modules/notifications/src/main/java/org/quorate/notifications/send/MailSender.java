@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -41,8 +42,10 @@ final class MailSender {
   private final NodeName node;
   private final Path sendmail;
   private final Duration timeout;
+  private final Path authorities;
 
-  MailSender(NodeName node, Path sendmail, Duration timeout) {
+  MailSender(NodeName node, Path sendmail, Duration timeout, Path authorities) {
+    this.authorities = authorities;
     this.node = node;
     this.sendmail = sendmail;
     this.timeout = timeout;
@@ -112,8 +115,24 @@ final class MailSender {
       }
     } catch (MessagingException failed) {
       throw new IOException(
-          "SMTP server %s port %d: %s".formatted(server, port, Failures.reason(failed)));
+          "SMTP server %s port %d: %s"
+              .formatted(
+                  server,
+                  port,
+                  Failures.reason(
+                      failed,
+                      loginForms(user.orElse(""), password.map(Secret::reveal).orElse("")))));
     }
+  }
+
+  /** The password as PLAIN and LOGIN send it: a server may repeat the command that it refuses. */
+  private static String[] loginForms(String user, String password) {
+    Base64.Encoder base64 = Base64.getEncoder();
+    return new String[] {
+      base64.encodeToString(String.join("\0", user, user, password).getBytes(UTF_8)),
+      base64.encodeToString(password.getBytes(UTF_8)),
+      password
+    };
   }
 
   private Properties properties(String mode, boolean login) {
@@ -133,7 +152,8 @@ final class MailSender {
     properties.put("mail.smtp.socketFactory.fallback", "false");
     if (!mode.equals("insecure")) {
       properties.put(
-          "mail.smtp.ssl.socketFactory", TrustedAuthorities.context().getSocketFactory());
+          "mail.smtp.ssl.socketFactory",
+          TrustedAuthorities.context(authorities).getSocketFactory());
     }
     return properties;
   }

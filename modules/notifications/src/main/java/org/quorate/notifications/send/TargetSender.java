@@ -18,17 +18,23 @@ import org.quorate.model.Secret;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.tls.HostTrust;
 import org.quorate.model.tls.HttpProxy;
 import org.quorate.model.tree.Tree;
 import org.quorate.notifications.EventType;
 import org.quorate.notifications.Notification;
 import org.quorate.notifications.Severity;
 import org.quorate.notifications.config.EntryType;
+import org.quorate.notifications.config.MailAddress;
 import org.quorate.notifications.config.NotificationConfig;
 import org.quorate.notifications.template.RenderedMessage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Sends one notification to one target, once. */
 public final class TargetSender {
+  private static final Logger LOG = LoggerFactory.getLogger(TargetSender.class);
+
   public static final Path SENDMAIL = Path.of("/usr/sbin/sendmail");
 
   /** The name of the target that stands for the {@code mailto} of a backup. */
@@ -48,13 +54,24 @@ public final class TargetSender {
   private final Tree tree;
   private final UserAddresses users;
   private final MailSender mail;
-  private final HttpSender http = new HttpSender(TIMEOUT);
+  private final HttpSender http;
 
   public TargetSender(NodeName node, Tree tree, UserAddresses users, Path sendmail) {
+    this(node, tree, users, sendmail, TIMEOUT, HostTrust.USUAL);
+  }
+
+  TargetSender(
+      NodeName node,
+      Tree tree,
+      UserAddresses users,
+      Path sendmail,
+      Duration timeout,
+      Path authorities) {
     this.node = node;
     this.tree = tree;
     this.users = users;
-    this.mail = new MailSender(node, sendmail, TIMEOUT);
+    this.mail = new MailSender(node, sendmail, timeout, authorities);
+    this.http = new HttpSender(timeout, authorities);
   }
 
   /** The targets of a notification under the current configuration. */
@@ -131,9 +148,19 @@ public final class TargetSender {
   private List<String> recipients(Section target) {
     return Stream.concat(
             target.all("mailto").stream(),
-            target.all("mailto-user").stream().flatMap(user -> users.of(user).stream()))
+            target.all("mailto-user").stream().flatMap(user -> address(user).stream()))
         .distinct()
         .toList();
+  }
+
+  /** One user's invalid address must not keep the mail from the other recipients. */
+  private Optional<String> address(String user) {
+    try {
+      return users.of(user).map(address -> MailAddress.parse(address).getAddress());
+    } catch (InvalidInput invalid) {
+      LOG.warn("user '{}' gets no notifications: {}", user, invalid.getMessage());
+      return Optional.empty();
+    }
   }
 
   private MailSender.Envelope envelope(Section target, String datacenter) throws IOException {

@@ -1,6 +1,7 @@
 package org.quorate.notifications.send;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
 import org.quorate.model.tls.HostTrust;
 
@@ -9,9 +10,9 @@ final class TrustedAuthorities {
   private TrustedAuthorities() {}
 
   /** The host's CAs, read anew so that an added one applies at once; else the Java runtime's. */
-  static SSLContext context() {
+  static SSLContext context(Path authorities) {
     try {
-      return HostTrust.context(HostTrust.USUAL);
+      return HostTrust.context(authorities);
     } catch (IOException none) {
       return org.apache.hc.core5.ssl.SSLContexts.createDefault();
     }

@@ -21,7 +21,7 @@ public record RenderedMessage(Notification notification, String title, String te
   private static final Logger LOG = LoggerFactory.getLogger(RenderedMessage.class);
   private static final String DIRECTORY = "notification-templates/default/";
 
-  /** A template that is missing or fails is replaced by the built-in text. */
+  /** A template that is missing, fails or yields no text is replaced by the built-in text. */
   public static RenderedMessage of(Notification notification, Tree tree) {
     Map<String, Object> variables =
         variables(notification, notification.title(), notification.text());
@@ -47,9 +47,10 @@ public record RenderedMessage(Notification notification, String title, String te
         return template;
       }
       return Optional.of(
-          path.endsWith(".html.hbs")
-              ? Templates.html(template.get(), variables)
-              : Templates.text(template.get(), variables));
+              path.endsWith(".html.hbs")
+                  ? Templates.html(template.get(), variables)
+                  : Templates.text(template.get(), variables))
+          .filter(text -> !text.isBlank());
     } catch (IOException | InvalidInput failed) {
       LOG.warn("using the built-in text instead of /etc/pve/{}: {}", path, failed.getMessage());
       return Optional.empty();

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 
 /** Renders Handlebars templates. They can read their variables and nothing else. */
@@ -21,6 +22,9 @@ public final class Templates {
   /** The library's own helpers that read files, run scripts or write to the log. */
   private static final List<String> REMOVED =
       List.of("block", "embedded", "i18n", "i18nJs", "log", "partial", "precompile");
+
+  private static final Pattern TAG_BEFORE_BRACE =
+      Pattern.compile("(?<![{\\\\])(?:\\{{3}[^{}]*}{3}|\\{{2}[^{}]*}{2})(?=})");
 
   private static final Handlebars TEXT = engine(false);
   private static final Handlebars HTML = engine(true);
@@ -68,7 +72,7 @@ public final class Templates {
    */
   public static void requireValid(String what, String template) {
     try {
-      var compiled = TEXT.compileInline(template);
+      var compiled = TEXT.compileInline(separateBraces(template));
     } catch (IOException | RuntimeException | StackOverflowError invalid) {
       throw new InvalidInput("the template of '" + what + "' is invalid" + where(invalid));
     }
@@ -93,12 +97,17 @@ public final class Templates {
     LimitedWriter out = new LimitedWriter();
     try {
       engine
-          .compileInline(template)
+          .compileInline(separateBraces(template))
           .apply(Context.newBuilder(variables).resolver(MapValueResolver.INSTANCE).build(), out);
       return out.text.toString();
     } catch (IOException | RuntimeException | StackOverflowError failed) {
       throw new IOException("cannot render the template" + where(failed));
     }
+  }
+
+  /** The library would take the brace that closes a JSON object as part of the preceding tag. */
+  private static String separateBraces(String template) {
+    return TAG_BEFORE_BRACE.matcher(template).replaceAll("$0{{! }}");
   }
 
   private static String where(Throwable failure) {
