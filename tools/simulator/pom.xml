@@ -34,6 +34,10 @@
       <artifactId>ha</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>update</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -187,6 +187,7 @@ suite_seeds() {
   prepare unit
   stage "properties and random tests with seed $seed" seeded_tests
   simulate ha
+  simulate update
   echo "To replay: ./check --suite seeds --seed $seed"
 }
 

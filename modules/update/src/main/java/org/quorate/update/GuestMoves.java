@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -17,6 +18,9 @@ final class GuestMoves {
   /** HA returns its own guests when the maintenance mode ends. */
   private static final long HA_RETURN_MS = 20_000;
 
+  /** A shutdown continues after its step has ended; after this time it is taken to have failed. */
+  private static final long SHUTDOWN_MS = 300_000;
+
   /**
    * @param waitingFor empty text when all guests are where they should be
    * @param errors the guests that cannot get there
@@ -25,10 +29,12 @@ final class GuestMoves {
 
   private final UpdateFacts facts;
   private final List<UpdateCommand> commands;
+  private final long nowMs;
 
-  GuestMoves(UpdateFacts facts, List<UpdateCommand> commands) {
+  GuestMoves(UpdateFacts facts, List<UpdateCommand> commands, long nowMs) {
     this.facts = facts;
     this.commands = commands;
+    this.nowMs = nowMs;
   }
 
   /** Nothing is moved while a guest is known that could not follow. */
@@ -41,6 +47,7 @@ final class GuestMoves {
         here.isEmpty() ? Map.of() : facts.destinations(node.node());
     Set<Integer> migrated = new HashSet<>(node.migrated());
     Set<Integer> stopped = new HashSet<>(node.stopped());
+    Map<Integer, Long> stopping = stillStopping(node);
     List<String> errors = new ArrayList<>();
     List<UpdateCommand> wanted = new ArrayList<>();
     long active = here.stream().filter(guest -> facts.isPending(guest.vmid())).count();
@@ -60,6 +67,7 @@ final class GuestMoves {
       } else if (mayStop) {
         migrated.remove(vmid);
         stopped.add(vmid);
+        stopping.put(vmid, nowMs);
         wanted.add(new UpdateCommand.ShutDown(vmid, node.node()));
       } else {
         errors.add("VM " + vmid + " cannot migrate: " + to.obstacle());
@@ -70,13 +78,13 @@ final class GuestMoves {
     }
     commands.addAll(wanted);
     return new Result(
-        node.withGuests(migrated, stopped),
+        node.withGuests(migrated, stopped).withStopping(stopping),
         waiting(here.stream().map(UpdateFacts.GuestFacts::vmid).toList(), "to leave"),
         errors);
   }
 
   /** A guest that was stopped or removed meanwhile stays as it is. */
-  Result bringBack(NodeProgress node, long nowMs) {
+  Result bringBack(NodeProgress node) {
     List<Integer> away = new ArrayList<>();
     List<String> errors = new ArrayList<>();
     long active = node.migrated().stream().filter(facts::isPending).count();
@@ -102,14 +110,17 @@ final class GuestMoves {
     return new Result(node, waiting(away, "to return"), errors);
   }
 
-  /** A guest leaves the list of stopped ones when it runs, or its start has failed. */
+  /** A guest leaves the list of stopped ones when it runs again, or its start has failed. */
   Result restart(NodeProgress node) {
-    Set<Integer> stopped = new TreeSet<>();
+    Map<Integer, Long> stopping = stillStopping(node);
+    Set<Integer> stopped = new TreeSet<>(stopping.keySet());
     List<String> errors = new ArrayList<>();
     for (UpdateFacts.GuestFacts guest :
         node.stopped().isEmpty() ? List.<UpdateFacts.GuestFacts>of() : facts.guests()) {
       int vmid = guest.vmid();
-      if (!node.stopped().contains(vmid) || (guest.running() && !guest.busy())) {
+      if (!node.stopped().contains(vmid)
+          || stopping.containsKey(vmid)
+          || (guest.running() && !guest.busy())) {
         continue;
       }
       if (facts.failure(vmid).isPresent()) {
@@ -122,7 +133,22 @@ final class GuestMoves {
       }
     }
     return new Result(
-        node.withGuests(node.migrated(), stopped), waiting(stopped, "to start"), errors);
+        node.withGuests(node.migrated(), stopped).withStopping(stopping),
+        waiting(stopped, "to start"),
+        errors);
+  }
+
+  /** A guest that is shutting down looks like one that runs. */
+  private Map<Integer, Long> stillStopping(NodeProgress node) {
+    Map<Integer, Long> stopping = new TreeMap<>();
+    for (UpdateFacts.GuestFacts guest :
+        node.stopping().isEmpty() ? List.<UpdateFacts.GuestFacts>of() : facts.guests()) {
+      Long askedMs = node.stopping().get(guest.vmid());
+      if (askedMs != null && guest.running() && nowMs - askedMs < SHUTDOWN_MS) {
+        stopping.put(guest.vmid(), askedMs);
+      }
+    }
+    return stopping;
   }
 
   private static String waiting(Collection<Integer> guests, String action) {

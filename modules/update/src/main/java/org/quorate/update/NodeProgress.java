@@ -2,7 +2,9 @@ package org.quorate.update;
 
 import java.util.Collections;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -14,6 +16,7 @@ import java.util.TreeSet;
  * @param bootId its boot ID before the reboot
  * @param migrated the guests that ran on it and are to return
  * @param stopped the guests that the run shut down and is to start again
+ * @param stopping those of them that have not been seen stopped yet, with the time of the request
  * @param waitingFor why the step has not ended; empty text if there is nothing to say
  */
 public record NodeProgress(
@@ -25,6 +28,7 @@ public record NodeProgress(
     String bootId,
     Set<Integer> migrated,
     Set<Integer> stopped,
+    Map<Integer, Long> stopping,
     String waitingFor) {
   /** In their order. */
   public enum Step {
@@ -63,33 +67,50 @@ public record NodeProgress(
   public NodeProgress {
     migrated = Collections.unmodifiableSet(new TreeSet<>(migrated));
     stopped = Collections.unmodifiableSet(new TreeSet<>(stopped));
+    stopping = Collections.unmodifiableMap(new TreeMap<>(stopping));
   }
 
   public static NodeProgress of(String node, long nowMs) {
-    return new NodeProgress(node, Step.DOWNLOAD, nowMs, 0, false, "", Set.of(), Set.of(), "");
+    return new NodeProgress(
+        node, Step.DOWNLOAD, nowMs, 0, false, "", Set.of(), Set.of(), Map.of(), "");
   }
 
   public NodeProgress in(Step next, long nowMs) {
-    return new NodeProgress(node, next, nowMs, packages, reboot, bootId, migrated, stopped, "");
+    return new NodeProgress(
+        node, next, nowMs, packages, reboot, bootId, migrated, stopped, stopping, "");
   }
 
   NodeProgress planned(int count, boolean needsReboot) {
     return new NodeProgress(
-        node, step, sinceMs, count, needsReboot, bootId, migrated, stopped, waitingFor);
+        node, step, sinceMs, count, needsReboot, bootId, migrated, stopped, stopping, waitingFor);
   }
 
   NodeProgress booted(String id) {
     return new NodeProgress(
-        node, step, sinceMs, packages, reboot, id, migrated, stopped, waitingFor);
+        node, step, sinceMs, packages, reboot, id, migrated, stopped, stopping, waitingFor);
   }
 
   NodeProgress withGuests(Set<Integer> nowMigrated, Set<Integer> nowStopped) {
     return new NodeProgress(
-        node, step, sinceMs, packages, reboot, bootId, nowMigrated, nowStopped, waitingFor);
+        node,
+        step,
+        sinceMs,
+        packages,
+        reboot,
+        bootId,
+        nowMigrated,
+        nowStopped,
+        stopping,
+        waitingFor);
+  }
+
+  NodeProgress withStopping(Map<Integer, Long> nowStopping) {
+    return new NodeProgress(
+        node, step, sinceMs, packages, reboot, bootId, migrated, stopped, nowStopping, waitingFor);
   }
 
   NodeProgress waiting(String reason) {
     return new NodeProgress(
-        node, step, sinceMs, packages, reboot, bootId, migrated, stopped, reason);
+        node, step, sinceMs, packages, reboot, bootId, migrated, stopped, stopping, reason);
   }
 }

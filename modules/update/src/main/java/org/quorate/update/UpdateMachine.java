@@ -27,7 +27,7 @@ import org.quorate.update.UpdateRun.State;
  * | EVACUATE | no guest runs on it, and the cluster can still spare it | INSTALL, or RECHECK without packages
  * | INSTALL  | its packages are installed                              | RECHECK, or VERIFY without a reboot
  * | RECHECK  | no guest runs on it, and the cluster can still spare it | REBOOT
- * | REBOOT   | it reports another boot ID                              | VERIFY
+ * | REBOOT   | it reports another boot ID                              | VERIFY, or RECHECK if it is needed first
  * | VERIFY   | it is back in service                                   | RETURN
  * | RETURN   | its guests are back, or have failed to return           | DONE
  * </pre>
@@ -61,7 +61,7 @@ public final class UpdateMachine {
     this.run = run;
     this.facts = facts;
     this.nowMs = nowMs;
-    moves = new GuestMoves(facts, commands);
+    moves = new GuestMoves(facts, commands, nowMs);
     nodes = new ArrayList<>(run.nodes());
     maintenance = new TreeSet<>(run.suspended().maintenance());
     warnings = new LinkedHashSet<>(run.warnings());
@@ -72,9 +72,8 @@ public final class UpdateMachine {
 
   public static Result step(UpdateRun run, UpdateFacts facts, long nowMs) {
     UpdateMachine machine = new UpdateMachine(run, facts, nowMs);
-    if (run.state().hasEnded()) {
-      machine.nodes.replaceAll(node -> machine.warned(machine.moves.restart(node)).progress());
-    } else {
+    machine.restartRemainingGuests();
+    if (!run.state().hasEnded()) {
       machine.advance();
     }
     machine.restoreOrSuspend();
@@ -95,6 +94,15 @@ public final class UpdateMachine {
             reason,
             warnings.stream().limit(WARNINGS_MAX).toList()),
         List.copyOf(commands));
+  }
+
+  /** The stopped guests that no RETURN step will start. */
+  private void restartRemainingGuests() {
+    nodes.replaceAll(
+        node ->
+            state.hasEnded() || node.step() == Step.DONE
+                ? warned(moves.restart(node)).progress()
+                : node);
   }
 
   private void advance() {
@@ -184,7 +192,7 @@ public final class UpdateMachine {
                   node,
                   node.packages() > 0 ? Step.INSTALL : node.reboot() ? Step.RECHECK : Step.VERIFY);
       case INSTALL -> install(node);
-      case RECHECK -> aborting ? node.in(Step.VERIFY, nowMs) : evacuate(node, Step.REBOOT);
+      case RECHECK -> aborting ? node.in(Step.VERIFY, nowMs) : recheck(node);
       case REBOOT -> reboot(node);
       case VERIFY -> verify(node);
       case RETURN -> giveBack(node);
@@ -250,20 +258,40 @@ public final class UpdateMachine {
       return await(node, withGuests(node, "the installation"));
     }
     boolean reboot = node.reboot() || run.options().reboots(answer.get().rebootNeeded());
-    return node.planned(node.packages(), reboot).in(reboot ? Step.RECHECK : Step.VERIFY, nowMs);
+    return node.planned(node.packages(), reboot)
+        .booted(answer.get().bootId())
+        .in(reboot ? Step.RECHECK : Step.VERIFY, nowMs);
+  }
+
+  /** A node that returned only after the run had failed is not rebooted again. */
+  private NodeProgress recheck(NodeProgress node) {
+    return hasRebooted(node) ? node.in(Step.VERIFY, nowMs) : evacuate(node, Step.REBOOT);
+  }
+
+  private boolean hasRebooted(NodeProgress node) {
+    return facts
+        .agent(node.node())
+        .filter(status -> !status.bootId().equals(node.bootId()))
+        .isPresent();
   }
 
   private NodeProgress reboot(NodeProgress node) {
     Optional<AgentStatus> agent = facts.agent(node.node());
-    if (agent.filter(status -> !status.bootId().equals(node.bootId())).isPresent()) {
+    if (hasRebooted(node)) {
       return node.in(Step.VERIFY, nowMs);
     }
     Optional<String> error = answer(node).map(AgentStatus::error).filter(text -> !text.isEmpty());
-    return error.isPresent()
-        ? fail(node, error.get())
-        : await(
-            node,
-            agent.isPresent() ? withGuests(node, "the node to shut down") : "the node to boot");
+    if (error.isPresent()) {
+      return fail(node, error.get());
+    }
+    // The node may obey much later, so the order is withdrawn when the cluster needs the node.
+    if (answer(node).filter(status -> status.done() != NodeOrder.REBOOT).isPresent()
+        && !hasExpired(node)
+        && !facts.obstacles(node.node()).isEmpty()) {
+      return node.in(Step.RECHECK, nowMs);
+    }
+    return await(
+        node, agent.isPresent() ? withGuests(node, "the node to shut down") : "the node to boot");
   }
 
   /** A node does not obey while a guest runs on it that somebody has started meanwhile. */
@@ -290,7 +318,7 @@ public final class UpdateMachine {
     if (facts.agent(before.node()).isEmpty()) {
       if (state == State.ABORTING) {
         warnings.add("node " + before.node() + " is offline, so its guests stay where they are");
-        return before.in(Step.DONE, nowMs);
+        return before.withGuests(Set.of(), before.stopped()).in(Step.DONE, nowMs);
       }
       return await(before, "the node to report");
     }
@@ -298,7 +326,7 @@ public final class UpdateMachine {
       return await(before, "the end of HA's maintenance mode");
     }
     GuestMoves.Result started = warned(moves.restart(before));
-    GuestMoves.Result returned = moves.bringBack(started.progress(), nowMs);
+    GuestMoves.Result returned = moves.bringBack(started.progress());
     NodeProgress node = returned.progress();
     String awaited = returned.waitingFor().isEmpty() ? started.waitingFor() : returned.waitingFor();
     if (!awaited.isEmpty() && !hasExpired(node)) {
@@ -308,7 +336,7 @@ public final class UpdateMachine {
     if (!awaited.isEmpty()) {
       warnings.add("node " + node.node() + ": timed out waiting for " + awaited);
     }
-    return node.withGuests(Set.of(), Set.of()).in(Step.DONE, nowMs);
+    return node.withGuests(Set.of(), node.stopped()).in(Step.DONE, nowMs);
   }
 
   private GuestMoves.Result warned(GuestMoves.Result result) {

@@ -2,6 +2,7 @@ package org.quorate.update;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -85,23 +86,20 @@ public record UpdateRun(
     for (String node : nodes) {
       NodeProgress fresh = NodeProgress.of(node, startMs);
       progress.add(
-          previous
-              .flatMap(UpdateRun::current)
+          previous.stream()
+              .flatMap(old -> old.nodes().stream())
               .filter(old -> old.node().equals(node))
-              .map(old -> fresh.withGuests(old.migrated(), old.stopped()))
+              .findFirst()
+              .map(
+                  old ->
+                      fresh.withGuests(old.migrated(), old.stopped()).withStopping(old.stopping()))
               .orElse(fresh));
     }
+    // A node that is still in maintenance mode can take no guests until it has had its turn.
+    Suspended suspended = previous.map(UpdateRun::suspended).orElse(Suspended.NOTHING);
+    progress.sort(Comparator.comparing(node -> !suspended.maintenance().contains(node.node())));
     return new UpdateRun(
-        id,
-        1,
-        options,
-        State.RUNNING,
-        leader,
-        startMs,
-        progress,
-        previous.map(UpdateRun::suspended).orElse(Suspended.NOTHING),
-        "",
-        List.of());
+        id, 1, options, State.RUNNING, leader, startMs, progress, suspended, "", List.of());
   }
 
   /** The node that is being worked on. */

@@ -15,7 +15,8 @@ import picocli.CommandLine.Command;
       CompareScheduling.class,
       SimulateScenario.class,
       Explore.class,
-      SimulateClusterFs.class
+      SimulateClusterFs.class,
+      SimulateUpdate.class
     })
 public final class Simulate {
   public static void main(String[] args) {

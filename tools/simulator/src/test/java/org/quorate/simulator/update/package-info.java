@@ -1,0 +1,3 @@
+/** Tests of the rolling update in the simulator. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.simulator.update;
