@@ -87,6 +87,8 @@ public record Alerts(List<Alert> alerts) {
       if (known || pending || (alert.resolved() && !causes.contains(alert.id()))) {
         next.remove(alert.id());
         absent(alert, nowMs, resolved).ifPresent(kept -> next.put(kept.id(), kept));
+      } else if (alert.goneMs() != 0 && present.contains(alert.id())) {
+        next.computeIfPresent(alert.id(), (_, returned) -> returned.gone(0));
       }
     }
     return new Step(new Alerts(List.copyOf(next.values())), raised, resolved);

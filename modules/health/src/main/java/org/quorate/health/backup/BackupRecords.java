@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,7 +22,11 @@ public final class BackupRecords {
   private static final int ERROR_MAX = 200;
 
   /** The file's content, by VMID. */
-  record Content(Map<Integer, BackupRecord> guests) {}
+  record Content(Map<Integer, BackupRecord> guests) {
+    Content {
+      guests = Collections.unmodifiableMap(new TreeMap<>(guests));
+    }
+  }
 
   private final Tree tree;
   private final NodeName node;

@@ -5,11 +5,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.quorate.ceph.CephNode;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
 import org.quorate.health.HealthStatus;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The check {@code ceph}: Ceph's own health checks.
@@ -38,10 +40,15 @@ public record CephCheck(Callable<Optional<List<org.quorate.ceph.Health>>> health
   /** Queries the Ceph that the nodes run. */
   public static CephCheck of(CephNode ceph) {
     return new CephCheck(
-        () ->
-            ceph.isSetUp()
-                ? Optional.of(org.quorate.ceph.Health.of(ceph.json("status")))
-                : Optional.empty());
+        () -> ceph.isSetUp() ? Optional.of(unmuted(ceph.json("status"))) : Optional.empty());
+  }
+
+  /** {@code ceph status} also lists the checks that {@code ceph health mute} has silenced. */
+  static List<org.quorate.ceph.Health> unmuted(JsonNode status) {
+    JsonNode checks = status.path("health").path("checks");
+    return org.quorate.ceph.Health.of(status).stream()
+        .filter(check -> !checks.path(check.code()).path("muted").asBoolean(false))
+        .toList();
   }
 
   public CheckOutcome run() throws Exception {
@@ -53,14 +60,17 @@ public record CephCheck(Callable<Optional<List<org.quorate.ceph.Health>>> health
                   CheckOutcome.of("HEALTH_OK", checks.stream().map(CephCheck::finding).toList()))
           .orElse(CheckOutcome.ok("the nodes run no Ceph"));
     } catch (IOException silent) {
-      return CheckOutcome.of(
+      // It counts as failed, because the earlier findings are not known to be resolved.
+      return new CheckOutcome(
           "",
           List.of(
               Finding.critical(
                       "ceph/unreachable",
                       "Ceph does not respond",
                       "Without a quorum of monitors, all guest I/O on Ceph stops. Start the monitors with 'pveceph start --service mon', and see 'ceph -s'.")
-                  .notifiedAfter(Duration.ofMinutes(1))));
+                  .notifiedAfter(Duration.ofMinutes(1))),
+          new TreeSet<>(),
+          true);
     }
   }
 
@@ -81,6 +91,12 @@ public record CephCheck(Callable<Optional<List<org.quorate.ceph.Health>>> health
                     : Duration.ofMinutes(critical ? 1 : 5));
     if (code.equals("OSD_DOWN")) {
       return finding.causedBy("ceph/OSD_HOST_DOWN");
+    }
+    if (code.equals("MON_CLOCK_SKEW")) {
+      return finding.causedBy("clocks/*");
+    }
+    if (code.startsWith("POOL_") && code.endsWith("FULL")) {
+      return finding.causedBy("ceph/OSD_" + code.substring("POOL_".length()));
     }
     if (OF_AN_OSD.contains(code)) {
       return finding.causedBy("ceph/OSD_DOWN");

@@ -74,6 +74,13 @@ public record ClusterFacts(
     return view.published(node, key).map(value -> new String(value, UTF_8).strip());
   }
 
+  /** The nodes that report, and have published a status value. */
+  Set<NodeName> publishing(String key) {
+    return reporting.reports().keySet().stream()
+        .filter(node -> view.published(node, key).isPresent())
+        .collect(Collectors.toSet());
+  }
+
   /** The storages of the nodes that report; those of the others are outdated. */
   public List<Map<String, Object>> storages() {
     Set<String> current =

@@ -17,6 +17,7 @@ import org.quorate.health.Words;
 import org.quorate.health.backup.BackupRecord;
 import org.quorate.health.backup.BackupRecords;
 import org.quorate.health.node.NodeReport;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -42,10 +43,15 @@ public record DataProtectionChecks(
     int first = 0;
     int uncovered = 0;
     for (Map<String, Object> row : cluster.resources().guestRows()) {
+      if (!GuestType.VM.apiName().equals(row.get("type"))) {
+        continue; // backup jobs skip containers
+      }
       VmId vmid = VmId.parse(String.valueOf(row.get("vmid")));
       NodeName node = new NodeName(String.valueOf(row.get("node")));
       BackupRecord record = results.getOrDefault(vmid, BackupRecord.NONE);
-      long from = Math.max(record.success(), record.coveredSince());
+      // A job that has only just selected the guest has missed no run.
+      long from =
+          record.coveredSince() == 0 ? 0 : Math.max(record.success(), record.coveredSince());
       Optional<Instant> due =
           jobs.nextRun(
                   vmid,
@@ -106,10 +112,12 @@ public record DataProtectionChecks(
     List<Finding> findings = new ArrayList<>();
     long oldest = now;
     int count = 0;
+    int unsynced = 0;
     for (Map.Entry<NodeName, List<NodeReport.ReplicationStatus>> node : reported.entrySet()) {
       for (NodeReport.ReplicationStatus job : node.getValue()) {
         if (job.nextSync() != 0 || job.lastTry() == 0) {
           count++;
+          unsynced += job.lastSync() == 0 ? 1 : 0;
           oldest = job.lastSync() == 0 ? oldest : Math.min(oldest, job.lastSync());
           problem(job, now)
               .ifPresent(
@@ -126,9 +134,12 @@ public record DataProtectionChecks(
     String summary =
         count == 0
             ? "no replication job is enabled"
-            : "%s; the oldest replica is %s old"
-                .formatted(
-                    Words.count(count, "job"), Words.duration(Duration.ofSeconds(now - oldest)));
+            : unsynced > 0
+                ? "%s; %d without a replica yet".formatted(Words.count(count, "job"), unsynced)
+                : "%s; the oldest replica is %s old"
+                    .formatted(
+                        Words.count(count, "job"),
+                        Words.duration(Duration.ofSeconds(now - oldest)));
     return CheckOutcome.of(summary, findings).without(cluster.except(reported.keySet()));
   }
 

@@ -19,6 +19,9 @@ public record FencingChecks(ClusterFacts cluster) {
     if (cluster.ha().resources().managed().isEmpty()) {
       return CheckOutcome.ok("not needed: no guest is managed by HA");
     }
+    if (!cluster.info().clustered()) {
+      return CheckOutcome.ok("not needed: standalone node");
+    }
     FenceStates devices = FenceStates.read(cluster.ha());
     List<NodeName> checked = new ArrayList<>();
     List<Finding> findings = new ArrayList<>();

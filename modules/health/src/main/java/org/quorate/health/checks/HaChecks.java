@@ -9,12 +9,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.ha.explain.FailoverLimits;
 import org.quorate.ha.files.SituationFiles;
 import org.quorate.ha.manage.live.LiveCluster;
 import org.quorate.ha.manage.report.HaStatus;
 import org.quorate.ha.situation.Situation;
+import org.quorate.ha.status.RequestedState;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
 import org.quorate.health.Words;
@@ -41,16 +45,23 @@ public record HaChecks(
           "guest-panicked",
           "has a kernel panic");
 
+  private static final Pattern STORAGE = Pattern.compile("storage '([^']+)'");
+
   private static final Duration MAINTENANCE_TIME = Duration.ofHours(12);
 
   public CheckOutcome ha() throws Exception {
-    int managed = cluster.ha().resources().managed().size();
+    long managed =
+        cluster.ha().resources().managed().values().stream()
+            .filter(service -> service.requested() != RequestedState.IGNORED)
+            .count();
     if (managed == 0) {
       return CheckOutcome.ok("no guest is managed by HA");
     }
     Map<String, Finding> findings = new LinkedHashMap<>();
+    Set<String> members =
+        cluster.members().stream().map(NodeName::value).collect(Collectors.toSet());
     for (Map<String, Object> row : status.call()) {
-      finding(row).ifPresent(finding -> findings.put(finding.id(), finding));
+      finding(row, members).ifPresent(finding -> findings.put(finding.id(), finding));
     }
     for (NodeName node : cluster.ha().managerStatus().maintenanceRequests()) {
       Finding finding =
@@ -67,28 +78,22 @@ public record HaChecks(
         "HA is armed and manages " + Words.count(managed, "guest"), List.copyOf(findings.values()));
   }
 
-  private static Optional<Finding> finding(Map<String, Object> row) {
+  private static Optional<Finding> finding(Map<String, Object> row, Set<String> members) {
     String node = String.valueOf(row.get("node"));
     String text = String.valueOf(row.get("status"));
     String state = String.valueOf(row.get("state"));
     return Optional.ofNullable(
         switch (String.valueOf(row.get("type"))) {
-          case "fencing" ->
-              String.valueOf(row.get("armed-state")).startsWith("disarm")
-                  ? Finding.warning(
-                          "ha/disarmed",
-                          "HA is disarmed: guests do not fail over",
-                          "Run 'ha-manager crm-command arm-ha'.")
-                      .notifiedAfter(Duration.ofHours(1))
-                  : null;
+          case "fencing" -> arming(String.valueOf(row.get("armed-state"))).orElse(null);
           case "lrm", "master" ->
-              HaStatus.isUnresponsive(text)
+              members.contains(node)
+                      && (HaStatus.isUnresponsive(text) || !row.containsKey("timestamp"))
                   ? Finding.critical(
                           "ha/daemon:" + node,
                           "quorate-ha does not respond on node " + node,
                           "Run 'systemctl status quorate-ha' on that node.")
                       .about(Finding.NODE, node)
-                      .causedBy(QuorumChecks.offline(node), "clocks/*")
+                      .causedBy("clocks/*")
                       .notifiedAfter(Duration.ofMinutes(2))
                   : null;
           case "service" ->
@@ -113,7 +118,8 @@ public record HaChecks(
               state.equals("paused")
                   ? null
                   : guest(row, String.valueOf(row.get("reason")), "")
-                      .causedBy(QuorumChecks.offline(node), "ha/daemon:" + node, "storages/*");
+                      .causedBy(QuorumChecks.offline(node), "ha/daemon:" + node)
+                      .causedBy(storagesIn(text));
           case "probe" ->
               ClusterFacts.number(row, "healthy") == 0 && ClusterFacts.number(row, "strikes") > 0
                   ? about(
@@ -127,6 +133,35 @@ public record HaChecks(
                   : null;
           default -> null;
         });
+  }
+
+  private static Optional<Finding> arming(String state) {
+    if (state.startsWith("disarm")) {
+      return Optional.of(
+          Finding.warning(
+                  "ha/disarmed",
+                  "HA is disarmed: guests do not fail over",
+                  "Run 'ha-manager crm-command arm-ha'.")
+              .notifiedAfter(Duration.ofHours(1)));
+    }
+    return state.equals("standby")
+        ? Optional.of(
+            Finding.warning(
+                    "ha/no-manager",
+                    "no HA manager is active: guests do not fail over",
+                    "Run 'systemctl status quorate-ha' on the nodes.")
+                .causedBy("ha/daemon:*")
+                .notifiedAfter(Duration.ofMinutes(2)))
+        : Optional.empty();
+  }
+
+  /** The findings of the storages that a guest's status names. */
+  private static String[] storagesIn(String status) {
+    return STORAGE
+        .matcher(status)
+        .results()
+        .map(match -> "storages/" + match.group(1))
+        .toArray(String[]::new);
   }
 
   private static Finding guest(Map<String, Object> row, String problem, String remedy) {
@@ -187,6 +222,9 @@ public record HaChecks(
                   QuorumChecks.offline("*"),
                   "quorum/margin",
                   "qdevice/*",
+                  "storages/*",
+                  "ha/vm:*",
+                  "ha/daemon:*",
                   "ha/maintenance:*",
                   "ha/disarmed",
                   "failover/guest:*")
@@ -196,7 +234,7 @@ public record HaChecks(
   }
 
   public CheckOutcome guests() {
-    Set<NodeName> reporting = cluster.reporting().reports().keySet();
+    Set<NodeName> reporting = cluster.publishing(PublishedStatus.GUESTS);
     List<Finding> findings = new ArrayList<>();
     int running = 0;
     for (Map<String, Object> row : cluster.resources().guestRows()) {

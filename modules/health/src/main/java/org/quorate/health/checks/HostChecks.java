@@ -27,8 +27,10 @@ import org.quorate.model.NodeName;
 
 /** The checks {@code clocks}, {@code names}, {@code versions} and {@code certificates}. */
 public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, ClockOffset>> offsets) {
-  /** The cluster renews its own certificates well before this. */
   private static final Duration EXPIRES_SOON = Duration.ofDays(14);
+
+  /** A node renews its cluster certificate 14 days before it expires. */
+  private static final Duration RENEWAL_OVERDUE = Duration.ofDays(7);
 
   /** Versions differ, and reboots are pending, for as long as an update takes. */
   private static final Duration UPDATE_TIME = Duration.ofHours(12);
@@ -158,10 +160,12 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
                 cluster.clock().instant(),
                 Instant.ofEpochSecond(ClusterFacts.number(certificate, "notafter")));
         shortest = left.compareTo(shortest) < 0 ? left : shortest;
+        String file = String.valueOf(certificate.get("filename"));
+        Duration limit = keys.certificate(node).endsWith(file) ? RENEWAL_OVERDUE : EXPIRES_SOON;
         // The CA's certificate is listed for every node.
         if (fingerprints.add(String.valueOf(certificate.get("fingerprint")))
-            && left.compareTo(EXPIRES_SOON) < 0) {
-          findings.add(expiry(node, String.valueOf(certificate.get("filename")), left));
+            && left.compareTo(limit) < 0) {
+          findings.add(expiry(node, file, left));
         }
       }
       if (certificates.size() > 1) {

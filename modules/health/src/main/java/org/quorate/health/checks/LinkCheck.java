@@ -59,12 +59,16 @@ public record LinkCheck(ClusterFacts cluster) {
             findings.add(finding(link, down));
           }
         });
+    // Corosync lists no link to a peer that it cannot query.
+    List<NodeName> checked = new ArrayList<>(cluster.reported(NodeReport::links).keySet());
+    if (cluster.members().size() > 1) {
+      checked.retainAll(links.values().stream().flatMap(List::stream).map(Path::from).toList());
+    }
     String summary =
         links.size() == 1
             ? "1 link connects all nodes; there is no redundant link"
             : Words.count(links.size(), "link") + " connect all nodes";
-    return CheckOutcome.of(summary, findings)
-        .without(cluster.except(cluster.reported(NodeReport::links).keySet()));
+    return CheckOutcome.of(summary, findings).without(cluster.except(checked));
   }
 
   /** A cut cable shows on every node, but all broken paths end at its own. */

@@ -53,6 +53,9 @@ public record QuorumChecks(ClusterFacts cluster) {
                   .about(Finding.NODE, info.node())
                   .notifiedAfter(Duration.ofSeconds(10))));
     }
+    if (witness().isPresent() && withoutWitness().isEmpty() && !witnessVotes()) {
+      return CheckOutcome.unknown("quorate, but not every node has reported the QDevice's vote");
+    }
     int margin = margin();
     String summary =
         "quorate with %d of %s; tolerates %s"
@@ -78,7 +81,7 @@ public record QuorumChecks(ClusterFacts cluster) {
   public int margin() throws IOException {
     Votes votes = votes();
     SortedSet<NodeName> members = cluster.members();
-    boolean witness = withoutWitness().isEmpty();
+    boolean witness = witnessVotes();
     int margin = members.size();
     for (NodeName first : members) {
       List<NodeName> left = new ArrayList<>(members);
@@ -99,11 +102,18 @@ public record QuorumChecks(ClusterFacts cluster) {
   public boolean canSpare(NodeName node) throws IOException {
     SortedSet<NodeName> others = cluster.members();
     others.remove(node);
-    return votes().count(cluster.members(), others, withoutWitness().isEmpty()).isQuorate();
+    return votes().count(cluster.members(), others, witnessVotes()).isQuorate();
   }
 
   private Votes votes() throws IOException {
     return Votes.parse(cluster.corosyncConf()).including(cluster.nodes());
+  }
+
+  /** A vote that a member has not reported does not count. */
+  private boolean witnessVotes() {
+    return cluster.members().stream()
+        .allMatch(
+            node -> cluster.published(node, Votes.WITNESS_KEY).filter(Flag::isOn).isPresent());
   }
 
   private List<NodeName> withoutWitness() {

@@ -13,6 +13,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.quorate.clusterfs.client.DatabaseSpace;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
 import org.quorate.health.HealthStatus;
@@ -52,15 +53,16 @@ public record StorageChecks(ClusterFacts cluster) {
           findings.add(isCeph(storage) ? finding.causedBy("ceph/*") : finding);
         });
     return CheckOutcome.of(Words.count(available.size(), "storage") + " available", findings)
-        .without(cluster.except(cluster.reporting().reports().keySet()));
+        .without(cluster.except(cluster.publishing(PublishedStatus.STORAGES)));
   }
 
   private boolean isCeph(String storage) {
     return cluster.storages().stream()
-        .anyMatch(
-            row ->
-                storage.equals(row.get("storage"))
-                    && Set.of("rbd", "cephfs").contains(String.valueOf(row.get("plugintype"))));
+        .anyMatch(row -> storage.equals(row.get("storage")) && isCeph(row));
+  }
+
+  private static boolean isCeph(Map<String, Object> row) {
+    return Set.of("rbd", "cephfs").contains(String.valueOf(row.get("plugintype")));
   }
 
   public CheckOutcome space() {
@@ -81,10 +83,12 @@ public record StorageChecks(ClusterFacts cluster) {
         findings.putIfAbsent(finding.id(), finding); // every node reports a shared storage
       }
     }
+    Set<NodeName> checked = new HashSet<>(roots.keySet());
+    checked.retainAll(cluster.publishing(PublishedStatus.STORAGES));
     return CheckOutcome.of(
-            "the fullest root disk or storage is %s full".formatted(percent(highest)),
+            "the fullest root disk or available storage is %s full".formatted(percent(highest)),
             List.copyOf(findings.values()))
-        .without(cluster.except(roots.keySet()));
+        .without(cluster.except(checked));
   }
 
   private Optional<Finding> rootDisk(NodeName node, NodeReport.DiskSpace disk) {
@@ -130,6 +134,9 @@ public record StorageChecks(ClusterFacts cluster) {
                     .formatted(storage, shared ? "" : " on node " + node, percent(ratio)),
                 "Delete unused disks or backups, or enlarge the storage. A guest is paused when its disk runs out of space.")
             .about(Finding.STORAGE, storage);
+    if (isCeph(row)) {
+      finding = finding.causedBy("ceph/OSD_NEARFULL", "ceph/OSD_BACKFILLFULL", "ceph/OSD_FULL");
+    }
     NodeReport.DiskSpace root = roots.get(node);
     // A directory on the root disk has that disk's size.
     boolean onRootDisk =

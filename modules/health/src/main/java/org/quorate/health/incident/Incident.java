@@ -45,7 +45,7 @@ public record Incident(
     /** HA could not start it. */
     ERROR,
     RESTARTED,
-    /** Its node was only cut off. */
+    /** Its node was only cut off, or it had just been migrated. */
     KEPT_RUNNING,
     REMOVED
   }
@@ -70,6 +70,10 @@ public record Incident(
       return new AffectedGuest(vmid, name, from, managed, Fate.DOWN, "", 0, 0, "");
     }
 
+    AffectedGuest downAgain() {
+      return new AffectedGuest(vmid, name, from, managed, Fate.DOWN, "", placedMs, 0, dataLoss);
+    }
+
     public boolean isDown() {
       return fate == Fate.DOWN || fate == Fate.ERROR;
     }
@@ -85,9 +89,9 @@ public record Incident(
     return nodes.stream().mapToLong(LostNode::lostMs).min().orElse(0);
   }
 
-  /** When its last node was proven off; 0 if one was not. */
+  /** When its last node was proven off; 0 if none was, or one is still offline without proof. */
   public long provenMs() {
-    return nodes.stream().anyMatch(node -> node.provenMs() == 0)
+    return nodes.stream().anyMatch(node -> node.provenMs() == 0 && node.returnedMs() == 0)
         ? 0
         : nodes.stream().mapToLong(LostNode::provenMs).max().orElse(0);
   }

@@ -86,7 +86,7 @@ public record IncidentText(Incident incident, ZoneId zone) {
                           : "was started again",
                       guest.to(),
                       seconds(incident.downtimeMs(guest).orElse(0)));
-          case KEPT_RUNNING -> "kept running on its node";
+          case KEPT_RUNNING -> "kept running on node " + guest.to();
           case REMOVED -> "was removed";
           case ERROR -> "is in HA state 'error': see 'ha-manager why vm:" + guest.vmid() + "'";
           case DOWN ->

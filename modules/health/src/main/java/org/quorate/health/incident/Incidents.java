@@ -2,12 +2,12 @@ package org.quorate.health.incident;
 
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -124,8 +124,13 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
         && incidents.getLast().nodes().stream().noneMatch(lost -> lost.name().equals(node))) {
       incident = incidents.removeLast();
     }
-    Set<Integer> known =
-        incident.guests().stream().map(Incident.AffectedGuest::vmid).collect(Collectors.toSet());
+    Map<Integer, Incident.AffectedGuest> guests = new LinkedHashMap<>();
+    incident.guests().forEach(guest -> guests.put(guest.vmid(), guest));
+    // A guest that has failed over to this node is down again.
+    for (Incident.AffectedGuest guest : facts.guestsOf(node)) {
+      guests.merge(
+          guest.vmid(), guest, (before, _) -> before.isDown() ? before : before.downAgain());
+    }
     incidents.add(
         new Incident(
             incident.number(),
@@ -134,10 +139,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
                     incident.nodes().stream(),
                     Stream.of(new Incident.LostNode(node, nowMs, List.of(), "", 0, 0)))
                 .toList(),
-            Stream.concat(
-                    incident.guests().stream(),
-                    facts.guestsOf(node).stream().filter(guest -> !known.contains(guest.vmid())))
-                .toList(),
+            List.copyOf(guests.values()),
             false,
             false));
   }
@@ -158,10 +160,13 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
                         presence.get(node.name()) == IncidentFacts.Presence.MEMBER,
                         facts,
                         nowMs))
+            // A node that returns before the incident is confirmed is no part of it.
+            .filter(node -> before.number() > 0 || node.returnedMs() == 0 || node.provenMs() != 0)
             .toList();
     long lostMs = nodes.stream().mapToLong(Incident.LostNode::lostMs).min().orElse(nowMs);
     List<Incident.AffectedGuest> guests =
         before.guests().stream()
+            .filter(guest -> nodes.stream().anyMatch(node -> node.name().equals(guest.from())))
             .map(guest -> guest.isDown() ? follow(guest, nodes, lostMs, facts, nowMs) : guest)
             .toList();
     boolean back =
@@ -249,7 +254,8 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
     Incident.Fate fate =
         !runs
             ? (status.error() ? Incident.Fate.ERROR : Incident.Fate.DOWN)
-            : status.node().equals(guest.from()) && status.startedMs() < lostMs
+            : status.startedMs() < lostMs
+                    && (status.node().equals(guest.from()) || status.placedMs() == 0)
                 ? Incident.Fate.KEPT_RUNNING
                 : Incident.Fate.RESTARTED;
     return new Incident.AffectedGuest(

@@ -82,7 +82,10 @@ public final class HealthMonitor {
     runnable.forEach(one -> one.sample().refresh(membership, maxAge.apply(one.check())));
     long deadlineNs = System.nanoTime() + wait.toNanos();
     for (Monitored one : runnable) {
-      one.sample().await(deadlineNs);
+      // A check that hangs is waited for once, not by every report.
+      if (one.sample().running().compareTo(ON_DEMAND) < 0) {
+        one.sample().await(deadlineNs);
+      }
     }
     return new HealthReport(
         checks.stream()

@@ -1,0 +1,637 @@
+package org.quorate.health.checks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.quorate.health.HealthStatus.CRITICAL;
+import static org.quorate.health.HealthStatus.OK;
+import static org.quorate.health.HealthStatus.UNKNOWN;
+import static org.quorate.health.HealthStatus.WARNING;
+import static org.quorate.health.checks.TestCluster.name;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ceph.Health;
+import org.quorate.cluster.pki.ClusterKeys;
+import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.corosync.conf.Votes;
+import org.quorate.fencing.ledger.DeviceCheck;
+import org.quorate.guest.backup.job.BackupRecipients;
+import org.quorate.guest.backup.job.BackupReport;
+import org.quorate.ha.files.FenceCheckFiles;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.StartReportJson;
+import org.quorate.ha.shutdown.Phase;
+import org.quorate.ha.status.StartReport;
+import org.quorate.ha.watchdog.WatchdogState;
+import org.quorate.health.CheckOutcome;
+import org.quorate.health.Finding;
+import org.quorate.health.HealthReport;
+import org.quorate.health.HealthStatus;
+import org.quorate.health.node.NodeReport;
+import org.quorate.model.Progress;
+import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
+import org.quorate.model.config.FileNotice;
+import org.quorate.notifications.EventType;
+import org.quorate.notifications.Notification;
+import org.quorate.notifications.Severity;
+import org.quorate.notifications.queue.Delivery;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Each check reports what is broken, once, and only for as long as it is broken. */
+class ChecksTest {
+  private static final String QDEVICE =
+      "device {\nmodel: net\nvotes: 1\nnet {\nhost: witness\nalgorithm: ffsplit\n}\n}\n";
+  private static final String ABSENT = "\"status\":\"unknown\",\"absent\":70";
+  private static final String DAILY = "vzdump: daily\n\tschedule 02:00\n\tall 1\n\tstorage nas\n";
+
+  @TempDir Path directory;
+  private TestCluster cluster;
+
+  @BeforeEach
+  void threeNodes() throws IOException {
+    cluster = new TestCluster(directory.resolve("three"), 3);
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private void twoNodes() throws IOException {
+    cluster.close();
+    cluster = new TestCluster(directory.resolve("two"), 2);
+  }
+
+  private CheckOutcome outcome(String check) throws Exception {
+    return cluster.check(check).checks().getFirst().outcome();
+  }
+
+  private void is(String check, HealthStatus status) throws Exception {
+    CheckOutcome outcome = outcome(check);
+    assertThat(outcome.status()).as("%s: %s", check, outcome).isEqualTo(status);
+  }
+
+  private List<String> causes() throws Exception {
+    return cluster.check().findings().stream().map(Finding::id).toList();
+  }
+
+  /** The fault causes this finding, and no other in any check. */
+  private void comesAndGoes(
+      String id, HealthStatus status, String title, Executable fault, Executable repair)
+      throws Throwable {
+    String check = id.substring(0, id.indexOf('/'));
+    is(check, OK);
+    fault.execute();
+    assertThat(cluster.check().findings())
+        .singleElement()
+        .satisfies(
+            finding -> {
+              assertThat(finding.id()).isEqualTo(id);
+              assertThat(finding.status()).isEqualTo(status);
+              assertThat(finding.title()).contains(title);
+              assertThat(finding.remedy()).endsWith(".");
+            });
+    repair.execute();
+    is(check, OK);
+  }
+
+  private void certificates(Instant issued, int... nodes) throws IOException {
+    for (int id : nodes) {
+      new ClusterKeys(cluster.tree.root()).replace(name(id), List.of("127.0.0.1"), issued);
+    }
+  }
+
+  @Test
+  void aHealthyClusterPassesEveryCheck() throws Exception {
+    certificates(cluster.now, 1, 2, 3);
+    assertThat(cluster.check().checks())
+        .hasSize(20)
+        .allSatisfy(entry -> assertThat(entry.outcome().status()).as("%s", entry).isEqualTo(OK));
+    assertThat(outcome("quorum").text())
+        .isEqualTo("quorate with 3 of 3 nodes; tolerates 1 node failure");
+  }
+
+  @Test
+  void quorumIsLost() throws Exception {
+    cluster.quorate = cluster.host(2).member = cluster.host(3).member = false;
+    assertThat(outcome("quorum").findings())
+        .extracting(Finding::status, Finding::title)
+        .containsExactly(tuple(CRITICAL, "node node1 has no quorum: it cannot reach node2, node3"));
+    cluster.quorate = cluster.host(2).member = cluster.host(3).member = true;
+    is("quorum", OK);
+  }
+
+  @Test
+  void twoNodesNeedAQDeviceThatIsKnownToVote() throws Throwable {
+    twoNodes();
+    assertThat(causes()).containsExactly("quorum/margin");
+    cluster.corosync(QDEVICE);
+    cluster.publish(1, Votes.WITNESS_KEY, "1");
+    is("quorum", UNKNOWN);
+    is("qdevice", UNKNOWN);
+    QuorumChecks quorum = new QuorumChecks(cluster.module.cluster());
+    assertThat(quorum.canSpare(name(1))).isFalse();
+    cluster.publish(2, Votes.WITNESS_KEY, "1");
+    is("quorum", OK);
+    assertThat(quorum.canSpare(name(1))).isTrue();
+    comesAndGoes(
+        "qdevice/vote",
+        WARNING,
+        "witness does not vote for node2",
+        () -> cluster.publish(2, Votes.WITNESS_KEY, "0"),
+        () -> cluster.publish(2, Votes.WITNESS_KEY, "1"));
+  }
+
+  @Test
+  void aLostNodeIsOneFindingWhateverItLastReported() throws Throwable {
+    comesAndGoes(
+        "nodes/offline:node2",
+        CRITICAL,
+        "node node2 is offline",
+        () -> {
+          cluster.storages(2, ABSENT, 99);
+          cluster.host(2).clockAheadMs = 60_000;
+          cluster.host(2).member = false;
+          for (String state : List.of("started", "fence", "recovery")) {
+            cluster.manager(state, "");
+            cluster.pass(Duration.ofMinutes(1));
+            assertThat(causes()).as(state).containsExactly("nodes/offline:node2");
+          }
+          HealthReport report = cluster.check();
+          assertThat(report.effects(report.findings().getFirst()))
+              .extracting(Finding::id)
+              .contains("quorum/margin", "ha/vm:100");
+          for (String check :
+              List.of(
+                  "links",
+                  "clocks",
+                  "names",
+                  "versions",
+                  "space",
+                  "storages",
+                  "watchdogs",
+                  "guests",
+                  "replication")) {
+            is(check, UNKNOWN);
+          }
+        },
+        () -> cluster.host(2).member = true);
+  }
+
+  @Test
+  void aPlannedShutdownIsOneWarning() throws Throwable {
+    comesAndGoes(
+        "nodes/offline:node3",
+        WARNING,
+        "was shut down",
+        () -> {
+          cluster.publish(3, Phase.KEY, "LEAVING 1");
+          cluster.host(3).member = false;
+          cluster.pass(Duration.ofMinutes(5));
+        },
+        () -> cluster.host(3).member = true);
+  }
+
+  @Test
+  void aNodeStopsReporting() throws Throwable {
+    comesAndGoes(
+        "nodes/silent:node3",
+        WARNING,
+        "does not report",
+        () -> {
+          cluster.host(3).reports = false;
+          cluster.pass(Duration.ofMinutes(1));
+          is("storages", UNKNOWN);
+          is("clocks", UNKNOWN);
+        },
+        () -> cluster.host(3).reports = true);
+  }
+
+  @Test
+  void whatANodeCouldNotReadIsUnknown() throws Exception {
+    cluster.host(3).readable = false;
+    for (String check : List.of("links", "names", "versions", "space", "replication")) {
+      assertThat(outcome(check).text()).startsWith("not checked on node3");
+    }
+    cluster.host(3).readable = true;
+    cluster.host(3).links = List.of();
+    List.of(PublishedStatus.STORAGES, PublishedStatus.GUESTS, WatchdogState.KEY)
+        .forEach(key -> cluster.unpublish(3, key));
+    for (String check :
+        List.of("links", "space", "storages", "guests", "watchdogs", "certificates")) {
+      is(check, UNKNOWN);
+    }
+  }
+
+  @Test
+  void aCableIsCut() throws Throwable {
+    comesAndGoes(
+        "links/1",
+        WARNING,
+        "link 1 is down on node node3",
+        () -> cluster.host(3).cut = Set.of(1),
+        () -> cluster.host(3).cut = Set.of());
+  }
+
+  @Test
+  void aClockIsWrong() throws Throwable {
+    comesAndGoes(
+        "clocks/node3",
+        WARNING,
+        "3.0 s ahead",
+        () -> cluster.host(3).clockAheadMs = 3000,
+        () -> cluster.host(3).clockAheadMs = 0);
+    comesAndGoes(
+        "clocks/node1",
+        CRITICAL,
+        "60.0 s behind",
+        () -> cluster.host(1).clockAheadMs = -60_000,
+        () -> cluster.host(1).clockAheadMs = 0);
+  }
+
+  @Test
+  void aNameDoesNotResolve() throws Throwable {
+    comesAndGoes(
+        "names/node2",
+        WARNING,
+        "does not resolve",
+        () -> cluster.host(2).nameProblem = "does not resolve",
+        () -> cluster.host(2).nameProblem = "");
+  }
+
+  @Test
+  void anUpdateIsUnfinished() throws Throwable {
+    TestCluster.Host host = cluster.host(2);
+    comesAndGoes(
+        "versions/restart:node2",
+        WARNING,
+        "1.1 is installed",
+        () -> host.installed = "1.1",
+        () -> host.installed = "1.0");
+    comesAndGoes(
+        "versions/reboot:node2",
+        WARNING,
+        "new kernel",
+        () -> host.reboot = "new kernel",
+        () -> host.reboot = "");
+    comesAndGoes(
+        "versions/mixed",
+        WARNING,
+        "1.0 on node1, node3; 1.1 on node2",
+        () -> host.running = host.installed = "1.1",
+        () -> cluster.hosts.forEach(one -> one.running = one.installed = "1.1"));
+  }
+
+  @Test
+  void aCertificateIsNotRenewed() throws Throwable {
+    certificates(cluster.now, 1, 3);
+    certificates(cluster.now.minus(Duration.ofDays(717)), 2);
+    comesAndGoes(
+        "certificates/node2:pve-ssl.pem",
+        WARNING,
+        "expires in 4 days",
+        () -> cluster.pass(Duration.ofDays(8).plusHours(1)),
+        () -> certificates(cluster.now, 2));
+    cluster.pass(Duration.ofDays(3650));
+    assertThat(outcome("certificates").findings())
+        .hasSize(4)
+        .allMatch(finding -> finding.status() == CRITICAL)
+        .extracting(Finding::id)
+        .containsOnlyOnce("certificates/authority");
+  }
+
+  private void fill(int node, int percent) {
+    cluster.host(node).used = percent;
+    cluster.storages(node, TestCluster.NAS, percent);
+  }
+
+  @Test
+  void aRootDiskFillsWithTheStorageOnIt() throws Throwable {
+    comesAndGoes("space/root:node2", WARNING, "is 91 % full", () -> fill(2, 91), () -> fill(2, 89));
+    comesAndGoes(
+        "space/root:node2", CRITICAL, "is 98 % full", () -> fill(2, 98), () -> fill(2, 10));
+  }
+
+  private void nas(String status) {
+    List.of(1, 2, 3).forEach(id -> cluster.storages(id, status, 10));
+  }
+
+  @Test
+  void aSharedStorageIsOneFindingForAllNodes() throws Throwable {
+    comesAndGoes(
+        "space/storage:nas",
+        WARNING,
+        "'nas' is 95 % full",
+        () -> nas("\"status\":\"available\",\"disk\":950"),
+        () -> nas(TestCluster.NAS));
+    comesAndGoes(
+        "storages/nas",
+        CRITICAL,
+        "unavailable on node1, node2, node3",
+        () -> nas(ABSENT),
+        () -> nas(TestCluster.NAS));
+  }
+
+  private void ceph(String... codes) {
+    cluster.ceph =
+        () ->
+            Optional.of(
+                Stream.of(codes)
+                    .map(code -> new Health(code, false, code, "See 'ceph -s'."))
+                    .toList());
+  }
+
+  @Test
+  void cephReportsCausesAndNotTheirEffects() throws Throwable {
+    comesAndGoes(
+        "ceph/OSD_DOWN", WARNING, "OSD_DOWN", () -> ceph("PG_DEGRADED", "OSD_DOWN"), this::ceph);
+    comesAndGoes(
+        "ceph/OSD_NEARFULL",
+        WARNING,
+        "OSD_NEARFULL",
+        () -> ceph("POOL_NEARFULL", "OSD_NEARFULL"),
+        this::ceph);
+    ceph("PG_DEGRADED", "OSD_DOWN", "OSD_HOST_DOWN", "MON_DOWN");
+    cluster.host(3).member = false;
+    assertThat(causes()).containsExactly("nodes/offline:node3");
+  }
+
+  @Test
+  void anUnreachableCephSaysNothingAboutItsOtherFindings() throws Throwable {
+    comesAndGoes(
+        "ceph/unreachable",
+        CRITICAL,
+        "does not respond",
+        () -> {
+          cluster.ceph =
+              () -> {
+                throw new IOException("timed out");
+              };
+          assertThat(outcome("ceph").failed()).isTrue();
+        },
+        this::ceph);
+  }
+
+  @Test
+  void aMutedCephCheckIsNoFinding() {
+    assertThat(
+            CephCheck.unmuted(
+                JsonMapper.shared()
+                    .readTree(
+                        "{\"health\":{\"checks\":{\"OSD_DOWN\":{\"muted\":true},\"MON_DOWN\":{\"muted\":false}}}}")))
+        .extracting(Health::code)
+        .containsExactly("MON_DOWN");
+  }
+
+  private void watchdog(String driver, boolean over) {
+    cluster.publish(
+        2,
+        WatchdogState.KEY,
+        new WatchdogState(driver, true, over, Set.of(), OptionalLong.of(9000)).text()
+            + "; profile fast");
+  }
+
+  @Test
+  void aWatchdogIsMissingOrExpires() throws Throwable {
+    comesAndGoes(
+        "watchdogs/node2",
+        WARNING,
+        "neither a watchdog",
+        () -> watchdog("none", false),
+        () -> watchdog("/dev/watchdog", false));
+    comesAndGoes(
+        "watchdogs/node2",
+        CRITICAL,
+        "no longer fed",
+        () -> watchdog("/dev/watchdog", true),
+        () -> watchdog("/dev/watchdog", false));
+  }
+
+  private void fenceDevice(DeviceCheck.State state, int failures) throws IOException {
+    new FenceCheckFiles(cluster.files)
+        .write(
+            name(2),
+            cluster.files.fence().of(name(2)).getFirst(),
+            new DeviceCheck(state, 1, failures, "node1", "login: refused"));
+  }
+
+  @Test
+  void theOnlyFenceDeviceOfANodeFails() throws Throwable {
+    cluster.write(HaFiles.FENCE, "device bmc fence_ipmilan ip=127.0.0.1\nconnect bmc node=node2\n");
+    watchdog("none", false);
+    fenceDevice(DeviceCheck.State.VERIFIED, 0);
+    for (DeviceCheck.State state : DeviceCheck.State.values()) {
+      comesAndGoes(
+          "fence-devices/node2:bmc",
+          WARNING,
+          "fence device 'bmc' of node2",
+          () -> fenceDevice(state, 1),
+          () -> fenceDevice(DeviceCheck.State.VERIFIED, 0));
+    }
+  }
+
+  @Test
+  void haCannotProtectAGuest() throws Throwable {
+    Executable repair = () -> cluster.manager("started", "");
+    comesAndGoes(
+        "ha/vm:100", CRITICAL, "state 'error'", () -> cluster.manager("error", ""), repair);
+    comesAndGoes(
+        "ha/disarmed",
+        WARNING,
+        "disarmed",
+        () -> cluster.manager("freeze", "\"disarm\":{\"mode\":\"freeze\",\"state\":\"disarmed\"},"),
+        repair);
+    comesAndGoes(
+        "ha/maintenance:node3",
+        WARNING,
+        "maintenance mode",
+        () -> cluster.manager("started", "\"node_request\":{\"node3\":{\"maintenance\":1}},"),
+        repair);
+    comesAndGoes(
+        "ha/no-manager",
+        WARNING,
+        "no HA manager",
+        () -> cluster.tree.remove(HaFiles.MANAGER_STATUS),
+        repair);
+  }
+
+  @Test
+  void anHaDaemonStopsOrHasNeverRun() throws Throwable {
+    for (Executable fault :
+        List.<Executable>of(
+            () -> cluster.pass(Duration.ofMinutes(1)),
+            () -> cluster.tree.remove(HaFiles.lrmPath(name(3))))) {
+      comesAndGoes(
+          "ha/daemon:node3",
+          CRITICAL,
+          "does not respond on node node3",
+          () -> {
+            cluster.host(3).haRuns = false;
+            fault.execute();
+          },
+          () -> cluster.host(3).haRuns = true);
+    }
+  }
+
+  @Test
+  void aStorageExplainsOnlyTheGuestsThatWaitForIt() throws Exception {
+    nas(ABSENT);
+    cluster.publish(2, PublishedStatus.GUESTS, "{}");
+    assertThat(causes()).containsExactly("storages/nas", "ha/vm:100");
+    ServiceId sid = ServiceId.parse("vm:100");
+    cluster.publish(
+        2,
+        StartReportJson.KEY,
+        StartReportJson.text(
+            new StartReport(
+                Map.of(sid, "storage 'nas' is unreachable"), Set.of(sid), Set.of(), false)));
+    assertThat(causes()).containsExactly("storages/nas");
+  }
+
+  @Test
+  void aGuestCouldNotFailOver() throws Throwable {
+    comesAndGoes(
+        "failover/guest:vm:100",
+        WARNING,
+        "cannot fail over",
+        () -> cluster.guest("scsi0: local:100/vm-100-disk-0.raw\n"),
+        () -> cluster.guest(""));
+  }
+
+  @Test
+  void aGuestIsPausedByAnIoErrorButNotByAUser() throws Throwable {
+    String state = "{\"100\":{\"status\":\"running\",\"" + GuestState.QMP_STATUS + "\":\"%s\"}}";
+    comesAndGoes(
+        "guests/100",
+        CRITICAL,
+        "VM 100 (web) on node node2 is paused by an I/O error",
+        () -> cluster.publish(2, PublishedStatus.GUESTS, state.formatted("io-error")),
+        () -> cluster.publish(2, PublishedStatus.GUESTS, state.formatted("paused")));
+  }
+
+  private void backup(String error) throws Exception {
+    cluster.pass(Duration.ofSeconds(1));
+    cluster.module.backupFinished(
+        new BackupReport(
+            BackupRecipients.of(Map.of()),
+            List.of(new BackupReport.GuestResult(new VmId(200), "db", error, 1, "", 1)),
+            "",
+            List.of()),
+        Progress.SILENT);
+    cluster.module.saveBackups();
+  }
+
+  @Test
+  void aBackupFailsOrIsMissed() throws Throwable {
+    cluster.write("nodes/node1/qemu-server/200.conf", "name: db\n");
+    cluster.write("nodes/node1/lxc/300.conf", "hostname: other\n");
+    backup("");
+    cluster.pass(Duration.ofDays(30));
+    cluster.write("jobs.cfg", DAILY + "\texclude 100\n");
+    is("backups", OK); // the new job has missed no run
+    cluster.module.saveBackups();
+    comesAndGoes(
+        "backups/200",
+        WARNING,
+        "failed: no space left",
+        () -> backup("no space left"),
+        () -> backup(""));
+    comesAndGoes(
+        "backups/200",
+        WARNING,
+        "the last one is 3 days old",
+        () -> cluster.pass(Duration.ofDays(3)),
+        () -> backup(""));
+  }
+
+  @Test
+  void aDamagedBackupRecordCountsAsEmpty() throws Exception {
+    for (String text : List.of("", "{}", "null", "[", "{\"guests\":{\"x\":1}}")) {
+      cluster.write("priv/health/backups-node2.json", text);
+      assertThat(outcome("backups").text()).startsWith("0 guests with a current backup");
+    }
+  }
+
+  private void replication(long agoSeconds, int failures, String problem) {
+    long last = cluster.now.getEpochSecond() - agoSeconds;
+    cluster.host(2).replication =
+        List.of(
+            new NodeReport.ReplicationStatus(
+                "100-0", "node3", last, last, last + 900, 1, failures, problem));
+  }
+
+  @Test
+  void aReplicationFailsOrIsOverdue() throws Throwable {
+    cluster.host(2).replication =
+        List.of(new NodeReport.ReplicationStatus("100-0", "node3", 0, 0, 1, 0, 0, ""));
+    assertThat(outcome("replication").text()).isEqualTo("1 job; 1 without a replica yet");
+    comesAndGoes(
+        "replication/100-0",
+        WARNING,
+        "failed: no space",
+        () -> replication(600, 1, "no space"),
+        () -> replication(0, 0, ""));
+    comesAndGoes(
+        "replication/100-0",
+        WARNING,
+        "is overdue",
+        () -> replication(7200, 0, ""),
+        () -> replication(0, 0, ""));
+    replication(600, 1, "no route to host");
+    cluster.host(3).member = false;
+    assertThat(causes()).containsExactly("nodes/offline:node3");
+  }
+
+  @Test
+  void ignoredLinesAreNamedWithoutTheirContent() throws Throwable {
+    comesAndGoes(
+        "configuration/ha/fence.cfg",
+        WARNING,
+        "has no effect (lines 2, 7)",
+        () -> {
+          cluster.notices.addAll(
+              List.of(
+                  new FileNotice("ha/fence.cfg", 7, "CANARY"),
+                  new FileNotice("ha/fence.cfg", 2, "CANARY")));
+          assertThat(cluster.check().data(_ -> true).toString()).doesNotContain("CANARY");
+        },
+        cluster.notices::clear);
+  }
+
+  @Test
+  void aNotificationTargetFails() throws Exception {
+    List<Delivery> pending = new ArrayList<>();
+    ConfigurationChecks checks =
+        new ConfigurationChecks(List::of, () -> List.of("relay"), () -> pending);
+    Notification message =
+        Notification.of(
+            "key", cluster.now, Severity.ERROR, EventType.VZDUMP, name(1), "title", "text");
+    pending.addAll(
+        Collections.nCopies(
+            2,
+            new Delivery(
+                message, Set.of(), Map.of("relay", "connection refused"), 1, "node1", false, 0)));
+    assertThat(checks.notifications().findings())
+        .extracting(Finding::title)
+        .containsExactly("2 notifications could not be sent to target 'relay': connection refused");
+    pending.clear();
+    assertThat(checks.notifications().status()).isEqualTo(OK);
+  }
+}

@@ -1,0 +1,289 @@
+package org.quorate.health.checks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.quorate.ceph.Health;
+import org.quorate.cluster.clock.ClockOffset;
+import org.quorate.cluster.status.ClusterResources;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.clusterfs.client.status.CompressedJson;
+import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.guest.backup.job.BackupCoverage;
+import org.quorate.guest.backup.job.BackupJobList;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.manage.config.HaResources;
+import org.quorate.ha.manage.live.Evacuation;
+import org.quorate.ha.manage.report.HaStatus;
+import org.quorate.ha.watchdog.WatchdogState;
+import org.quorate.health.HealthReport;
+import org.quorate.health.node.HostReadings;
+import org.quorate.health.node.NodeReport;
+import org.quorate.health.run.HealthCheck;
+import org.quorate.health.service.HealthModule;
+import org.quorate.model.NodeName;
+import org.quorate.model.config.FileNotice;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
+
+/** A healthy cluster with one HA guest, as node1 sees it. Tests break one thing at a time. */
+final class TestCluster implements ClusterView, AutoCloseable {
+  static final String STORAGES =
+      """
+      [{"node":"%1$s","storage":"nas","plugintype":"nfs","shared":1,"maxdisk":1000,%2$s},
+       {"node":"%1$s","storage":"local","plugintype":"dir","shared":0,"maxdisk":100,"disk":%3$d,"status":"available"}]
+      """;
+  static final String NAS = "\"status\":\"available\",\"disk\":100";
+
+  /** What one node reports. */
+  static final class Host {
+    boolean member = true;
+    boolean reports = true;
+    boolean readable = true;
+    boolean haRuns = true;
+    String running = "1.0";
+    String installed = "1.0";
+    String reboot = "";
+    String nameProblem = "";
+    long used = 10;
+    long clockAheadMs;
+    List<Integer> links = List.of(0, 1);
+    Set<Integer> cut = Set.of();
+    List<NodeReport.ReplicationStatus> replication = List.of();
+  }
+
+  final Tree tree;
+  final HaFiles files;
+  final HealthModule module;
+  final List<Host> hosts = new ArrayList<>();
+  final List<FileNotice> notices = new ArrayList<>();
+  Instant now = Instant.now();
+  boolean quorate = true;
+  Callable<Optional<List<Health>>> ceph = Optional::empty;
+  private final Map<String, byte[]> values = new HashMap<>();
+
+  TestCluster(Path directory, int size) throws IOException {
+    tree = new Tree(Files.createDirectories(directory.resolve("pve")), Duration.ofMinutes(1));
+    files = new HaFiles(tree);
+    for (int id = 1; id <= size; id++) {
+      hosts.add(new Host());
+      tree.directories("nodes/node" + id + "/qemu-server");
+      publish(id, PublishedStatus.NODE, "{\"maxcpu\":8,\"maxmem\":17179869184,\"mem\":1073741824}");
+      publish(id, PublishedStatus.GUESTS, id == 2 ? "{\"100\":{\"status\":\"running\"}}" : "{}");
+      publish(id, WatchdogState.KEY, "standby, /dev/watchdog; profile fast");
+      storages(id, NAS, 10);
+    }
+    corosync("");
+    write(
+        "storage.cfg",
+        "dir: local\n\tpath /var/lib/vz\n\tcontent images\n\nnfs: nas\n\tserver nas\n\texport /vm\n\tpath /mnt/pve/nas\n\tcontent images,backup\n");
+    guest("scsi0: nas:100/vm-100-disk-0.raw\n");
+    write("ha/resources.cfg", "vm: 100\n\tstate started\n");
+    FileLock lock = (_, edit) -> edit.call();
+    HaResources ha = new HaResources(files, null, this);
+    module =
+        new HealthModule(
+            new HealthModule.Node(
+                name(1),
+                this,
+                (_, _) -> {},
+                (_, _) -> {},
+                lock,
+                directory,
+                new HostReadings(directory, directory),
+                () -> now,
+                () -> now.toEpochMilli() * 1_000_000),
+            new HealthModule.Sources(
+                new ClusterResources(this, tree.root(), _ -> 0),
+                files,
+                () ->
+                    new HaStatus(
+                            ha,
+                            this,
+                            new Evacuation(files, this, (_, _, _) -> List.of()),
+                            now,
+                            ZoneOffset.UTC)
+                        .rows(),
+                () -> ha.admission().data(),
+                this::offsets,
+                new CephCheck(() -> ceph.call()),
+                () ->
+                    new BackupCoverage(
+                        BackupJobList.read(new SectionFile(tree, lock, "jobs.cfg")),
+                        _ -> List.of()),
+                List::of,
+                () -> notices,
+                _ -> Optional.empty()));
+    manager("started", "");
+    pass(Duration.ZERO);
+  }
+
+  static NodeName name(int id) {
+    return new NodeName("node" + id);
+  }
+
+  Host host(int id) {
+    return hosts.get(id - 1);
+  }
+
+  void write(String path, String text) throws IOException {
+    Files.createDirectories(tree.root().resolve(path).getParent());
+    tree.write(path, text);
+  }
+
+  void guest(String options) throws IOException {
+    write("nodes/node2/qemu-server/100.conf", "name: web\nmemory: 512\n" + options);
+  }
+
+  void corosync(String device) throws IOException {
+    String nodes =
+        IntStream.rangeClosed(1, hosts.size())
+            .mapToObj(
+                id -> "node {\nname: node%d\nnodeid: %d\nquorum_votes: 1\n}\n".formatted(id, id))
+            .collect(Collectors.joining());
+    write(
+        "corosync.conf",
+        "nodelist {\n" + nodes + "}\nquorum {\nprovider: corosync_votequorum\n" + device + "}\n");
+  }
+
+  /** Writes the HA manager's status, with the guest's state and further JSON members. */
+  void manager(String state, String more) throws IOException {
+    write(
+        HaFiles.MANAGER_STATUS,
+        """
+        {"master_node":"node1","timestamp":%d,%s
+         "service_status":{"vm:100":{"state":"%s","node":"node2","uid":"a","running":1}}}
+        """
+            .formatted(now.getEpochSecond(), more, state));
+  }
+
+  void storages(int id, String nas, long localUsed) {
+    publish(id, PublishedStatus.STORAGES, STORAGES.formatted(name(id), nas, localUsed));
+  }
+
+  void publish(int id, String key, String value) {
+    values.put(name(id) + " " + key, value.getBytes(UTF_8));
+  }
+
+  void unpublish(int id, String key) {
+    values.remove(name(id) + " " + key);
+  }
+
+  /** Lets time pass; the daemons that run then report. */
+  void pass(Duration time) throws IOException {
+    now = now.plus(time).plusMillis(1);
+    for (int id = 1; id <= hosts.size(); id++) {
+      Host host = host(id);
+      if (host.member && host.reports) {
+        values.put(name(id) + " " + NodeReport.KEY, CompressedJson.bytes(report(host)));
+      }
+      if (host.member && host.haRuns && !time.isZero()) {
+        write(
+            HaFiles.lrmPath(name(id)),
+            "{\"state\":\"active\",\"mode\":\"active\",\"timestamp\":%d,\"results\":{}}"
+                .formatted(now.getEpochSecond()));
+      }
+    }
+    if (tree.exists(HaFiles.MANAGER_STATUS)) {
+      files.write(files.managerStatus().withTimestamp(now.getEpochSecond()));
+    }
+    var unused = module.cluster().reporting().reports();
+  }
+
+  private NodeReport report(Host host) {
+    List<NodeReport.PeerLink> links = new ArrayList<>();
+    for (Host peer : hosts) {
+      for (int link : peer.equals(host) ? List.<Integer>of() : host.links) {
+        boolean connected = peer.member && !peer.cut.contains(link) && !host.cut.contains(link);
+        links.add(
+            new NodeReport.PeerLink(link, hosts.indexOf(peer) + 1, connected, Optional.of(0.2)));
+      }
+    }
+    Optional<Host> read = Optional.of(host).filter(_ -> host.readable);
+    return new NodeReport(
+        now.toEpochMilli(),
+        host.running,
+        read.map(_ -> host.installed),
+        read.map(_ -> host.reboot),
+        read.map(_ -> new NodeReport.DiskSpace(100, host.used, 100 - host.used)),
+        read.map(_ -> links),
+        read.map(_ -> host.nameProblem),
+        read.map(_ -> host.replication));
+  }
+
+  private SortedMap<NodeName, ClockOffset> offsets() {
+    SortedMap<NodeName, ClockOffset> offsets = new TreeMap<>();
+    for (int id = 2; id <= hosts.size(); id++) {
+      if (host(id).reports) {
+        offsets.put(name(id), new ClockOffset(host(id).clockAheadMs - host(1).clockAheadMs, 5));
+      }
+    }
+    return offsets;
+  }
+
+  /** Runs the named checks, or all, a moment later. */
+  HealthReport check(String... names) throws Exception {
+    pass(Duration.ofMillis(1));
+    List<HealthReport.Entry> entries = new ArrayList<>();
+    for (HealthCheck check : module.checks()) {
+      if (names.length == 0 || List.of(names).contains(check.name())) {
+        entries.add(new HealthReport.Entry(check.name(), check.body().call(), Duration.ZERO));
+      }
+    }
+    assertThat(entries.size()).isGreaterThanOrEqualTo(names.length);
+    return new HealthReport(entries);
+  }
+
+  @Override
+  public ClusterInfo info() {
+    return new ClusterInfo(
+        name(1),
+        1,
+        true,
+        quorate,
+        true,
+        false,
+        "test",
+        1,
+        1,
+        IntStream.rangeClosed(1, hosts.size())
+            .mapToObj(id -> new ClusterNode(name(id), id, host(id).member, host(id).member, ""))
+            .toList());
+  }
+
+  @Override
+  public Optional<byte[]> published(NodeName node, String key) {
+    return Optional.ofNullable(values.get(node + " " + key));
+  }
+
+  @Override
+  public List<LogEntry> log(int max) {
+    return List.of();
+  }
+
+  @Override
+  public void close() {
+    tree.close();
+  }
+}

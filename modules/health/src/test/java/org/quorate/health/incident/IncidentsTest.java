@@ -1,0 +1,264 @@
+package org.quorate.health.incident;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.quorate.guest.GuestStatus;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The state is stored and read back between all steps, as when another node takes over. */
+class IncidentsTest implements IncidentFacts {
+  private static final long START_MS = Instant.parse("2026-01-02T03:04:05Z").toEpochMilli();
+
+  private final Map<String, Presence> nodes =
+      new HashMap<>(
+          Map.of("node1", Presence.MEMBER, "node2", Presence.MEMBER, "node3", Presence.MEMBER));
+  private final Map<String, List<Incident.AffectedGuest>> ran = new HashMap<>();
+  private final Map<Integer, GuestStatus> guests = new HashMap<>();
+  private final Map<String, LedgerView> ledgers = new HashMap<>();
+  private final List<String> events = new ArrayList<>();
+  private Incidents state = Incidents.NONE;
+  private long nowMs = START_MS;
+
+  @Override
+  public Map<String, Presence> nodes() {
+    return nodes;
+  }
+
+  @Override
+  public long detectionMs() {
+    return 8000;
+  }
+
+  @Override
+  public List<Incident.AffectedGuest> guestsOf(String node) {
+    return ran.getOrDefault(node, List.of());
+  }
+
+  @Override
+  public Optional<LedgerView> fencing(String node, long lostMs) {
+    return Optional.ofNullable(ledgers.get(node));
+  }
+
+  @Override
+  public Optional<GuestStatus> guest(int vmid, long lostMs) {
+    return Optional.ofNullable(guests.get(vmid));
+  }
+
+  private void pass(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      Incidents.Step step = state.step(this, nowMs);
+      step.events().forEach(event -> events.add((event.kind() + " " + event.subject()).strip()));
+      state =
+          JsonMapper.shared()
+              .readValue(JsonMapper.shared().writeValueAsString(step.state()), Incidents.class);
+      assertThat(state).isEqualTo(step.state());
+      nowMs += 1000;
+    }
+  }
+
+  /** Guests from 200 up are not managed by HA. */
+  private void lose(String node, Integer... vmids) {
+    nodes.put(node, Presence.LOST);
+    ran.put(
+        node,
+        Stream.of(vmids)
+            .map(vmid -> Incident.AffectedGuest.down(vmid, "vm" + vmid, node, vmid < 200))
+            .toList());
+    Stream.of(vmids).forEach(vmid -> guests.put(vmid, new GuestStatus(node, 0, false, 0, "")));
+  }
+
+  private void fence(String node) {
+    ledgers.put(
+        node,
+        new LedgerView(
+            List.of(new Incident.LedgerEntry(nowMs, "power-off", "node1", "bmc")),
+            "fence device",
+            nowMs));
+  }
+
+  private void recover(int vmid, String node, String dataLoss) {
+    guests.put(vmid, new GuestStatus(node, nowMs, false, nowMs - 1000, dataLoss));
+  }
+
+  private IncidentText text() {
+    assertThat(state.confirmed()).hasSize(1);
+    return new IncidentText(state.confirmed().getFirst(), ZoneOffset.UTC);
+  }
+
+  @Test
+  void aPowerCutIsOneIncidentWithPhasesAndDowntimes() {
+    lose("node2", 100, 101, 200);
+    pass(3);
+    fence("node2");
+    pass(2);
+    recover(100, "node1", "");
+    pass(1);
+    recover(101, "node3", "the last 40 s");
+    pass(94);
+    assertThat(text().title()).endsWith(", 1 guest not recovered");
+    nodes.put("node2", Presence.MEMBER);
+    pass(5);
+    guests.put(200, new GuestStatus("node2", nowMs, false, 0, ""));
+    pass(60);
+
+    assertThat(events)
+        .containsExactly(
+            "LOST node2",
+            "FENCED node2",
+            "FAILED_OVER 100",
+            "FAILED_OVER 101",
+            "SETTLED",
+            "RETURNED");
+    assertThat(text().incident().closed()).isTrue();
+    assertThat(text().text(_ -> true))
+        .isEqualTo(
+            """
+        Incident 1, 2026-01-02 03:04:05: node node2 failed: HA restarted 2 guests within 14.0 s, 1 from a replica, with data loss
+
+        Timeline, from the loss of membership:
+              +0.0 s  node2 left the cluster
+              +3.0 s  node2: power-off (bmc), seen by node1
+              +3.0 s  node2 is fenced, proven by fence device
+              +6.0 s  the last recovered HA guest runs
+            +100.0 s  node2 is back online
+
+        Phases:
+          detection     8.0 s  (Corosync's timeouts; not measured)
+          fencing       3.0 s
+          placement     2.0 s
+          start         1.0 s
+
+        Guests (downtime until QEMU ran again, without the guest's boot):
+          VM 100 (vm100) failed over, runs on node node1, downtime 13.0 s
+          VM 101 (vm101) failed over, runs on node node3, downtime 14.0 s; data loss: the last 40 s
+          VM 200 (vm200) was started again on node node2, downtime 113.0 s
+        """);
+    JsonNode data = JsonMapper.shared().valueToTree(text().data(vmid -> vmid == 100));
+    assertThat(data.at("/guests/0/downtime").asDouble()).isEqualTo(13);
+    assertThat(data.toString()).doesNotContain("vm101", "vm200");
+  }
+
+  @Test
+  void joinsAndPlannedRebootsAreNoIncidents() {
+    nodes.put("node4", Presence.PLANNED);
+    nodes.put("node2", Presence.PLANNED);
+    pass(60);
+    nodes.put("node4", Presence.MEMBER);
+    lose("node2"); // its announcement is no longer visible
+    pass(600);
+    nodes.put("node2", Presence.MEMBER);
+    pass(1);
+    assertThat(state).isEqualTo(Incidents.NONE);
+    assertThat(events).isEmpty();
+    lose("node2");
+    pass(20);
+    assertThat(events).containsExactly("LOST node2", "SETTLED");
+  }
+
+  @Test
+  void overlappingRestartsOfCorosyncAreNoIncident() {
+    lose("node2", 100);
+    pass(9);
+    lose("node3", 101);
+    pass(1);
+    nodes.put("node2", Presence.MEMBER);
+    pass(9);
+    nodes.put("node3", Presence.MEMBER);
+    pass(60);
+    assertThat(state).isEqualTo(Incidents.NONE);
+    assertThat(events).isEmpty();
+  }
+
+  @Test
+  void aGuestWhoseNewNodeFailsTooIsDownAgain() {
+    lose("node2", 100, 101);
+    pass(3);
+    fence("node2");
+    pass(2);
+    recover(100, "node3", "");
+    pass(5);
+    lose("node3", 100);
+    pass(3);
+    assertThat(text().title()).isEqualTo("nodes node2, node3 failed: 2 guests not recovered");
+    fence("node3");
+    pass(2);
+    recover(100, "node1", "");
+    recover(101, "node1", "");
+    pass(600);
+    assertThat(events).containsOnlyOnce("SETTLED");
+    assertThat(text().text(_ -> true))
+        .contains("VM 100 (vm100) failed over, runs on node node1, downtime 23.0 s");
+  }
+
+  @Test
+  void aSecondNodeThatReturnsUnfencedHidesNoPhase() {
+    lose("node2", 100);
+    fence("node2");
+    pass(1);
+    lose("node3");
+    pass(2);
+    nodes.put("node3", Presence.MEMBER);
+    recover(100, "node1", "");
+    pass(1);
+    assertThat(text().phases()).containsOnlyKeys("detection", "fencing", "placement", "start");
+  }
+
+  @Test
+  void guestsThatNeverStoppedHaveNoDowntime() {
+    lose("node2", 100, 200);
+    guests.put(100, new GuestStatus("node3", START_MS - 2000, false, 0, "")); // just migrated
+    pass(60);
+    nodes.put("node2", Presence.MEMBER);
+    guests.put(200, new GuestStatus("node2", START_MS - 90_000, false, 0, ""));
+    pass(60);
+    assertThat(events).containsExactly("LOST node2", "SETTLED", "RETURNED");
+    assertThat(text().text(_ -> true))
+        .contains("(vm100) kept running on node node3", "(vm200) kept running on node node2");
+    assertThat(text().incident().failoverMs()).isEmpty();
+  }
+
+  @Test
+  void aFailoverThatDoesNotFinishIsStillReported() {
+    lose("node2", 100, 101, 102);
+    pass(170);
+    guests.put(101, new GuestStatus("node1", 0, true, 0, ""));
+    guests.remove(102);
+    assertThat(events).containsExactly("LOST node2");
+    pass(20);
+    nodes.remove("node2"); // pvecm delnode
+    pass(1);
+    assertThat(events).containsExactly("LOST node2", "SETTLED");
+    assertThat(text().incident().closed()).isTrue();
+    assertThat(text().text(_ -> true))
+        .contains(
+            "2 guests not recovered",
+            "(vm100) has not been recovered",
+            "(vm101) is in HA state 'error'",
+            "(vm102) was removed");
+  }
+
+  @Test
+  void onlyTheLatestIncidentsAreKept() {
+    for (int i = 0; i < 52; i++) {
+      lose("node2");
+      pass(16);
+      nodes.put("node2", Presence.MEMBER);
+      pass(1);
+    }
+    assertThat(state.confirmed())
+        .extracting(Incident::number)
+        .hasSize(50)
+        .startsWith(3)
+        .endsWith(52);
+  }
+}

@@ -1,0 +1,40 @@
+package org.quorate.health.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.quorate.clusterfs.client.status.CompressedJson;
+
+class NodeReportTest {
+  @Test
+  void aReportSurvivesPublication() {
+    NodeReport report =
+        new NodeReport(
+            1,
+            "1.0",
+            Optional.of("1.1"),
+            Optional.of(""),
+            Optional.of(new NodeReport.DiskSpace(3, 2, 1)),
+            Optional.of(
+                List.of(
+                    new NodeReport.PeerLink(0, 2, true, Optional.of(0.25)),
+                    new NodeReport.PeerLink(1, 2, false, Optional.empty()))),
+            Optional.empty(),
+            Optional.of(
+                List.of(
+                    new NodeReport.ReplicationStatus(
+                        "100-0", "node2", 1, 2, 3, 4.5, 6, "no space"))));
+    assertThat(CompressedJson.read(CompressedJson.bytes(report), NodeReport.class))
+        .contains(report);
+  }
+
+  @Test
+  void anotherReleaseMayAddAndOmitParts() {
+    byte[] value =
+        CompressedJson.bytes(Map.of("timeMs", 1, "runningVersion", "2.0", "later", true));
+    assertThat(CompressedJson.read(value, NodeReport.class).orElseThrow().links()).isEmpty();
+  }
+}

@@ -1,0 +1,148 @@
+package org.quorate.health.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.health.CheckOutcome;
+import org.quorate.health.Finding;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+
+class HealthMonitorTest implements ClusterView {
+  private static final NodeName NODE = new NodeName("node1");
+  private static final Callable<CheckOutcome> FINE = () -> CheckOutcome.ok("fine");
+
+  private final AtomicLong nanos = new AtomicLong();
+  private final Semaphore answers = new Semaphore(1);
+  private final AtomicInteger runs = new AtomicInteger();
+  private volatile boolean quorate = true;
+  private volatile boolean peerOnline = true;
+  private volatile boolean daemonRuns = true;
+
+  @Override
+  public ClusterInfo info() {
+    if (!daemonRuns) {
+      throw new Refused("no daemon");
+    }
+    return new ClusterInfo(
+        NODE,
+        1,
+        true,
+        quorate,
+        true,
+        false,
+        "test",
+        1,
+        1,
+        List.of(new ClusterNode(new NodeName("node2"), 2, peerOnline, peerOnline, "")));
+  }
+
+  @Override
+  public Optional<byte[]> published(NodeName node, String key) {
+    return Optional.empty();
+  }
+
+  @Override
+  public List<LogEntry> log(int max) {
+    return List.of();
+  }
+
+  @AfterEach
+  void release() {
+    answers.release(100);
+  }
+
+  private HealthMonitor monitor(Callable<CheckOutcome> storages) {
+    Duration interval = Duration.ofSeconds(5);
+    return new HealthMonitor(
+        List.of(
+            new HealthCheck("storages", interval, storages),
+            new HealthCheck(HealthMonitor.QUORUM, interval, FINE)),
+        this,
+        nanos::get);
+  }
+
+  /** Responds once, then hangs. */
+  private CheckOutcome hanging() throws InterruptedException {
+    runs.incrementAndGet();
+    answers.acquire();
+    return CheckOutcome.ok("fine");
+  }
+
+  private static void shows(HealthMonitor monitor, String... texts) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () ->
+                assertThat(monitor.current().checks())
+                    .extracting(entry -> entry.outcome().text())
+                    .containsExactly(texts));
+  }
+
+  @Test
+  void aHangingCheckBecomesUnknownAndBlocksNoOther() throws Exception {
+    HealthMonitor monitor = monitor(this::hanging);
+    shows(monitor, "fine", "fine");
+    nanos.addAndGet(Duration.ofSeconds(5).toNanos());
+    assertThat(monitor.periodic().checks().getFirst().age()).hasSeconds(5);
+    nanos.addAndGet(Duration.ofSeconds(20).toNanos());
+    shows(monitor, "could not be checked: it is still running after 20 s", "fine");
+    assertThat(monitor.current().status().exitCode()).isEqualTo(3);
+    await().atMost(Duration.ofMinutes(1)).until(() -> runs.get() == 2);
+    answers.release(100);
+    shows(monitor, "fine", "fine");
+  }
+
+  @Test
+  void aResultDoesNotSurviveAMembershipChange() {
+    HealthMonitor monitor = monitor(this::hanging);
+    shows(monitor, "fine", "fine");
+    peerOnline = false;
+    shows(monitor, "could not be checked: it is still running after 0 s", "fine");
+  }
+
+  @Test
+  void aCheckThatFailsIsUnknown() {
+    shows(
+        monitor(
+            () -> {
+              throw new IOException("I/O error");
+            }),
+        "could not be checked: I/O error",
+        "fine");
+    shows(
+        monitor(
+            () -> {
+              throw new IllegalStateException("a defect");
+            }),
+        "could not be checked: internal error, see 'journalctl -u quorate-api'",
+        "fine");
+  }
+
+  @Test
+  void withoutQuorumOrTheFileSystemNothingElseIsKnown() throws Exception {
+    HealthMonitor monitor = monitor(FINE);
+    shows(monitor, "fine", "fine");
+    quorate = false;
+    shows(monitor, "could not be checked: this node has no quorum", "fine");
+    daemonRuns = false;
+    shows(monitor, "could not be checked: the cluster file system is unavailable", "1 problem");
+    assertThat(monitor.current().findings())
+        .extracting(Finding::id)
+        .containsExactly("quorum/clusterfs");
+  }
+}
