@@ -182,7 +182,7 @@ class MonitoringLabTest {
     LAB.run(NODE1, backup);
     awaitRule("resolved QuorateBackupFailed");
     LAB.run(NODE1, "pvesm", "remove", "backups");
-    assertMessages("backup failed", "backup successful");
+    assertMessages("backup .* failed for VM 100", "backup .* succeeded");
   }
 
   @Test
@@ -206,7 +206,7 @@ class MonitoringLabTest {
     awaitRule("firing QuorateNodeDown");
     awaitMessages(1);
     assertThat(servers.received(WEBHOOK).getLast().path("message").asString())
-        .isEqualTo(LAB.run(NODE3, "quorate", "incidents", "1") + "\n")
+        .isEqualTo(LAB.run(NODE3, "quorate", "incidents", "1"))
         .contains("VM 100", "fenced");
     assertThat(doctor().code()).isEqualTo(2);
     FAULTS.rejoin(NODE1);

@@ -3,12 +3,15 @@ package org.quorate.bench.api;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.quorate.bench.clusterfs.Client;
 import org.quorate.bench.clusterfs.Machine;
 import org.quorate.bench.node.ApiProgram;
 import org.quorate.bench.node.Measure;
+import org.quorate.lab.process.Waiting;
 
 /** Compares API requests with a bare server that only sends the same bytes. */
 public final class ApiBench {
@@ -20,6 +23,8 @@ public final class ApiBench {
 
   /** Requests that are refused at the same time; the server takes 1,000 connections. */
   private static final int REFUSALS = 500;
+
+  private static final int DOCTOR_RUNS = 7;
 
   private static final String RESOURCES = "/cluster/resources";
 
@@ -56,6 +61,7 @@ public final class ApiBench {
       reads(node, SMALL, "/version", RESOURCES);
       changes(node);
       refusals(node);
+      doctor(node);
     }
     try (ApiNode node = new ApiNode(product, LARGE)) {
       reads(node, LARGE, RESOURCES);
@@ -138,6 +144,22 @@ public final class ApiBench {
     say("%s", row("/version", measures.getLast()));
     say("%s", row("while %d get a delayed 401".formatted(REFUSALS), measures.getFirst()));
     say("daemon threads: %d before, %d during the test", before, during);
+  }
+
+  /** The pause lets the checks' results expire, so that each command runs them again. */
+  private void doctor(ApiNode node) {
+    List<Duration> times = new ArrayList<>();
+    for (int run = 0; run < DOCTOR_RUNS; run++) {
+      Waiting.pause(Duration.ofSeconds(3));
+      times.add(node.timeOf("quorate", "doctor"));
+    }
+    times.sort(null);
+    say(
+        "quorate doctor, %,d guests: median %d ms, slowest %d ms, %.2f of the limit of 1 s",
+        SMALL,
+        times.get(DOCTOR_RUNS / 2).toMillis(),
+        times.getLast().toMillis(),
+        times.getLast().toMillis() / 1e3);
   }
 
   private static String row(String what, Measure m) {

@@ -136,6 +136,21 @@ final class ApiNode implements AutoCloseable {
         .check();
   }
 
+  /** Runs one of the product's commands on the node, and returns how long it took. */
+  Duration timeOf(String name, String... arguments) {
+    List<String> argv = new ArrayList<>(List.of(program(name)));
+    argv.addAll(List.of(arguments));
+    long began = System.nanoTime();
+    Command.Finished finished =
+        Command.of(argv).by(node.inside(List.of()), " on " + node.name()).within(LIMIT).run();
+    Duration took = Duration.ofNanos(System.nanoTime() - began);
+    if (finished.out().isEmpty() || finished.out().contains("still running")) {
+      throw new LabFailure(
+          "%s gave no complete result: %s%s".formatted(name, finished.out(), finished.err()));
+    }
+    return took;
+  }
+
   /** Starts an {@link ApiProgram}. */
   Client.Running client(String... arguments) {
     return Client.start(node, ApiProgram.class, List.of(arguments), secrets);
