@@ -18,6 +18,13 @@ public record WatchdogState(
 
   private static final String EXPIRING = "no longer fed, this node will be reset, ";
 
+  private static final String UNUSED = "not in use";
+
+  /** Whether a published {@link #text} says that no driver has been chosen yet. */
+  public static boolean isUnused(String text) {
+    return text.startsWith(UNUSED);
+  }
+
   /** Whether a published {@link #text} announces a reset. */
   public static boolean isExpiring(String text) {
     return text.startsWith(EXPIRING);
@@ -35,7 +42,7 @@ public record WatchdogState(
   /** {@code armed by CRM and LRM, 27 s left, /dev/watchdog (iTCO_wdt)}. */
   public String text() {
     if (driver.isEmpty()) {
-      return "not in use";
+      return UNUSED;
     }
     if (over) {
       return EXPIRING + driver;

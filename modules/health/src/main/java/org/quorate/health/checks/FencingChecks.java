@@ -28,6 +28,7 @@ public record FencingChecks(ClusterFacts cluster) {
     for (NodeName node : cluster.members()) {
       cluster
           .published(node, WatchdogState.KEY)
+          .filter(state -> !WatchdogState.isUnused(state))
           .ifPresent(
               state -> {
                 checked.add(node);

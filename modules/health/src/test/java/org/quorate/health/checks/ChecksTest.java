@@ -27,6 +27,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ceph.Health;
 import org.quorate.cluster.pki.ClusterKeys;
+import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.corosync.conf.Votes;
@@ -43,6 +44,7 @@ import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
 import org.quorate.health.HealthReport;
 import org.quorate.health.HealthStatus;
+import org.quorate.health.incident.Incident;
 import org.quorate.health.node.NodeReport;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
@@ -422,6 +424,68 @@ class ChecksTest {
         "no longer fed",
         () -> watchdog("/dev/watchdog", true),
         () -> watchdog("/dev/watchdog", false));
+  }
+
+  @Test
+  void aWatchdogThatIsNotChosenYetIsUnknown() throws Exception {
+    watchdog("", false);
+    is("watchdogs", UNKNOWN);
+  }
+
+  private void database(DatabaseSpace.Level level) {
+    cluster.publish(
+        2,
+        DatabaseSpace.STATUS_KEY,
+        new DatabaseSpace(level, 0, 100, 0, 0, "", "free some space").json().toString());
+  }
+
+  @Test
+  void theDatabaseRunsOutOfSpace() throws Throwable {
+    comesAndGoes(
+        "space/root:node2",
+        CRITICAL,
+        "configuration database",
+        () -> database(DatabaseSpace.Level.RESERVE),
+        () -> database(DatabaseSpace.Level.OK));
+  }
+
+  private void memory(long bytes) {
+    List.of(1, 3)
+        .forEach(
+            id ->
+                cluster.publish(
+                    id, PublishedStatus.NODE, "{\"maxcpu\":8,\"mem\":1,\"maxmem\":" + bytes + "}"));
+  }
+
+  @Test
+  void theOtherNodesLackTheMemoryForAFailover() throws Throwable {
+    comesAndGoes(
+        "failover/capacity",
+        WARNING,
+        "cannot tolerate a node failure",
+        () -> memory(256L << 20),
+        () -> memory(16L << 30));
+  }
+
+  private List<Incident> incidentsAfterAMinute() throws IOException {
+    for (int i = 0; i < 6; i++) {
+      cluster.pass(Duration.ofSeconds(10));
+      cluster.module.incidents().run();
+    }
+    return cluster.module.incidents().incidents();
+  }
+
+  @Test
+  void onlyAnUnannouncedLossIsRecordedAsAnIncident() throws Exception {
+    cluster.publish(3, Phase.KEY, "LEAVING 1");
+    cluster.host(3).member = false;
+    assertThat(incidentsAfterAMinute()).isEmpty();
+    cluster.host(3).member = true;
+    cluster.host(2).member = false;
+    assertThat(incidentsAfterAMinute())
+        .singleElement()
+        .extracting(Incident::guests)
+        .isEqualTo(List.of(Incident.AffectedGuest.down(100, "web", "node2", true)));
   }
 
   private void fenceDevice(DeviceCheck.State state, int failures) throws IOException {
