@@ -29,6 +29,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.Secret;
 import org.quorate.model.config.Section;
 import org.quorate.model.process.Program;
+import org.quorate.notifications.EventType;
 import org.quorate.notifications.config.MailAddress;
 import org.quorate.notifications.template.RenderedMessage;
 import org.slf4j.Logger;
@@ -104,7 +105,9 @@ final class MailSender {
       try {
         transport.sendMessage(mail, mail.getAllRecipients());
       } catch (SMTPSendFailedException partly) {
-        if (partly.getValidSentAddresses() == null || partly.getValidSentAddresses().length == 0) {
+        if (partly.getValidSentAddresses() == null
+            || partly.getValidSentAddresses().length == 0
+            || message.notification().type().equals(EventType.TEST.word())) {
           throw partly;
         }
         // A retry would repeat the mail for the recipients that have it.

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyStore;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +101,20 @@ class TargetSenderTest {
             timeout,
             trusted ? keys : dir)
         .send(NotificationConfig.read(site.tree).target("t").orElseThrow(), AWKWARD);
+  }
+
+  @Test
+  void aTestMessageFailsIfOneRecipientIsRefused() throws Exception {
+    try (SmtpReceiver server = new SmtpReceiver("insecure", tls)) {
+      site.write(
+          NotificationConfig.FILE,
+          "smtp: t\n\tserver 127.0.0.1\n\tport %d\n\tmode insecure\n\tfrom-address q@example.org\n\tmailto gone@example.org\n\tmailto ann@example.org\n"
+              .formatted(server.port()));
+      TargetSender sender = new TargetSender(Fixture.NODE, site.tree, _ -> Optional.empty(), dir);
+      assertThatThrownBy(() -> sender.test("t", Instant.EPOCH))
+          .hasMessageContaining("cannot send to target 't'");
+      assertThat(server.mails).hasSize(1);
+    }
   }
 
   private void smtp(String host, int port, String mode, String password) throws Exception {

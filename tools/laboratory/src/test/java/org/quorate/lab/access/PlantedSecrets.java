@@ -11,9 +11,11 @@ import static org.quorate.lab.access.Tenant.NODE1;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -49,6 +51,7 @@ final class PlantedSecrets {
       plantSecondFactors(user, rootPassword);
     }
     plantServerPasswords();
+    plantNotificationSecrets();
     plantCustomCertificate();
     root.require(post("/cluster/quorate/join-token"));
     plantInEditedFiles();
@@ -70,6 +73,24 @@ final class PlantedSecrets {
     String recovery = root.require(add.with("type=recovery")).path("recovery").path(0).asString();
     canaries.add("recovery key of " + user, CREDENTIAL, recovery);
     root.require(put("/access/users/" + user, "keys=" + secret("'keys' of " + user)));
+  }
+
+  private void plantNotificationSecrets() {
+    String endpoints = "/cluster/notifications/endpoints/";
+    root.require(
+        post(endpoints + "smtp", "name=mail", "server=127.0.0.1", "disable=1", "username=lab")
+            .with("from-address=lab@example.org", "mailto=admin@example.org")
+            .with("password=" + secret("SMTP password")));
+    root.require(
+        post(endpoints + "gotify", "name=push", "server=http://127.0.0.1", "disable=1")
+            .with("token=" + secret("Gotify token")));
+    String encoded =
+        Base64.getEncoder()
+            .encodeToString(UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8));
+    canaries.add("webhook secret", SECRET, encoded);
+    root.require(
+        post(endpoints + "webhook", "name=hook", "method=post", "url=http://127.0.0.1", "disable=1")
+            .with("secret=name=key,value=" + encoded));
   }
 
   private void plantServerPasswords() {
