@@ -11,14 +11,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.quorate.lab.plan.LabNode;
@@ -30,8 +25,7 @@ import tools.jackson.databind.JsonNode;
  * Each fault reaches a mailbox and a webhook once, and fires and clears a shipped Prometheus rule.
  */
 @Tag(Suite.MONITORING)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Timeout(value = 25, unit = TimeUnit.MINUTES)
 class MonitoringLabTest {
   @RegisterExtension
   static final TestLab LAB = new TestLab("lab-monitoring", 3, Duration.ofMinutes(4));
@@ -45,7 +39,7 @@ class MonitoringLabTest {
   private static final LabFaults FAULTS = new LabFaults(LAB);
   private static MonitoringServers servers;
 
-  /** The number of mails before the current test. */
+  /** The number of mails before the current step. */
   private int earlier;
 
   @BeforeAll
@@ -132,34 +126,42 @@ class MonitoringLabTest {
     }
   }
 
-  @BeforeEach
-  void skipEarlierMessages() {
-    earlier = servers.titles(MAILBOX).size();
-  }
-
-  @AfterEach
-  void showMessages() {
-    servers.received(MAILBOX).stream()
-        .skip(earlier)
-        .forEach(
-            mail ->
-                LAB.progress.say(
-                    mail.path("title").asString() + "\n" + mail.path("message").asString()));
-    LAB.progress.say(doctor().out());
-  }
-
+  /** One scenario, because a fault's messages must not return during the later ones. */
   @Test
-  @Order(1)
-  void aTestMessageReachesEachTarget() {
+  void eachFaultIsReportedOnce() throws IOException {
+    step(this::aTestMessageReachesEachTarget);
+    step(this::aCutLinkIsReportedOnce);
+    step(this::aFailedBackupIsReportedOnce);
+    step(this::aFillingDiskIsReportedOnce);
+    step(this::aPowerCutIsOneIncident);
+    theDashboardsQueriesHaveData();
+    assertThat(servers.titles(MAILBOX)).hasSize(9).isEqualTo(servers.titles(WEBHOOK));
+    assertThat(servers.titles(MonitoringServers.ALERT_MAILBOX)).hasSize(8).doesNotHaveDuplicates();
+    step(this::aNodeWithoutQuorumSaysSo);
+  }
+
+  private void step(Runnable step) {
+    earlier = servers.titles(MAILBOX).size();
+    try {
+      step.run();
+    } finally {
+      servers.received(MAILBOX).stream()
+          .skip(earlier)
+          .forEach(
+              mail ->
+                  LAB.progress.say(
+                      mail.path("title").asString() + "\n" + mail.path("message").asString()));
+    }
+  }
+
+  private void aTestMessageReachesEachTarget() {
     LAB.run(NODE2, "pvesh", "create", "/cluster/notifications/targets/mail/test");
     LAB.run(NODE2, "pvesh", "create", "/cluster/notifications/targets/hook/test");
     assertThat(servers.titles(MAILBOX)).hasSize(1);
     assertThat(servers.titles(WEBHOOK)).hasSize(1);
   }
 
-  @Test
-  @Order(2)
-  void aCutLinkIsReportedOnce() {
+  private void aCutLinkIsReportedOnce() {
     FAULTS.cutLink(NODE2, 1);
     awaitRule("firing QuorateLinkDown");
     awaitMessages(1);
@@ -170,9 +172,7 @@ class MonitoringLabTest {
     assertMessages("link 1", "resolved: .*link 1");
   }
 
-  @Test
-  @Order(3)
-  void aFailedBackupIsReportedOnce() {
+  private void aFailedBackupIsReportedOnce() {
     addSmallStorage("backups", "64k");
     String[] backup = {"vzdump", "100", "--storage", "backups", "--compress", "0"};
     assertThat(LAB.shell.command(NODE1, backup).run().ok()).isFalse();
@@ -185,9 +185,7 @@ class MonitoringLabTest {
     assertMessages("backup .* failed for VM 100", "backup .* succeeded");
   }
 
-  @Test
-  @Order(4)
-  void aFillingDiskIsReportedOnce() {
+  private void aFillingDiskIsReportedOnce() {
     addSmallStorage("small", "100m");
     LAB.run(NODE1, "fallocate", "-l", "93m", "/mnt/shared/small/filler");
     awaitRule("firing QuorateDiskFilling");
@@ -199,9 +197,7 @@ class MonitoringLabTest {
   }
 
   /** The node that fails is the one that sends the cluster's messages. */
-  @Test
-  @Order(5)
-  void aPowerCutIsOneIncident() {
+  private void aPowerCutIsOneIncident() {
     FAULTS.powerOff(NODE1);
     awaitRule("firing QuorateNodeDown");
     awaitMessages(1);
@@ -216,9 +212,7 @@ class MonitoringLabTest {
         .contains("node node1 was lost", "node node1 is fenced");
   }
 
-  @Test
-  @Order(6)
-  void theDashboardsQueriesHaveData() throws IOException {
+  private void theDashboardsQueriesHaveData() throws IOException {
     JsonNode dashboard =
         LabFencing.JSON.readTree(
             Files.readString(MonitoringServers.SHIPPED.resolve("grafana-dashboard.json")));
@@ -239,9 +233,7 @@ class MonitoringLabTest {
         .doesNotContain("error while linting");
   }
 
-  @Test
-  @Order(7)
-  void aNodeWithoutQuorumSaysSo() {
+  private void aNodeWithoutQuorumSaysSo() {
     LabNode idle = new HaGuest(LAB).host().orElseThrow().equals(NODE3) ? NODE2 : NODE3;
     LAB.run(NODE1, "ha-manager", "crm-command", "disarm-ha", "freeze");
     LAB.waitFor(
@@ -298,7 +290,7 @@ class MonitoringLabTest {
                 .allMatch(at -> servers.titles(at).size() >= earlier + count));
   }
 
-  /** Both targets have received exactly these messages since the test began. */
+  /** Both targets have received exactly these messages since the step began. */
   private void assertMessages(String... patterns) {
     awaitMessages(patterns.length);
     for (String at : List.of(MAILBOX, WEBHOOK)) {

@@ -28,6 +28,16 @@ public record FenceStates(
 
   /** A switch of a node and its record. */
   public record Checked(NodeName node, FenceSwitch device, DeviceCheck check) {
+    public String name() {
+      return device.name();
+    }
+
+    /** Whether it was caught giving a false answer or having no effect. */
+    public boolean isDefective() {
+      return check.state() == DeviceCheck.State.LYING
+          || check.state() == DeviceCheck.State.INEFFECTIVE;
+    }
+
     /** The switch's problem and its remedy; empty if its last check passed. */
     public Optional<String> warning() {
       String subject = "fence device '%s' of %s ".formatted(device.name(), node);

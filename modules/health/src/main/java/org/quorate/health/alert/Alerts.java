@@ -82,7 +82,7 @@ public record Alerts(List<Alert> alerts) {
     List<Alert> resolved = new ArrayList<>();
     for (Alert alert : alerts) {
       boolean known = !present.contains(alert.id()) && wasChecked(report, alert);
-      // The delay of a finding begins anew when its cause ends, or it can be checked again.
+      // The delay of a finding begins again when its cause ends, or it can be checked again.
       boolean pending = alert.notified() == HealthStatus.OK && !causes.contains(alert.id());
       if (known || pending || (alert.resolved() && !causes.contains(alert.id()))) {
         next.remove(alert.id());

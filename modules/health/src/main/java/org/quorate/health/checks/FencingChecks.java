@@ -10,6 +10,7 @@ import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.watchdog.WatchdogState;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
+import org.quorate.health.HealthStatus;
 import org.quorate.health.Words;
 import org.quorate.model.NodeName;
 
@@ -72,8 +73,9 @@ public record FencingChecks(ClusterFacts cluster) {
                 warning -> {
                   int remedy = warning.lastIndexOf(": ");
                   findings.add(
-                      Finding.warning(
-                              "fence-devices/" + node + ":" + device.device().name(),
+                      Finding.of(
+                              device.isDefective() ? HealthStatus.CRITICAL : HealthStatus.WARNING,
+                              "fence-devices/" + node + ":" + device.name(),
                               warning.substring(0, remedy),
                               Words.sentence(warning.substring(remedy + 2)))
                           .about(Finding.NODE, node)

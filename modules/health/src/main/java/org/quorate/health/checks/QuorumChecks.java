@@ -146,7 +146,7 @@ public record QuorumChecks(ClusterFacts cluster) {
 
   private Finding offlineFinding(NodeName node) throws IOException {
     String remedy =
-        "Power it on, or check its cluster links. If it is gone for good, run 'pvecm delnode %s'."
+        "Power it on, or check its cluster links. If it is gone permanently, run 'pvecm delnode %s'."
             .formatted(node);
     if (cluster.leftOnPurpose(node)) {
       return Finding.warning(offline(node), "node %s was shut down".formatted(node), remedy)

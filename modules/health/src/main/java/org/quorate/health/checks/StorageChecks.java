@@ -47,7 +47,7 @@ public record StorageChecks(ClusterFacts cluster) {
               Finding.critical(
                       "storages/" + storage,
                       "storage '%s' is unavailable on %s".formatted(storage, Words.list(nodes)),
-                      "Run 'pvesm status' there, and check the storage's server and network. If a node should not use it, set 'nodes' in its definition.")
+                      "Run 'pvesm status' there, and check the storage's directory, or its server and network. If a node should not use it, set 'nodes' in its definition.")
                   .about(Finding.STORAGE, storage)
                   .notifiedAfter(Duration.ofMinutes(1)); // mounts take a while after a boot
           findings.add(isCeph(storage) ? finding.causedBy("ceph/*") : finding);

@@ -37,6 +37,7 @@ final class ObservedCluster implements IncidentFacts {
 
   private final ClusterFacts cluster;
   private final long nowMs;
+  private final Set<NodeName> reporting;
 
   /** By VMID; read on first use. */
   private final Map<Integer, Map<String, Object>> guests = new HashMap<>();
@@ -47,6 +48,7 @@ final class ObservedCluster implements IncidentFacts {
   ObservedCluster(ClusterFacts cluster, long nowMs) {
     this.cluster = cluster;
     this.nowMs = nowMs;
+    this.reporting = cluster.reporting().reports().keySet();
   }
 
   @Override
@@ -157,9 +159,12 @@ final class ObservedCluster implements IncidentFacts {
                                   && past.wallSeconds() * 1000 + DECISION_SLACK_MS >= lostMs)
                       .toList();
               long uptime = row.get("uptime") instanceof Number seconds ? seconds.longValue() : 0;
+              String node = String.valueOf(row.get("node"));
+              // Until its daemon reports again, a rebooted node shows the status from before.
+              boolean current = reporting.contains(new NodeName(node));
               return new GuestStatus(
-                  String.valueOf(row.get("node")),
-                  "running".equals(row.get("status")) ? nowMs - uptime * 1000 : 0,
+                  node,
+                  current && "running".equals(row.get("status")) ? nowMs - uptime * 1000 : 0,
                   "error".equals(row.get("hastate")),
                   own.stream()
                       .filter(DecisionText::isRecovery)

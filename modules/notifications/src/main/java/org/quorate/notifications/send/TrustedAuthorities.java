@@ -9,7 +9,9 @@ import org.quorate.model.tls.HostTrust;
 final class TrustedAuthorities {
   private TrustedAuthorities() {}
 
-  /** The host's CAs, read anew so that an added one applies at once; else the Java runtime's. */
+  /**
+   * The host's CAs, read each time so that an added one applies at once; else the Java runtime's.
+   */
   static SSLContext context(Path authorities) {
     try {
       return HostTrust.context(authorities);

@@ -35,7 +35,7 @@ public final class Run {
    * The result of a seed.
    *
    * @param violation the violated invariant and the details; empty if none
-   * @param settledMs from healing until the run had ended for good
+   * @param settledMs from healing until the run had ended permanently
    */
   public record Report(
       long seed,
@@ -132,7 +132,7 @@ public final class Run {
     world.heal();
   }
 
-  /** Returns when the run ended for good. */
+  /** Returns when the run ended permanently. */
   private long finish() {
     long endMs = awaitEnd();
     if (faults.isEmpty()) {
