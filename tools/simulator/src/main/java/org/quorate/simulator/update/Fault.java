@@ -22,6 +22,8 @@ enum Fault {
   CEPH_SILENT,
   HA_STALLED,
   BACKUP,
+  /** A task delays the node's orders, and the cluster loses its redundancy meanwhile. */
+  LATE_ORDER,
   /** Somebody migrates a guest, possibly to the emptied node. */
   MOVED_GUEST,
   PAUSE,
@@ -54,6 +56,10 @@ enum Fault {
           HA_STALLED,
           BACKUP ->
           world.begin(this);
+      case LATE_ORDER -> {
+        world.begin(this);
+        world.begin(world.hasCeph ? CEPH_DEGRADED : WITNESS_LOSS);
+      }
       case MOVED_GUEST ->
           world.guests.stream()
               .filter(

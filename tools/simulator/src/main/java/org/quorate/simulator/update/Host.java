@@ -120,7 +120,8 @@ final class Host {
       return before;
     }
     boolean idle =
-        world.hosts.stream().allMatch(host -> host.up)
+        !world.has(Fault.LATE_ORDER)
+            && world.hosts.stream().allMatch(host -> host.up)
             && world.guests.stream()
                 .noneMatch(
                     guest -> guest.host.equals(this) && (guest.running || guest.task != null));
