@@ -94,7 +94,7 @@ final class Stage {
   /** Guests that run but are unhealthy; each remedy is consumed once. */
   final Map<ServiceId, org.quorate.ha.lrm.Remedy> unhealthy = new java.util.HashMap<>();
 
-  private final Map<NodeName, LrmStatus> lrmStatuses = new HashMap<>();
+  final Map<NodeName, LrmStatus> lrmStatuses = new HashMap<>();
   private final Map<LockName, Held> locks = new HashMap<>();
   private long entropy;
 

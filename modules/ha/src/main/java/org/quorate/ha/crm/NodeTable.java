@@ -16,10 +16,10 @@ import org.quorate.model.NodeName;
  *
  * <pre>
  * | from        | to          | trigger                                                   |
- * | online      | maintenance | up, its LRM is in maintenance                             |
+ * | online      | maintenance | up, its LRM is in maintenance; or back with a request     |
  * | unknown     | online      | up                                                        |
  * | gone        | online      | up                                                        |
- * | maintenance | online      | up, its LRM is not in maintenance                         |
+ * | maintenance | online      | up, its LRM is not in maintenance, and none is requested  |
  * | online      | unknown     | not up                                                    |
  * | maintenance | unknown     | not up, its LRM is not in maintenance                     |
  * | unknown     | gone        | not in the cluster any more                               |
@@ -65,15 +65,24 @@ final class NodeTable {
 
   private void present(NodeName node) {
     boolean maintenance = round.lrmMode(node) == LrmMode.MAINTENANCE;
+    // The request outlasts a restart of the LRM or the node, which must not bring guests back.
+    // In scenarios the master follows only the LRM's mode, as Proxmox VE's does.
+    boolean requested =
+        round.maintenanceRequests.contains(node) && round.isByQuorate(round.reading.self());
     switch (round.node(node)) {
       case ONLINE -> {
         if (maintenance) {
           round.setNode(node, NodeState.MAINTENANCE);
         }
       }
-      case UNKNOWN, GONE -> round.setNode(node, NodeState.ONLINE);
+      case UNKNOWN, GONE -> {
+        round.setNode(node, NodeState.ONLINE);
+        if (requested) {
+          round.setNode(node, NodeState.MAINTENANCE);
+        }
+      }
       case MAINTENANCE -> {
-        if (!maintenance) {
+        if (!maintenance && !requested) {
           round.setNode(node, NodeState.ONLINE);
         }
       }

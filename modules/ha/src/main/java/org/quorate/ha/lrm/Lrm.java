@@ -37,7 +37,7 @@ import org.quorate.ha.status.ServiceState;
  * | active              | maintenance         | mode maintenance                                     |
  * | active              | wait_for_agent_lock | no service here for 61 rounds, or disarmed; released |
  * | maintenance         | lost_agent_lock     | fence request, or lock not kept or not taken again   |
- * | maintenance         | active              | mode maintenance is over, nothing active, lock taken |
+ * | maintenance         | active              | mode maintenance is over, lock taken                 |
  * | maintenance         | wait_for_agent_lock | disarmed, nothing active; lock released              |
  * </pre>
  *
@@ -272,6 +272,9 @@ public final class Lrm {
       become(LrmState.LOST_AGENT_LOCK);
     } else if (mode == LrmMode.DISARM && active() == 0 && noWorkLeft()) {
       letGo(true);
+    } else if (reading.armsFirst() && mode == LrmMode.ACTIVE) {
+      // Guests may have returned before this round.
+      become(takeLock() ? LrmState.ACTIVE : LrmState.LOST_AGENT_LOCK);
     } else if (active() > 0 || !noWorkLeft() || mustReportBack()) {
       if (!takeLock()) {
         become(LrmState.LOST_AGENT_LOCK);
