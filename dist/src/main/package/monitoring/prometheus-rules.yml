@@ -47,21 +47,22 @@ groups:
         annotations:
           summary: Replication job {{ $labels.id }} fails
       - alert: QuorateCriticalFinding
-        expr: max by (job, check, finding) (quorate_finding{severity="critical", check!~"quorum|nodes|space"})
+        expr: max by (job, check, finding) (quorate_finding{severity="critical", check!~"quorum|nodes"})
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: "Health check {{ $labels.check }} is critical ({{ $labels.finding }}): run 'quorate doctor'"
       - alert: QuorateWarningFinding
         expr: >
-          max by (job, check, finding) (quorate_finding{severity="warning", check!~"links|space|replication"})
+          max by (job, check, finding) (quorate_finding{severity="warning", check!~"links|space"})
           unless on (job, finding) label_replace(quorate_backup_failed == 1, "finding", "backups/$1", "id", ".*/(.*)")
+          unless on (job, finding) label_replace(pve_replication_failed_syncs > 0, "finding", "replication/$1", "id", "(.*)")
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: "Health check {{ $labels.check }} has warned for an hour ({{ $labels.finding }}): run 'quorate doctor'"
       - alert: QuorateCheckUnknown
-        expr: min by (job, check) (quorate_check_status) == 3 unless on (job) max by (job) (quorate_finding{check=~"quorum|nodes"})
+        expr: min by (job, check) (quorate_check_status) == 3 unless on (job) max by (job) (quorate_finding{finding=~"quorum/lost|nodes/.*"})
         for: 15m
         labels: {severity: warning}
         annotations:

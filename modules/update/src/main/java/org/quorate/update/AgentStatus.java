@@ -1,6 +1,8 @@
 package org.quorate.update;
 
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * What a node publishes about its part of a run.
@@ -9,6 +11,7 @@ import java.util.Map;
  * @param done the last order that it completed
  * @param error why its order failed; empty text otherwise
  * @param packages what it has downloaded, by name; only in the answer to that order
+ * @param kept the versions of the cluster's own packages before the run; likewise
  * @param rebootNeeded whether the host or its new packages need a reboot
  */
 public record AgentStatus(
@@ -17,11 +20,30 @@ public record AgentStatus(
     NodeOrder done,
     String error,
     Map<String, String> packages,
+    Map<String, String> kept,
     boolean rebootNeeded) {
   /** The status key, whose value is compressed JSON. */
   public static final String KEY = "quorate-update";
 
   public AgentStatus {
     packages = Map.copyOf(packages);
+    kept = Map.copyOf(kept);
+  }
+
+  /** An answer without the versions of unchanged packages. */
+  public AgentStatus(
+      String bootId,
+      String attemptId,
+      NodeOrder done,
+      String error,
+      Map<String, String> packages,
+      boolean rebootNeeded) {
+    this(bootId, attemptId, done, error, packages, Map.of(), rebootNeeded);
+  }
+
+  SortedMap<String, String> resultingVersions() {
+    SortedMap<String, String> versions = new TreeMap<>(kept);
+    versions.putAll(packages);
+    return versions;
   }
 }

@@ -49,6 +49,7 @@ final class GuestMoves {
     Set<Integer> stopped = new HashSet<>(node.stopped());
     Map<Integer, Long> stopping = stillStopping(node);
     List<String> errors = new ArrayList<>();
+    List<String> held = new ArrayList<>();
     List<UpdateCommand> wanted = new ArrayList<>();
     long active = here.stream().filter(guest -> facts.isPending(guest.vmid())).count();
     for (UpdateFacts.GuestFacts guest : here) {
@@ -64,8 +65,10 @@ final class GuestMoves {
         if (!guest.managed() && active++ < AT_ONCE) {
           wanted.add(new UpdateCommand.Migrate(vmid, node.node(), to.node()));
         }
+      } else if (migrated.contains(vmid)) {
+        // It could migrate when the node's turn began, so the obstacle may pass.
+        held.add("VM " + vmid + " cannot migrate now: " + to.obstacle());
       } else if (mayStop) {
-        migrated.remove(vmid);
         stopped.add(vmid);
         stopping.put(vmid, nowMs);
         wanted.add(new UpdateCommand.ShutDown(vmid, node.node()));
@@ -79,7 +82,9 @@ final class GuestMoves {
     commands.addAll(wanted);
     return new Result(
         node.withGuests(migrated, stopped).withStopping(stopping),
-        waiting(here.stream().map(UpdateFacts.GuestFacts::vmid).toList(), "to leave"),
+        held.isEmpty()
+            ? waiting(here.stream().map(UpdateFacts.GuestFacts::vmid).toList(), "to leave")
+            : held.getFirst(),
         errors);
   }
 

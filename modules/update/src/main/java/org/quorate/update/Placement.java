@@ -13,10 +13,13 @@ public final class Placement {
   /**
    * A guest that has to leave.
    *
+   * @param memoryBytes what it uses
+   * @param requiredBytes what a target must have free: its configured memory
    * @param targets the nodes to which it can migrate
    * @param obstacle why it cannot, if there is no such node
    */
-  public record Candidate(int vmid, long memoryBytes, Set<String> targets, String obstacle) {}
+  public record Candidate(
+      int vmid, long memoryBytes, long requiredBytes, Set<String> targets, String obstacle) {}
 
   private Placement() {}
 
@@ -31,7 +34,7 @@ public final class Placement {
     Map<Integer, UpdateFacts.Destination> destinations = new TreeMap<>();
     for (Candidate guest :
         guests.stream()
-            .sorted(Comparator.comparingLong(Candidate::memoryBytes).reversed())
+            .sorted(Comparator.comparingLong(Candidate::requiredBytes).reversed())
             .toList()) {
       Optional<Map.Entry<String, Long>> best =
           free.entrySet().stream()
@@ -42,11 +45,12 @@ public final class Placement {
             guest.vmid(),
             new UpdateFacts.Destination(
                 "", guest.obstacle().isEmpty() ? "no other node is available" : guest.obstacle()));
-      } else if (best.get().getValue() < guest.memoryBytes()) {
+      } else if (best.get().getValue() < guest.requiredBytes()) {
         destinations.put(
             guest.vmid(),
             new UpdateFacts.Destination(
-                "", "no other node has " + ByteSize.text(guest.memoryBytes()) + " of free memory"));
+                "",
+                "no other node has " + ByteSize.text(guest.requiredBytes()) + " of free memory"));
       } else {
         destinations.put(guest.vmid(), new UpdateFacts.Destination(best.get().getKey(), ""));
         free.merge(best.get().getKey(), -guest.memoryBytes(), Long::sum);

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.quorate.update.NodeProgress.Step;
 import org.quorate.update.UpdateRun.State;
 
@@ -52,6 +51,7 @@ public final class UpdateMachine {
   // The parts of the next state; each begins as a copy.
   private final List<NodeProgress> nodes;
   private final Set<String> maintenance;
+  private final Set<String> changed;
   private final Set<String> warnings;
   private boolean noout;
   private State state;
@@ -64,6 +64,7 @@ public final class UpdateMachine {
     moves = new GuestMoves(facts, commands, nowMs);
     nodes = new ArrayList<>(run.nodes());
     maintenance = new TreeSet<>(run.suspended().maintenance());
+    changed = new TreeSet<>(run.suspended().changed());
     warnings = new LinkedHashSet<>(run.warnings());
     noout = run.suspended().noout();
     state = run.state();
@@ -90,7 +91,7 @@ public final class UpdateMachine {
             run.leader(),
             run.startMs(),
             nodes,
-            new UpdateRun.Suspended(maintenance, noout),
+            new UpdateRun.Suspended(maintenance, changed, noout),
             reason,
             warnings.stream().limit(WARNINGS_MAX).toList()),
         List.copyOf(commands));
@@ -122,8 +123,8 @@ public final class UpdateMachine {
     }
   }
 
-  private void put(NodeProgress changed) {
-    nodes.replaceAll(node -> node.node().equals(changed.node()) ? changed : node);
+  private void put(NodeProgress next) {
+    nodes.replaceAll(node -> node.node().equals(next.node()) ? next : node);
   }
 
   private void download() {
@@ -152,16 +153,18 @@ public final class UpdateMachine {
 
   private boolean haveSameVersions(Map<String, AgentStatus> downloads) {
     Map<String, String> versions = new HashMap<>();
+    downloads.values().forEach(status -> status.packages().forEach(versions::putIfAbsent));
     downloads.forEach(
         (node, status) ->
-            new TreeMap<>(status.packages())
+            status
+                .resultingVersions()
                 .forEach(
                     (name, version) -> {
-                      String other = versions.putIfAbsent(name, version);
+                      String other = versions.get(name);
                       if (other != null && !other.equals(version) && state != State.FAILED) {
                         state = State.FAILED;
                         reason =
-                            "node %s would get %s %s, and another node %s: give all nodes the same repositories"
+                            "node %s would have %s %s, and another node %s: give all nodes the same repositories and held packages"
                                 .formatted(node, name, version, other);
                       }
                     }));
@@ -173,7 +176,9 @@ public final class UpdateMachine {
     boolean hasGuestsAway = !node.migrated().isEmpty() || !node.stopped().isEmpty();
     return node.planned(status.packages().size(), reboot)
         .in(
-            reboot || hasGuestsAway || !status.packages().isEmpty() ? Step.PENDING : Step.DONE,
+            reboot || hasGuestsAway || changed.contains(node.node()) || !status.packages().isEmpty()
+                ? Step.PENDING
+                : Step.DONE,
             nowMs);
   }
 
@@ -212,10 +217,15 @@ public final class UpdateMachine {
             (vmid, to) -> {
               if (to.obstacle().isEmpty()) {
                 migrated.add(vmid);
-              } else if (!run.options().stopGuests()) {
+              } else if (run.options().stopGuests()) {
+                migrated.remove(vmid);
+              } else {
                 obstacles.add("VM " + vmid + " cannot migrate: " + to.obstacle());
               }
             });
+    facts.guests().stream()
+        .filter(guest -> guest.busy() && guest.node().equals(node.node()))
+        .forEach(guest -> obstacles.add(guest.busyText()));
     return obstacles.isEmpty()
         ? node.withGuests(migrated, node.stopped()).in(Step.EVACUATE, nowMs)
         : await(node, String.join("; ", obstacles));
@@ -365,25 +375,27 @@ public final class UpdateMachine {
 
   /** After a failure, a node whose software may be half changed stays in maintenance mode. */
   private void restoreOrSuspend() {
+    for (NodeProgress node : nodes) {
+      if (node.step().isChanging()) {
+        changed.add(node.node());
+      } else if (node.step().compareTo(Step.RETURN) >= 0
+          || state == State.ABORTING
+          || state == State.ABORTED) {
+        changed.remove(node.node());
+      }
+    }
     Optional<NodeProgress> current =
         nodes.stream().filter(node -> node.step().isEmptied()).findFirst();
-    Optional<String> emptied =
-        current
-            .filter(
-                node -> !state.hasEnded() || (state == State.FAILED && node.step().isChanging()))
-            .map(NodeProgress::node);
-    // A resumed or new run must not send guests back to such a node before its turn.
-    Set<String> unfinished =
-        nodes.stream()
-            .filter(
-                node ->
-                    !state.hasEnded()
-                        && state != State.ABORTING
-                        && node.step().compareTo(Step.CHECK) <= 0)
-            .map(NodeProgress::node)
-            .collect(Collectors.toSet());
+    Optional<String> emptied = current.filter(_ -> !state.hasEnded()).map(NodeProgress::node);
+    Set<String> kept = new HashSet<>(changed);
+    if (!state.hasEnded() && state != State.ABORTING) {
+      // A resumed run does not send guests back to a node that it empties next.
+      nodes.stream()
+          .filter(node -> node.step() == Step.CHECK)
+          .forEach(node -> kept.add(node.node()));
+    }
     if (emptied.isPresent() || !maintenance.isEmpty()) {
-      setMaintenance(emptied, unfinished);
+      setMaintenance(emptied, kept);
     }
     boolean wanted = current.isPresent() && !state.hasEnded();
     if ((wanted || noout) && facts.hasCeph()) {
@@ -406,12 +418,7 @@ public final class UpdateMachine {
       }
     }
     emptied
-        .filter(
-            node ->
-                !state.hasEnded()
-                    && ha.needed()
-                    && !ha.nodes().contains(node)
-                    && facts.agent(node).isPresent())
+        .filter(node -> ha.needed() && !ha.nodes().contains(node) && facts.agent(node).isPresent())
         .ifPresent(
             node -> {
               maintenance.add(node);

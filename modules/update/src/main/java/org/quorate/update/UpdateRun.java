@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.quorate.model.Refused;
 
 /**
@@ -55,13 +56,29 @@ public record UpdateRun(
    * What the run has changed and must restore. What the administrator had set before is not here.
    *
    * @param maintenance the nodes that it put in HA's maintenance mode
+   * @param changed the nodes whose software may be half changed; they get no guests until they are
+   *     verified, or the run is aborted
    * @param noout whether it set Ceph's flag
    */
-  public record Suspended(Set<String> maintenance, boolean noout) {
-    public static final Suspended NOTHING = new Suspended(Set.of(), false);
+  public record Suspended(Set<String> maintenance, Set<String> changed, boolean noout) {
+    public static final Suspended NOTHING = new Suspended(Set.of(), Set.of(), false);
 
     public Suspended {
       maintenance = Collections.unmodifiableSet(new TreeSet<>(maintenance));
+      changed = Collections.unmodifiableSet(new TreeSet<>(changed));
+    }
+
+    /**
+     * A half changed node that a new run leaves out stays in maintenance mode, for the
+     * administrator.
+     */
+    private Suspended inheritedBy(List<String> nodes) {
+      return new Suspended(
+          maintenance.stream()
+              .filter(node -> nodes.contains(node) || !changed.contains(node))
+              .collect(Collectors.toSet()),
+          changed.stream().filter(nodes::contains).collect(Collectors.toSet()),
+          noout);
     }
   }
 
@@ -96,7 +113,8 @@ public record UpdateRun(
               .orElse(fresh));
     }
     // A node that is still in maintenance mode can take no guests until it has had its turn.
-    Suspended suspended = previous.map(UpdateRun::suspended).orElse(Suspended.NOTHING);
+    Suspended suspended =
+        previous.map(UpdateRun::suspended).orElse(Suspended.NOTHING).inheritedBy(nodes);
     progress.sort(Comparator.comparing(node -> !suspended.maintenance().contains(node.node())));
     return new UpdateRun(
         id, 1, options, State.RUNNING, leader, startMs, progress, suspended, "", List.of());

@@ -311,7 +311,8 @@ final class MigrateMethods {
     Map<String, Object> refused = new TreeMap<>();
     for (NodeName node : conditions.allOthers()) {
       if (call.optional("target").map(node.value()::equals).orElse(true)) {
-        List<String> why = conditions.reasons(vmid, config, node, guests.driver().running(vmid));
+        List<String> why =
+            conditions.reasonsWithCpu(vmid, config, node, guests.driver().running(vmid));
         if (why.isEmpty()) {
           allowed.add(node.value());
         } else {

@@ -14,6 +14,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.update.UpdateOptions;
 import org.quorate.update.leader.UpdateControl;
+import org.quorate.update.leader.UpdateStatus;
 
 /** {@code /cluster/quorate/update}: the rolling update and the rolling reboot. */
 public final class UpdateMethods implements MethodSet {
@@ -38,8 +39,12 @@ public final class UpdateMethods implements MethodSet {
             UPDATE,
             "Get the progress of the current or last rolling update on each node.",
             Parameters.none(),
-            Permission.on("/", "Sys.Audit"),
-            call -> control.status()),
+            Permission.on("/", "Sys.Audit")
+                .and(Permission.partial("reasons and notes only with VM.Audit on /vms")),
+            call ->
+                call.may("/vms", "VM.Audit")
+                    ? control.status()
+                    : UpdateStatus.withoutDetails(control.status())),
         new Method(
             Verb.GET,
             UPDATE + "/plan",

@@ -81,9 +81,13 @@ public record BackupNotifications(
     }
     if (recipients.bySendmail()) {
       List<String> addresses = addresses(recipients, log);
+      // A failure must reach somebody, so the matchers get what cannot be mailed.
+      boolean unreachable = addresses.isEmpty() || !Files.isExecutable(sendmail);
       notification =
-          notification.onlyTo(
-              recipients.onlyFailures() && !report.failed() ? List.of() : addresses);
+          report.failed() && unreachable
+              ? notification
+              : notification.onlyTo(
+                  recipients.onlyFailures() && !report.failed() ? List.of() : addresses);
     } else if (!recipients.mailto().isEmpty()) {
       log.line("INFO: option 'mailto' has no effect with notification-mode 'notification-system'");
     }

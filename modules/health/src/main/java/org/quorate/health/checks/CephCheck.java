@@ -43,11 +43,16 @@ public record CephCheck(Callable<Optional<List<org.quorate.ceph.Health>>> health
         () -> ceph.isSetUp() ? Optional.of(unmuted(ceph.json("status"))) : Optional.empty());
   }
 
-  /** {@code ceph status} also lists the checks that {@code ceph health mute} has silenced. */
+  /**
+   * Leaves out what {@code ceph health mute} has silenced, unless a rolling update must know it.
+   */
   static List<org.quorate.ceph.Health> unmuted(JsonNode status) {
     JsonNode checks = status.path("health").path("checks");
     return org.quorate.ceph.Health.of(status).stream()
-        .filter(check -> !checks.path(check.code()).path("muted").asBoolean(false))
+        .filter(
+            check ->
+                !checks.path(check.code()).path("muted").asBoolean(false)
+                    || lacksRedundancy(finding(check)))
         .toList();
   }
 

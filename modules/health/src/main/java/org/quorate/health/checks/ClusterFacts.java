@@ -22,6 +22,7 @@ import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.OperatorOff;
+import org.quorate.ha.shutdown.Phase;
 import org.quorate.health.node.NodeReport;
 import org.quorate.health.node.ReportingNodes;
 import org.quorate.model.NodeName;
@@ -94,10 +95,13 @@ public record ClusterFacts(
     return ha.tree().read("corosync.conf").orElse("");
   }
 
-  /** Whether a node that is offline announced a shutdown, or was powered off by an operator. */
+  /** Whether a node shut down after its guests had left, or was powered off by an operator. */
   public boolean leftOnPurpose(NodeName node) throws IOException {
-    return published(node, org.quorate.ha.shutdown.Phase.KEY)
-            .filter(phase -> !phase.startsWith(org.quorate.ha.shutdown.Phase.RUNNING.name()))
+    return published(node, Phase.KEY)
+            .filter(
+                phase ->
+                    phase.startsWith(Phase.WAITING.name())
+                        || phase.startsWith(Phase.LEAVING.name()))
             .isPresent()
         || new OperatorOff(ha).isSet(node);
   }

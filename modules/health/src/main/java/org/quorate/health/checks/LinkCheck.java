@@ -36,7 +36,10 @@ public record LinkCheck(ClusterFacts cluster) {
             (from, links) -> {
               for (NodeReport.PeerLink link : links) {
                 NodeName to = members.get(link.peerId());
-                if (to != null) {
+                // A member has a working link, so a report without one is from before it joined.
+                if (to != null
+                    && links.stream()
+                        .anyMatch(any -> any.peerId() == link.peerId() && any.connected())) {
                   paths.add(new Path(link.link(), from, to, link.connected(), link.latencyMs()));
                 }
               }

@@ -212,7 +212,12 @@ public record ClusterMetrics(
         report
             .check("qdevice")
             .map(HealthReport.Entry::outcome)
-            .filter(outcome -> !outcome.failed());
+            .filter(
+                outcome ->
+                    !outcome.failed()
+                        && (!outcome.findings().isEmpty()
+                            || cluster.members().stream()
+                                .noneMatch(outcome.unchecked()::contains)));
     if (witness.isPresent() && vote.isPresent()) {
       ConfSettings device =
           ConfSettings.of(cluster.corosyncConf()).section("quorum").section("device");

@@ -45,6 +45,9 @@ public final class Sample<T> {
   /** Replaced when a reading ends. */
   private @Nullable Reading<T> last;
 
+  /** The shorter of the last two readings: a single one is slow while classes are loaded. */
+  private long costNs;
+
   /** When the running reading began; empty while none runs. */
   private OptionalLong runningSinceNs = OptionalLong.empty();
 
@@ -61,7 +64,7 @@ public final class Sample<T> {
         last != null
             && last.context().equals(context)
             && now - last.beganNs()
-                < Math.max(maxAge.toNanos(), Math.min(SHARE * last.tookNs(), PAUSE_MAX.toNanos()));
+                < Math.max(maxAge.toNanos(), Math.min(SHARE * costNs, PAUSE_MAX.toNanos()));
     if (runningSinceNs.isEmpty() && !recent) {
       runningSinceNs = OptionalLong.of(now);
       Thread.ofPlatform().daemon().name(name).start(() -> run(context, now));
@@ -88,6 +91,7 @@ public final class Sample<T> {
   }
 
   private synchronized void finish(Reading<T> reading) {
+    costNs = last == null ? 0 : Math.min(last.tookNs(), reading.tookNs());
     last = reading;
     runningSinceNs = OptionalLong.empty();
     notifyAll();

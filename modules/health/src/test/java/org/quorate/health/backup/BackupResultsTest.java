@@ -3,6 +3,7 @@ package org.quorate.health.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,9 +81,16 @@ class BackupResultsTest {
   }
 
   @Test
-  void mailtoGetsOnlyWhatItAskedFor() {
+  void mailtoGetsOnlyWhatItAskedFor() throws IOException {
     Map<String, String> options =
         Map.of("mailto", "ops@example.org", "mailnotification", "failure");
+    assertThat(notified("no space", options).mailto())
+        .as("without sendmail, the matchers get it")
+        .isEmpty();
+    Files.createSymbolicLink(directory.resolve("sendmail"), Path.of("/bin/true"));
+    assertThat(notified("no space", Map.of("mailto", "@")).mailto())
+        .as("likewise without a valid address")
+        .isEmpty();
     assertThat(notified("no space", options).mailto()).contains(List.of("ops@example.org"));
     assertThat(notified("", options).mailto()).contains(List.of());
   }

@@ -397,9 +397,10 @@ class ChecksTest {
             CephCheck.unmuted(
                 JsonMapper.shared()
                     .readTree(
-                        "{\"health\":{\"checks\":{\"OSD_DOWN\":{\"muted\":true},\"MON_DOWN\":{\"muted\":false}}}}")))
+                        "{\"health\":{\"checks\":{\"OSD_DOWN\":{\"muted\":true},\"POOL_NO_REDUNDANCY\":{\"muted\":true},\"MON_DOWN\":{\"muted\":false}}}}")))
         .extracting(Health::code)
-        .containsExactly("MON_DOWN");
+        .as("a daemon that is down stays a finding")
+        .containsExactlyInAnyOrder("MON_DOWN", "OSD_DOWN");
   }
 
   private void watchdog(String driver, boolean over) {
@@ -504,7 +505,9 @@ class ChecksTest {
     for (DeviceCheck.State state : DeviceCheck.State.values()) {
       comesAndGoes(
           "fence-devices/node2:bmc",
-          WARNING,
+          state == DeviceCheck.State.LYING || state == DeviceCheck.State.INEFFECTIVE
+              ? CRITICAL
+              : WARNING,
           "fence device 'bmc' of node2",
           () -> fenceDevice(state, 1),
           () -> fenceDevice(DeviceCheck.State.VERIFIED, 0));

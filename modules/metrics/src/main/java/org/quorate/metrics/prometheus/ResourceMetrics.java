@@ -74,7 +74,10 @@ public record ResourceMetrics(Exposition out) {
    */
   public void guest(Map<String, Object> row, boolean current, boolean onboot, String haState) {
     String id = text(row, "id");
-    up(id, text(row, "status").equals("running"));
+    boolean running = text(row, "status").equals("running");
+    if (current || !running) {
+      up(id, running);
+    }
     out.gauge(
         "pve_guest_info",
         "A guest.",

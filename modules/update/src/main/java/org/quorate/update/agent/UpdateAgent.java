@@ -137,13 +137,22 @@ public final class UpdateAgent {
     }
   }
 
-  private void done(NodeOrder order, List<PackageChange> changes) throws IOException {
+  private void done(NodeOrder order, List<PackageChange> changes)
+      throws IOException, InterruptedException {
     Map<String, String> versions = new HashMap<>();
     changes.forEach(change -> versions.put(change.name(), change.version()));
     boolean reboot =
         !host.readings().rebootReason().isEmpty()
             || changes.stream().anyMatch(PackageChange::needsReboot);
-    status = new AgentStatus(status.bootId(), status.attemptId(), order, "", versions, reboot);
+    status =
+        new AgentStatus(
+            status.bootId(),
+            status.attemptId(),
+            order,
+            "",
+            versions,
+            order == NodeOrder.DOWNLOAD ? installer.clusterVersions() : Map.of(),
+            reboot);
   }
 
   /** Repeated, because quorate-clusterfs forgets status values when it restarts. */

@@ -28,6 +28,9 @@ public record Apt(CommandRunner host) {
 
   private static final Pattern ESSENTIAL = Pattern.compile("quorate|corosync|qemu-system-x86");
 
+  /** Guests and data move between nodes through these. */
+  private static final Pattern CLUSTER = Pattern.compile(ESSENTIAL.pattern() + "|ceph-common");
+
   /** The packages that {@code /nodes/{node}/apt/versions} lists. */
   private static final Pattern IMPORTANT =
       Pattern.compile(
@@ -40,7 +43,7 @@ public record Apt(CommandRunner host) {
               Program.of(argv).environment("DEBIAN_FRONTEND", "noninteractive").run(LIMIT);
           if (result.exitCode() != 0) {
             String errors =
-                result.errors().replaceAll("://[^/@\\s]*@", "://").replaceAll("\\s+", " ");
+                result.errors().replaceAll("://[^/\\s]*@", "://").replaceAll("\\s+", " ");
             throw new IOException(
                 argv.getFirst()
                     + " failed: "
@@ -79,7 +82,8 @@ public record Apt(CommandRunner host) {
         host.run(
             file.isEmpty()
                 ? List.of("apt-get", "--simulate", "dist-upgrade")
-                : List.of("apt-get", "--simulate", "install", file)));
+                // With --yes, a downgrade or a held package fails as the installation would.
+                : List.of("apt-get", "--simulate", "--yes", "install", file)));
   }
 
   /** The arguments of {@code apt-get install} that make exactly these changes. */
@@ -106,6 +110,17 @@ public record Apt(CommandRunner host) {
         .toList();
   }
 
+  Map<String, String> clusterVersions() throws IOException, InterruptedException {
+    Map<String, String> versions = new HashMap<>();
+    for (Map<String, String> fields : status()) {
+      String name = fields.getOrDefault("Package", "");
+      if (CLUSTER.matcher(name).matches()) {
+        versions.put(name, fields.getOrDefault("Version", ""));
+      }
+    }
+    return versions;
+  }
+
   /** The changes that have not been made completely. */
   public List<PackageChange> missing(List<PackageChange> changes)
       throws IOException, InterruptedException {
@@ -124,7 +139,11 @@ public record Apt(CommandRunner host) {
   /** The rows of {@code GET /nodes/{node}/apt/update}. */
   public List<Map<String, Object>> updates() throws IOException, InterruptedException {
     List<PackageChange> changes =
-        simulate("").stream().filter(change -> !change.version().isEmpty()).toList();
+        simulate("").stream()
+            .filter(
+                change ->
+                    !change.version().isEmpty() && !change.version().equals(change.oldVersion()))
+            .toList();
     Map<String, Map<String, String>> records = new HashMap<>();
     if (!changes.isEmpty()) {
       Stanzas.parse(

@@ -16,10 +16,13 @@ import java.util.regex.Pattern;
 public record PackageChange(String name, String oldVersion, String version, String origin) {
   private static final Pattern INSTALL =
       Pattern.compile("Inst (\\S+) (?:\\[(\\S+)] )?\\((\\S+) ([^:\\[]*).*");
+  private static final Pattern CONFIGURE = Pattern.compile("Conf (\\S+) \\((\\S+) ([^:\\[]*).*");
   private static final Pattern REMOVE = Pattern.compile("(?:Remv|Purg) (\\S+) \\[(\\S+)].*");
+
+  /** Ceph's packages do not restart its daemons. */
   private static final Pattern NEEDS_REBOOT =
       Pattern.compile(
-          "(linux-image-.*|.*-microcode|firmware-.*|zfs-dkms|libc6|systemd|dbus)(:.*)?");
+          "(linux-image-.*|.*-microcode|firmware-.*|zfs-dkms|libc6|systemd|dbus|ceph-(base|mon|mgr|osd|mds))(:.*)?");
 
   /** Reads the output of {@code apt-get --simulate}. */
   public static List<PackageChange> parse(String simulation) {
@@ -30,6 +33,7 @@ public record PackageChange(String name, String oldVersion, String version, Stri
             line -> {
               Matcher install = INSTALL.matcher(line);
               Matcher remove = REMOVE.matcher(line);
+              Matcher configure = CONFIGURE.matcher(line);
               if (install.matches()) {
                 changes.add(
                     new PackageChange(
@@ -39,6 +43,16 @@ public record PackageChange(String name, String oldVersion, String version, Stri
                         install.group(4).strip()));
               } else if (remove.matches()) {
                 changes.add(new PackageChange(remove.group(1), remove.group(2), "", ""));
+              } else if (configure.matches()
+                  && changes.stream()
+                      .noneMatch(change -> change.name().equals(configure.group(1)))) {
+                // An earlier installation was interrupted.
+                changes.add(
+                    new PackageChange(
+                        configure.group(1),
+                        configure.group(2),
+                        configure.group(2),
+                        configure.group(3).strip()));
               }
             });
     return changes;

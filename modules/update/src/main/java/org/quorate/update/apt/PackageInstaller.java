@@ -64,6 +64,11 @@ public final class PackageInstaller {
     journal.register(KIND, this::advance);
   }
 
+  /** The installed versions of the packages that must be the same on all nodes. */
+  public Map<String, String> clusterVersions() throws IOException, InterruptedException {
+    return apt.clusterVersions();
+  }
+
   public Staged staged() throws IOException {
     try {
       return JsonMapper.shared()
@@ -168,7 +173,7 @@ public final class PackageInstaller {
     List<String> missing = apt.missing(staged.changes()).stream().map(PackageChange::name).toList();
     String error =
         !succeeded
-            ? "apt-get failed: " + LOG_HINT
+            ? "apt-get failed: " + LOG_HINT + ". If it no longer finds a version, start a new run"
             : missing.isEmpty() ? "" : "not installed: " + Words.list(missing) + "; " + LOG_HINT;
     store(new Staged(staged.runId(), staged.changes(), staged.file(), operation.subject(), error));
     log.line(

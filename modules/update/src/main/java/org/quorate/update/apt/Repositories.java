@@ -94,8 +94,7 @@ public record Repositories(Path directory) {
   private static List<String> words(@Nullable String text) {
     return text == null || text.isBlank()
         ? List.of()
-        : List.of(
-            text.strip().replaceAll("://[^/@\\s]*@", "://" + Secret.MASK + "@").split("\\s+"));
+        : List.of(text.strip().replaceAll("://[^/\\s]*@", "://" + Secret.MASK + "@").split("\\s+"));
   }
 
   private static Map<String, Object> line(Matcher line) {

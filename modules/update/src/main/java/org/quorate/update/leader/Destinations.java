@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.health.checks.ClusterFacts;
 import org.quorate.model.NodeName;
 import org.quorate.update.Placement;
@@ -30,9 +31,12 @@ final class Destinations {
     this.context = context;
   }
 
-  /** A migration, or HA, is changing the guest's state. */
+  /** The guest is paused, or a task or HA is changing its state. */
   static boolean isBusy(Map<String, Object> row) {
     return "migrate".equals(row.get("lock"))
+        || ("running".equals(row.get("status"))
+            && (row.containsKey("lock")
+                || !row.getOrDefault(GuestState.QMP_STATUS, "running").equals("running")))
         || Set.of("migrate", "relocate", "request_stop", "request_start", "request_start_balance")
             .contains(String.valueOf(row.get("hastate")));
   }
@@ -63,11 +67,12 @@ final class Destinations {
       if (node.equals(row.get("node")) && "running".equals(row.get("status")) && !isBusy(row)) {
         int vmid = (int) number(row, "vmid");
         long memory = number(row, "mem") > 0 ? number(row, "mem") : number(row, "maxmem");
+        long required = number(row, "maxmem");
         String why = held.get(Integer.toString(vmid));
         Optional<Placement.Candidate> candidate =
             why == null
-                ? ask(node, vmid, memory)
-                : Optional.of(new Placement.Candidate(vmid, memory, Set.of(), why));
+                ? ask(node, vmid, memory, required)
+                : Optional.of(new Placement.Candidate(vmid, memory, required, Set.of(), why));
         candidate.ifPresent(candidates::add);
       }
     }
@@ -75,7 +80,8 @@ final class Destinations {
   }
 
   /** Empty if the guest has left or begun to migrate meanwhile. */
-  private Optional<Placement.Candidate> ask(String node, int vmid, long memory) throws IOException {
+  private Optional<Placement.Candidate> ask(String node, int vmid, long memory, long required)
+      throws IOException {
     long nowMs = context.cluster().clock().millis();
     Asked known = answers.get(vmid);
     if (known != null
@@ -106,8 +112,14 @@ final class Destinations {
         }
       }
     }
+    if (targets.isEmpty()) {
+      // A node that does not answer is among the reasons too, but must not get a guest shut down.
+      for (NodeName member : context.cluster().members()) {
+        var unused = context.nodes().get(member.value(), "version", Map.of());
+      }
+    }
     Placement.Candidate candidate =
-        new Placement.Candidate(vmid, memory, targets, String.join("; ", reasons));
+        new Placement.Candidate(vmid, memory, required, targets, String.join("; ", reasons));
     answers.put(vmid, new Asked(node, candidate, nowMs));
     return Optional.of(candidate).filter(_ -> !targets.isEmpty() || isSettledOn(node, vmid));
   }

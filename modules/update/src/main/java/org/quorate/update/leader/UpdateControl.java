@@ -6,6 +6,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +100,14 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
                 || changes.stream().anyMatch(PackageChange::needsReboot));
     List<Map<String, Object>> guests = new ArrayList<>();
     if (reboot || !changes.isEmpty()) {
+      new LiveFacts(
+              context,
+              options,
+              new Destinations(context),
+              new GuestActions(context.nodes(), context.cluster().clock()))
+          .guests().stream()
+              .filter(guest -> guest.busy() && guest.node().equals(node))
+              .forEach(guest -> obstacles.add(guest.busyText()));
       new Destinations(context)
           .of(node)
           .forEach(
@@ -182,7 +191,11 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
                     ? "scheduled for " + Words.time(start.toEpochMilli(), zone)
                     : "started",
                 user));
-    return data(run);
+    Map<String, Object> data = new LinkedHashMap<>(data(run));
+    data.put(
+        "notes",
+        obstacles.stream().map(obstacle -> "the run could not begin now: " + obstacle).toList());
+    return data;
   }
 
   private Map<String, Object> data(UpdateRun run) {

@@ -24,6 +24,9 @@ public final class UpdateLeader {
   private static final Logger LOG = LoggerFactory.getLogger(UpdateLeader.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
+  /** After this, HA stops its guest by force; the shutdown of another guest fails. */
+  private static final String SHUTDOWN_SECONDS = "180";
+
   private final UpdateContext context;
   private final RunFile file;
   private final NotificationQueue notifications;
@@ -76,7 +79,9 @@ public final class UpdateLeader {
         UpdateMachine.step(
             run, new LiveFacts(context, run.options(), destinations, actions), now.toEpochMilli());
     UpdateRun next = result.run();
-    if (next.state().hasEnded() && !run.state().hasEnded()) {
+    if (next.state().hasEnded()
+        && !run.state().hasEnded()
+        && file.read().equals(Optional.of(run))) {
       // The message first: after a crash it is recognized as a repetition, but cannot get lost.
       notifications.post(UpdateStatus.notification(next, context.node(), now));
     }
@@ -118,7 +123,7 @@ public final class UpdateLeader {
         case UpdateCommand.Migrate(int vmid, String from, String to) ->
             actions.start(vmid, from, "migrate", Map.of("target", to, "online", "1"));
         case UpdateCommand.ShutDown(int vmid, String node) ->
-            actions.start(vmid, node, "status/shutdown", Map.of());
+            actions.start(vmid, node, "status/shutdown", Map.of("timeout", SHUTDOWN_SECONDS));
         case UpdateCommand.Start(int vmid, String node) ->
             actions.start(vmid, node, "status/start", Map.of());
         case UpdateCommand.SetMaintenance(String node, boolean enabled) ->

@@ -59,6 +59,26 @@ public final class UpdateStatus {
     return data;
   }
 
+  /** The data without the texts that can name guests and volumes. */
+  public static Map<String, Object> withoutDetails(Map<String, Object> data) {
+    Map<String, Object> plain = new LinkedHashMap<>(data);
+    plain.computeIfPresent("summary", (_, text) -> text.toString().replaceFirst("(?s): .*", ""));
+    plain.computeIfPresent("notes", (_, _) -> List.of());
+    if (data.get("nodes") instanceof List<?> nodes) {
+      plain.put(
+          "nodes",
+          nodes.stream()
+              .map(
+                  node -> {
+                    Map<Object, Object> row = new LinkedHashMap<>((Map<?, ?>) node);
+                    row.put("waiting-for", "");
+                    return row;
+                  })
+              .toList());
+    }
+    return plain;
+  }
+
   private static String title(UpdateRun run) {
     String noun = run.options().noun();
     return switch (run.state()) {
@@ -80,11 +100,9 @@ public final class UpdateStatus {
   private static List<String> notes(UpdateRun run) {
     List<String> notes = new ArrayList<>(run.warnings());
     if (run.state() == UpdateRun.State.FAILED) {
-      run.current()
-          .filter(
-              node ->
-                  node.step().isChanging() && run.suspended().maintenance().contains(node.node()))
-          .ifPresent(node -> notes.add("node " + node.node() + " stays in maintenance mode"));
+      run.suspended().changed().stream()
+          .filter(run.suspended().maintenance()::contains)
+          .forEach(node -> notes.add("node " + node + " stays in maintenance mode"));
       notes.add(
           "correct the cause and run 'quorate update resume', or run 'quorate update abort' to return the guests");
     }

@@ -1,8 +1,10 @@
 package org.quorate.simulator.update;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.quorate.update.NodeProgress;
@@ -34,6 +36,9 @@ final class Invariants {
 
   /** The boot of each node after its last ordered reboot in this run. */
   private final Map<String, String> rebooted = new HashMap<>();
+
+  /** The nodes that began to change, until they are verified or the run is aborted. */
+  private final Set<String> halfChanged = new HashSet<>();
 
   Invariants(World world) {
     this.world = world;
@@ -82,6 +87,15 @@ final class Invariants {
   void afterStep(UpdateRun before, UpdateMachine.Result result, UpdateFacts facts) {
     UpdateRun run = result.run();
     seenWithoutRedundancy = world.lacksRedundancy();
+    for (NodeProgress node : run.nodes()) {
+      if (node.step().isChanging()) {
+        halfChanged.add(node.node());
+      } else if (node.step().compareTo(NodeProgress.Step.RETURN) >= 0
+          || run.state() == State.ABORTING
+          || run.state() == State.ABORTED) {
+        halfChanged.remove(node.node());
+      }
+    }
     require(
         "OneNodeOut",
         run.nodes().stream().filter(node -> node.step().isActive()).count() <= 1,
@@ -146,12 +160,11 @@ final class Invariants {
   /** The run has ended, and the cluster has been free of faults for a while. */
   void afterEnd() {
     UpdateRun run = world.run();
-    Optional<String> halfChanged =
-        run.current().filter(node -> node.step().isChanging()).map(NodeProgress::node);
     require(
         "Restored",
         world.noout == world.nooutBefore
-            && world.maintenance.stream().allMatch(node -> halfChanged.equals(Optional.of(node))),
+            && (run.state() == State.FAILED ? halfChanged : Set.<String>of())
+                .containsAll(world.maintenance),
         () -> "noout " + world.noout + ", maintenance " + world.maintenance);
     for (Guest guest : world.guests) {
       require("NoGuestLeftDown", guest.running || guest.lost, () -> "VM " + guest.vmid);

@@ -529,6 +529,21 @@ public final class MigrationPreconditions {
     }
   }
 
+  /** As {@link #reasons(VmId, VmConfig, NodeName, boolean)}, and what that node's CPU lacks. */
+  public List<String> reasonsWithCpu(VmId vmid, VmConfig config, NodeName target, boolean running)
+      throws IOException {
+    List<String> reasons = reasons(vmid, config, target, running);
+    String cpu = config.values().getOrDefault("cpu", "");
+    if (reasons.isEmpty() && running && cpu.matches("(|.*\\bcputype=)host(,.*)?")) {
+      try {
+        requireSameCpu(vmid, target, Progress.SILENT);
+      } catch (Refused lacking) {
+        return List.of(String.valueOf(lacking.getMessage()));
+      }
+    }
+    return reasons;
+  }
+
   /** What prevents a migration because of the disks and devices of a VM of any node. */
   public List<String> diskAndDeviceObstacles(VmId vmid, VmConfig config, NodeName target)
       throws IOException {

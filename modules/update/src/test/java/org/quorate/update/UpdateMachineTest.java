@@ -1,0 +1,210 @@
+package org.quorate.update;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.update.apt.PackageChange;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Single steps that the simulator's random runs do not reach. */
+class UpdateMachineTest {
+  private static final long HOUR = 3_600_000;
+  private static final UpdateOptions OPTIONS =
+      new UpdateOptions(true, "", UpdateOptions.Reboot.NEVER, true, Set.of(), 30);
+
+  private final Map<String, AgentStatus> agents = new HashMap<>();
+  private final List<UpdateFacts.GuestFacts> guests = new ArrayList<>();
+  private final Map<Integer, UpdateFacts.Destination> destinations = new HashMap<>();
+  private final List<String> obstacles = new ArrayList<>();
+  private final Set<String> maintenance = new HashSet<>();
+  private final List<UpdateCommand> commands = new ArrayList<>();
+  private UpdateRun run =
+      UpdateRun.begin("1", OPTIONS, "b", List.of("a", "b"), 0, Optional.empty());
+  private long nowMs;
+
+  private final class Facts implements UpdateFacts {
+    @Override
+    public Optional<AgentStatus> agent(String node) {
+      return Optional.ofNullable(agents.get(node));
+    }
+
+    @Override
+    public List<GuestFacts> guests() {
+      return guests;
+    }
+
+    @Override
+    public Map<Integer, Destination> destinations(String node) {
+      return destinations;
+    }
+
+    @Override
+    public List<String> obstacles(String node) {
+      return obstacles;
+    }
+
+    @Override
+    public List<String> defects(String node) {
+      return obstacles;
+    }
+
+    @Override
+    public boolean isPending(int vmid) {
+      return false;
+    }
+
+    @Override
+    public Optional<String> failure(int vmid) {
+      return Optional.empty();
+    }
+
+    @Override
+    public Maintenance maintenance() {
+      return new Maintenance(true, true, maintenance);
+    }
+
+    @Override
+    public boolean hasCeph() {
+      return false;
+    }
+
+    @Override
+    public Optional<Boolean> noout() {
+      return Optional.empty();
+    }
+  }
+
+  private void steps(int count) {
+    for (int step = 0; step < count; step++) {
+      UpdateMachine.Result result = UpdateMachine.step(run, new Facts(), nowMs);
+      run = result.run();
+      commands.addAll(result.commands());
+      for (UpdateCommand command : result.commands()) {
+        if (command instanceof UpdateCommand.SetMaintenance(String node, boolean enabled)) {
+          var unused = enabled ? maintenance.add(node) : maintenance.remove(node);
+        }
+      }
+    }
+  }
+
+  private void answer(String node, Map<String, String> packages, String error) {
+    agents.put(
+        node,
+        new AgentStatus(
+            "boot",
+            run.attemptId(),
+            NodeOrder.DOWNLOAD,
+            error,
+            packages,
+            Map.of("quorate", "1"),
+            false));
+  }
+
+  @BeforeEach
+  void bothHaveDownloaded() {
+    answer("a", Map.of("quorate", "2"), "");
+    answer("b", Map.of("quorate", "2"), "");
+  }
+
+  @Test
+  void aNodeThatKeepsAnOldVersionFailsTheRunBeforeAnyChange() {
+    answer("b", Map.of(), "");
+    steps(5);
+    assertThat(run.reason()).startsWith("node b would have quorate 1, and another node 2");
+    assertThat(commands).isEmpty();
+  }
+
+  @Test
+  void aGuestThatCouldMigrateIsNotShutDownForAPassingObstacle() {
+    guests.add(new UpdateFacts.GuestFacts(100, "a", true, false, false));
+    destinations.put(100, new UpdateFacts.Destination("b", ""));
+    steps(3);
+    destinations.put(100, new UpdateFacts.Destination("", "b is busy"));
+    steps(5);
+    assertThat(run.current().orElseThrow().waitingFor()).contains("b is busy");
+    destinations.put(100, new UpdateFacts.Destination("b", ""));
+    steps(1);
+    assertThat(commands)
+        .containsExactly(
+            new UpdateCommand.SetMaintenance("a", true), new UpdateCommand.Migrate(100, "a", "b"));
+  }
+
+  @Test
+  void aLockedGuestHoldsItsNodeUpBeforeItIsEmptied() {
+    guests.add(new UpdateFacts.GuestFacts(100, "a", false, true, false));
+    steps(5);
+    assertThat(run.current().orElseThrow().waitingFor()).contains("qm unlock 100");
+    assertThat(commands).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"resume", "a b", "b"})
+  void aHalfInstalledNodeGetsNoGuestsWhenTheNextAttemptFailsToo(String next) {
+    steps(6);
+    answer("a", Map.of(), "dpkg failed");
+    steps(2);
+    assertThat(run.reason()).isEqualTo("node a, step install: dpkg failed");
+    run =
+        next.equals("resume")
+            ? run.resumed(nowMs)
+            : UpdateRun.begin("2", OPTIONS, "b", List.of(next.split(" ")), nowMs, Optional.of(run));
+    obstacles.add("a is broken");
+    steps(2);
+    nowMs += HOUR;
+    steps(3);
+    assertThat(run.state()).isEqualTo(UpdateRun.State.FAILED);
+    assertThat(maintenance).containsExactly("a");
+    run = run.aborted(nowMs);
+    steps(6);
+    assertThat(run.isSettled()).isTrue();
+    assertThat(maintenance.isEmpty())
+        .as("released, unless the run left it out")
+        .isEqualTo(!next.equals("b"));
+  }
+
+  /** A run is begun by one version and continued by the next, and they take turns in between. */
+  @Test
+  void theStoredRunOfThisAndALaterVersionIsRead() {
+    String stored =
+        """
+        {"id":"1","attempt":1,"state":"RUNNING","leader":"b","startMs":0,"reason":"","warnings":[],"later":1,
+         "options":{"packages":true,"file":"","reboot":"NEVER","stopGuests":true,"ignoredChecks":[],"timeoutMinutes":30},
+         "suspended":{"maintenance":[],"changed":[],"noout":false},
+         "nodes":[{"node":"a","step":"DOWNLOAD","sinceMs":0,"packages":0,"reboot":false,"bootId":"","migrated":[],"stopped":[],"stopping":{},"waitingFor":""}]}
+        """;
+    assertThat(JsonMapper.shared().readValue(stored, UpdateRun.class))
+        .isEqualTo(UpdateRun.begin("1", OPTIONS, "b", List.of("a"), 0, Optional.empty()));
+  }
+
+  @Test
+  void aTargetNeedsRoomForTheConfiguredMemory() {
+    assertThat(
+            Placement.of(
+                    List.of(
+                        new Placement.Candidate(100, 1, 8, Set.of("b"), ""),
+                        new Placement.Candidate(101, 1, 8, Set.of("b"), "")),
+                    Map.of("b", 8L))
+                .values())
+        .extracting(UpdateFacts.Destination::node)
+        .containsExactly("b", "");
+  }
+
+  @Test
+  void anUnconfiguredPackageIsAChangeAndCephNeedsAReboot() {
+    assertThat(
+            PackageChange.parse(
+                "Inst ceph-osd [1] (2 Debian:12 [amd64])\nConf aa (2 Debian:12 [all])\nConf ceph-osd (2 Debian:12 [amd64])\n"))
+        .extracting(change -> change.name() + " " + change.needsReboot())
+        .containsExactly("ceph-osd true", "aa false");
+  }
+}
