@@ -12,12 +12,7 @@ public interface UpdateFacts {
    *
    * @param busy whether it is locked, paused or migrating, or HA is changing its state
    */
-  record GuestFacts(int vmid, String node, boolean running, boolean busy, boolean managed) {
-    public String busyText() {
-      return "VM %d is locked, paused, migrating or changing its HA state; a stale lock is removed by 'qm unlock %d'"
-          .formatted(vmid, vmid);
-    }
-  }
+  record GuestFacts(int vmid, String node, boolean running, boolean busy, boolean managed) {}
 
   /** Where a running guest can go: exactly one of the two is not empty. */
   record Destination(String node, String obstacle) {}

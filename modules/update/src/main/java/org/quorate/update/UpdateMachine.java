@@ -225,7 +225,12 @@ public final class UpdateMachine {
             });
     facts.guests().stream()
         .filter(guest -> guest.busy() && guest.node().equals(node.node()))
-        .forEach(guest -> obstacles.add(guest.busyText()));
+        .forEach(
+            guest ->
+                obstacles.add(
+                    "VM "
+                        + guest.vmid()
+                        + " is locked, paused or migrating (see 'quorate update plan')"));
     return obstacles.isEmpty()
         ? node.withGuests(migrated, node.stopped()).in(Step.EVACUATE, nowMs)
         : await(node, String.join("; ", obstacles));

@@ -143,7 +143,7 @@ class UpdateMachineTest {
   void aLockedGuestHoldsItsNodeUpBeforeItIsEmptied() {
     guests.add(new UpdateFacts.GuestFacts(100, "a", false, true, false));
     steps(5);
-    assertThat(run.current().orElseThrow().waitingFor()).contains("qm unlock 100");
+    assertThat(run.current().orElseThrow().waitingFor()).contains("VM 100 is locked");
     assertThat(commands).isEmpty();
   }
 

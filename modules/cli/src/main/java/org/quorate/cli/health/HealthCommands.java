@@ -81,6 +81,10 @@ public final class HealthCommands {
                   Rows.number(check, "age"),
                   Rows.text(check, "summary")));
     }
+    if (Rows.of(report.get("checks")).stream().anyMatch(check -> status(check).equals("UNKNOWN"))) {
+      out.append(
+          "\nA node that is offline cannot be checked, and one that has just started takes up to a minute.\nIf a check stays unknown, see 'journalctl -u quorate-api' on the node.\n");
+    }
     return out.toString();
   }
 

@@ -138,6 +138,12 @@ public record IncidentText(Incident incident, ZoneId zone) {
     incident.guests().stream()
         .filter(guest -> shown.test(guest.vmid()))
         .forEach(guest -> text.append("  ").append(guest(guest)).append('\n'));
+    long hidden = incident.guests().stream().filter(guest -> !shown.test(guest.vmid())).count();
+    if (hidden > 0) {
+      text.append("  ")
+          .append(Words.count(hidden, "guest"))
+          .append(" not shown without VM.Audit\n");
+    }
     return text.toString();
   }
 

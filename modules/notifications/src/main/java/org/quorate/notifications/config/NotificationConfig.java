@@ -164,7 +164,13 @@ public final class NotificationConfig {
                   notices.add(
                       entry.notice(
                           FILE,
-                          "%s: option '%s' has no effect".formatted(subject, Quoted.of(key)))));
+                          "%s: option '%s' has no effect%s"
+                              .formatted(
+                                  subject,
+                                  Quoted.of(key),
+                                  key.startsWith("match")
+                                      ? ", so the matcher may select all events"
+                                      : ""))));
     }
     return notices;
   }

@@ -1,6 +1,8 @@
 package org.quorate.update.apt;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,6 +67,10 @@ public record Apt(CommandRunner host) {
    * @throws IOException also if it would remove a package that the cluster needs
    */
   public List<PackageChange> changes(String file) throws IOException, InterruptedException {
+    if (!file.isEmpty() && !Files.isRegularFile(Path.of(file))) {
+      throw new IOException(
+          file + " does not exist on this node: copy it to every node, or to a shared storage");
+    }
     List<PackageChange> changes = simulate(file);
     for (PackageChange change : changes) {
       if (change.version().isEmpty() && ESSENTIAL.matcher(change.name()).matches()) {

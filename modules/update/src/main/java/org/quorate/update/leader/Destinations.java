@@ -41,6 +41,19 @@ final class Destinations {
             .contains(String.valueOf(row.get("hastate")));
   }
 
+  static String whyBusy(Map<String, Object> row) {
+    long vmid = number(row, "vmid");
+    Object state = row.getOrDefault(GuestState.QMP_STATUS, "running");
+    if (row.containsKey("lock")) {
+      return "VM %d is locked (%s): wait for its task, or remove a stale lock with 'qm unlock %d'"
+          .formatted(vmid, row.get("lock"), vmid);
+    }
+    return "running".equals(row.get("status")) && !state.equals("running")
+        ? "VM %d is in state '%s': run 'qm resume %d', or stop it".formatted(vmid, state, vmid)
+        : "VM %d is in HA state '%s': wait until that has ended"
+            .formatted(vmid, row.get("hastate"));
+  }
+
   static long number(Map<String, Object> row, String key) {
     return row.get(key) instanceof Number number ? number.longValue() : 0;
   }

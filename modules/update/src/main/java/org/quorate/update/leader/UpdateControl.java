@@ -100,14 +100,9 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
                 || changes.stream().anyMatch(PackageChange::needsReboot));
     List<Map<String, Object>> guests = new ArrayList<>();
     if (reboot || !changes.isEmpty()) {
-      new LiveFacts(
-              context,
-              options,
-              new Destinations(context),
-              new GuestActions(context.nodes(), context.cluster().clock()))
-          .guests().stream()
-              .filter(guest -> guest.busy() && guest.node().equals(node))
-              .forEach(guest -> obstacles.add(guest.busyText()));
+      context.cluster().resources().guestRows().stream()
+          .filter(row -> node.equals(row.get("node")) && Destinations.isBusy(row))
+          .forEach(row -> obstacles.add(Destinations.whyBusy(row)));
       new Destinations(context)
           .of(node)
           .forEach(
