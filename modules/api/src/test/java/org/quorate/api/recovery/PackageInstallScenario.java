@@ -1,6 +1,7 @@
 package org.quorate.api.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,9 @@ final class PackageInstallScenario implements CrashScenario {
   public CrashedNode crashIn(String phase, Path directory) throws Exception {
     Host host = new Host(directory);
     Journal journal = host.restart();
-    host.installer.store(new PackageInstaller.Staged("run", List.of(new PackageChange("quorate", "1", "2", "")), "", "", ""));
+    host.installer.store(
+        new PackageInstaller.Staged(
+            "run", List.of(new PackageChange("quorate", "1", "2", "")), "", "", ""));
     journal.write(kind().of("run-1").inPhase(phase));
     return host;
   }
@@ -44,7 +47,8 @@ final class PackageInstallScenario implements CrashScenario {
       } else if (argv.contains("stop")) {
         unit = "SubState=dead\n";
       } else if (argv.getFirst().equals("dpkg-query")) {
-        return "Package: quorate\nStatus: install ok %s\nVersion: 2\n".formatted(programs.contains("apt-get") ? "installed" : "half-configured");
+        return "Package: quorate\nStatus: install ok %s\nVersion: 2\n"
+            .formatted(programs.contains("apt-get") ? "installed" : "half-configured");
       }
       return unit;
     }

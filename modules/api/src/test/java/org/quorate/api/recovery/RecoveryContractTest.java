@@ -33,7 +33,8 @@ class RecoveryContractTest {
               List.of(
                   new NetworkReloadScenario(),
                   new ClusterFormationScenario(),
-                  new CaRenewalScenario(), new PackageInstallScenario()),
+                  new CaRenewalScenario(),
+                  new PackageInstallScenario()),
               GuestScenarios.all())
           .flatMap(List::stream)
           .toList();
