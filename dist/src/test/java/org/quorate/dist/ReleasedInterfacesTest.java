@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -44,6 +45,10 @@ import picocli.CommandLine.Model.CommandSpec;
 class ReleasedInterfacesTest {
   /** The commits that were released; each has a directory in {@code released/}. */
   private static final List<String> RELEASES = List.of("7419737", "0484172b");
+
+  /** Parameters that a release declared only to refuse every value. */
+  private static final Set<String> WERE_REFUSED =
+      Set.of("otel-max-body-size", "otel-timeout", "otel-verify-ssl");
 
   /** {@code name:type:required}, or {@code /expression/:type} for a family of names. */
   private static final Pattern PARAMETER =
@@ -115,7 +120,8 @@ class ReleasedInterfacesTest {
         if (declared.get().required() && fields.group("need").equals("optional")) {
           found.add(": " + fields.group("name") + " is required now");
         }
-        if (!accepts(declared.get(), fields.group("type"))) {
+        if (!WERE_REFUSED.contains(fields.group("name"))
+            && !accepts(declared.get(), fields.group("type"))) {
           found.add(": " + fields.group("name") + " was " + fields.group("type"));
         }
       }

@@ -47,14 +47,14 @@ final class BackupParameters {
         .optional("stopwait", Type.text(1024), "Shutdown timeout in minutes (default: 10)")
         .optional(
             "notification-mode",
-            Type.oneOf("auto", "legacy-sendmail", "notification-system"),
-            "Send the result to mailto (legacy-sendmail) or to the notification targets; auto, the default, uses mailto if it is set")
+            Type.text(1024),
+            "Send the result to mailto (legacy-sendmail) or to the notification targets (notification-system); auto, the default, uses mailto if it is set")
         .optional(
             "mailto", Type.text(1024), "Email addresses or users that get the result by sendmail")
         .optional(
             "mailnotification",
-            Type.oneOf("always", "failure"),
-            "When mailto gets a mail (default: always)")
+            Type.text(1024),
+            "When mailto gets a mail: always (the default) or failure")
         .optional("node", Type.NODE, "Only run on this node");
     for (String name :
         new String[] {

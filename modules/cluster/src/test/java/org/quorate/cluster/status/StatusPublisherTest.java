@@ -23,7 +23,9 @@ class StatusPublisherTest {
             () -> {
               throw new IOException("/etc/pve is not mounted");
             });
-    assertThat(values).containsOnlyKeys(PublishedStatus.GUESTS, PublishedStatus.WAITING);
+    assertThat(values)
+        .containsOnlyKeys(
+            PublishedStatus.GUESTS, PublishedStatus.MANY_GUESTS, PublishedStatus.WAITING);
     assertThat(values.values()).allSatisfy(value -> assertThat(value).isEmpty());
   }
 }

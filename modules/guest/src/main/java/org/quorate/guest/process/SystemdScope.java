@@ -18,9 +18,8 @@ public final class SystemdScope {
 
   private static final Path SYSTEMD = Path.of("/run/systemd/system");
 
-  /** Units that stop before the scope does: they shut the guests down in order. */
-  private static final List<String> ENDED_FIRST =
-      List.of("quorate-guests.service", "quorate-ha.service", "quorate-api.service");
+  /** Stops after the daemons, which shut the guests down in order, and before the scopes. */
+  private static final String STOPS_FIRST = "quorate-guest-scopes.target";
 
   private SystemdScope() {}
 
@@ -53,7 +52,7 @@ public final class SystemdScope {
     command.addAll(List.of("systemd-run", "--quiet", "--scope", "--collect", "--slice=qemu"));
     command.add("--unit=vm-" + vmid + "-" + Long.toString(now, Character.MAX_RADIX));
     command.add("--description=VM " + vmid);
-    ENDED_FIRST.forEach(unit -> command.add("--property=Before=" + unit));
+    command.add("--property=Before=" + STOPS_FIRST);
     properties.forEach(property -> command.add("--property=" + property));
     command.add("--");
     command.addAll(argv);

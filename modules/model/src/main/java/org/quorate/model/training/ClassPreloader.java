@@ -25,11 +25,14 @@ public final class ClassPreloader {
           "fencing.jar",
           "guest.jar",
           "ha.jar",
+          "health.jar",
           "host.jar",
           "metrics.jar",
           "model.jar",
+          "notifications.jar",
           "operations.jar",
-          "storage.jar");
+          "storage.jar",
+          "update.jar");
 
   private static final String SUFFIX = ".class";
   private static final Pattern DESCRIPTION = Pattern.compile("(.*/)?(package|module)-info\\.class");

@@ -66,7 +66,7 @@ public final class BackupJobList {
     } catch (InvalidInput cannot) {
       problems.add("backup job '" + job.id() + "' cannot run: " + cannot.getMessage());
     }
-    IgnoredOption.among(job.properties().keySet()).stream()
+    IgnoredOption.among(job.properties()).stream()
         .filter(IgnoredOption::important)
         .forEach(option -> problems.add("backup job '" + job.id() + "': " + option.text()));
     return problems;

@@ -82,7 +82,7 @@ public record BackupRequest(
     }
     List<String> warnings = new ArrayList<>(defaults.warnings());
     List<String> remarks = new ArrayList<>();
-    for (IgnoredOption option : IgnoredOption.among(options.keySet())) {
+    for (IgnoredOption option : IgnoredOption.among(options)) {
       String origin = given.containsKey(option.name()) ? "" : "vzdump.conf: ";
       (option.important() ? warnings : remarks).add(origin + option.text());
     }

@@ -1,8 +1,10 @@
 package org.quorate.guest.backup.job;
 
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.quorate.model.Quoted;
 
 /**
@@ -41,13 +43,28 @@ public record IgnoredOption(String name, String reason, boolean important) {
           "storage",
           "vmid");
 
+  /** Another value of these options must not prevent a backup; the default applies. */
+  private static final Map<String, List<String>> CHOICES =
+      Map.of(
+          "mailnotification", List.of("always", "failure"),
+          "notification-mode", List.of("auto", "legacy-sendmail", "notification-system"));
+
   /** Those among the given options, sorted by name. */
-  static List<IgnoredOption> among(Collection<String> names) {
-    return names.stream()
-        .filter(name -> !EFFECTIVE.contains(name))
-        .sorted()
-        .map(IgnoredOption::of)
-        .toList();
+  static List<IgnoredOption> among(Map<String, String> options) {
+    List<IgnoredOption> ignored = new ArrayList<>();
+    new TreeMap<>(options)
+        .forEach(
+            (name, value) -> {
+              List<String> choices = CHOICES.getOrDefault(name, List.of(value));
+              if (!EFFECTIVE.contains(name)) {
+                ignored.add(of(name));
+              } else if (!choices.contains(value)) {
+                ignored.add(
+                    new IgnoredOption(
+                        name, "it must be one of " + String.join(", ", choices), true));
+              }
+            });
+    return ignored;
   }
 
   public static IgnoredOption of(String name) {
