@@ -35,9 +35,18 @@ on() { # node, command: as root of that host
   fi
 }
 
+keep_journal() { # node; a container's is read from its files, because it may have been killed
+  if [ -e "$work/$1/key" ]; then
+    on "$1" journalctl --no-pager -o short-precise
+  else
+    chroot "$work/$1/root" journalctl --no-pager -o short-precise -D /var/log/journal
+  fi
+}
+
 clean() {
   local node
   for node in 1 2 3; do
+    [ "$failed" = 0 ] || keep_journal "$node" >"${log%.log}-$host$node.journal" 2>&1 || true
     if [ -e "$work/$node/nspawn" ]; then
       # The host's first process takes all others with it.
       pgrep -P "$(cat "$work/$node/nspawn")" | xargs -r kill -KILL || true
