@@ -46,6 +46,18 @@ class NoGuestLeftDownLabTest {
   }
 
   @Test
+  void aMemberWhoseClusterFileSystemIsStoppedKillsItsGuestBeforeItRunsElsewhere() {
+    LAB.discardAfterScenario();
+    bash(NODE3, "qm create 345 --memory 32 --virtio0 shared:0.01; ha-manager add vm:345");
+    awaitStarted(345, "node3");
+
+    bash(NODE3, "systemctl stop quorate-clusterfs");
+
+    awaitStarted(345, "node[12]");
+    assertThat(LAB.shell.command(NODE3, "pgrep", "qemu").run().out()).isEmpty();
+  }
+
+  @Test
   void aMemberWithAFullRootDiskLosesItsGuestAndGetsGuestsAgainWhenItHasRoom() {
     LAB.discardAfterScenario();
     bash(

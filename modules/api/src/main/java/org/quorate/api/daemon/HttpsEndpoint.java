@@ -2,7 +2,6 @@ package org.quorate.api.daemon;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +31,7 @@ import org.quorate.host.network.HostAddresses;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
+import org.quorate.model.tree.Mount;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -158,7 +158,7 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
   /** Returns the error, or an empty string. */
   private String refresh() {
     // An unmounted /etc/pve is an ordinary directory, to which the keys must not be written.
-    if (!Files.exists(settings.etcPve().resolve(".version"))) {
+    if (!Mount.isAt(settings.etcPve())) {
       return "/etc/pve is not mounted, waiting for quorate-clusterfs";
     }
     String trouble = "";

@@ -1,13 +1,13 @@
 package org.quorate.api.daemon;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.vm.Guests;
+import org.quorate.model.tree.Mount;
 import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +37,7 @@ final class LocalGuests {
         RETRY,
         () -> {
           if (!started.get()) {
-            if (!Files.exists(etcPve.resolve(".version"))) {
+            if (!Mount.isAt(etcPve)) {
               return Optional.of(RETRY);
             }
             guests.recovery().start(scheduler, findings);

@@ -1,7 +1,6 @@
 package org.quorate.api.daemon;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +17,7 @@ import org.quorate.host.status.HostStatus;
 import org.quorate.metrics.Metrics;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.Mount;
 
 /** Builds the metric history of this node, its queries and the metric servers. */
 final class MetricsWiring implements AutoCloseable {
@@ -86,7 +86,7 @@ final class MetricsWiring implements AutoCloseable {
 
   /** An unmounted /etc/pve shows no guests, which must not be taken as fact. */
   private static Set<VmId> existingGuests(Guests guests, Path etcPve) throws IOException {
-    if (!Files.exists(etcPve.resolve(".version"))) {
+    if (!Mount.isAt(etcPve)) {
       throw new IOException(etcPve + " is not mounted");
     }
     return guests.configs().everywhere().keySet();

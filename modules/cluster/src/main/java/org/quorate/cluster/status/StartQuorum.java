@@ -13,6 +13,7 @@ import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.Mount;
 import org.quorate.model.tree.Quorum;
 
 /**
@@ -57,7 +58,7 @@ public final class StartQuorum implements Quorum {
       // In this order: an epoch that is open after the members were counted is theirs.
       ClusterInfo info = client.info();
       Durability durability = client.durability();
-      return Files.exists(etcPve.resolve(".version"))
+      return Mount.isAt(etcPve)
           ? view(info, durability, Files.exists(etcPve.resolve("corosync.conf")))
           : NOT_MOUNTED;
     } catch (IOException silent) {

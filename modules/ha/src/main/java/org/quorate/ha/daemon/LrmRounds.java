@@ -202,7 +202,7 @@ final class LrmRounds implements Rounds.Round {
 
   /**
    * Records the HA guests before any is started: after a crash, the next daemon must know which
-   * guests to stop.
+   * guests to stop. Only a reading of the synchronized file system removes guests from the list.
    */
   private void protect(LrmReading reading) throws IOException {
     ManagerStatus status = reading.managerStatus();
@@ -220,7 +220,11 @@ final class LrmRounds implements Rounds.Round {
                 own.add(sid);
               }
             });
-    guard.protect(own);
+    if (reading.fresh()) {
+      guard.protect(own);
+    } else {
+      guard.add(own);
+    }
   }
 
   private LrmReading read() {
@@ -327,8 +331,11 @@ final class LrmRounds implements Rounds.Round {
   private boolean leavesGuestsBehind(LrmReading reading) {
     ShutdownRequest request = reading.shutdown();
     Map<ServiceId, ServiceConfig> services = reading.services();
-    if (request == null || !request.nodeGoesDown() || services == null) {
+    if (request == null || !request.nodeGoesDown()) {
       return false;
+    }
+    if (services == null) {
+      return true; // unknown
     }
     Set<ServiceId> managed =
         services.entrySet().stream()

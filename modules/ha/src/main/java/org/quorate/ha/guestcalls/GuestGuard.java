@@ -64,6 +64,16 @@ public final class GuestGuard {
     }
   }
 
+  /** As {@link #protect}, but keeps the recorded guests; an unreadable list stays unknown. */
+  public void add(Set<ServiceId> more) throws IOException {
+    Optional<Set<ServiceId>> known = guests;
+    if (known.isPresent()) {
+      Set<ServiceId> all = new TreeSet<>(known.get());
+      all.addAll(more);
+      protect(all);
+    }
+  }
+
   /**
    * Kills the running HA guests.
    *

@@ -156,6 +156,16 @@ final class FakeCluster implements AutoCloseable {
     daemons.values().forEach(HaNode::membership);
   }
 
+  private volatile boolean mounted = true;
+
+  /** As when quorate-clusterfs stops: there is no membership, and the directory is empty. */
+  void unmount() throws IOException {
+    mounted = false;
+    Files.move(etcPve, etcPve.resolveSibling("unmounted"));
+    Files.createDirectory(etcPve);
+    daemons.values().forEach(HaNode::membership);
+  }
+
   /** Expires all locks. */
   void dropLocks() {
     synchronized (locks) {
@@ -196,7 +206,7 @@ final class FakeCluster implements AutoCloseable {
     return new Cluster() {
       @Override
       public Optional<ClusterInfo> info() {
-        return FakeCluster.this.info(id);
+        return mounted ? FakeCluster.this.info(id) : Optional.empty();
       }
 
       @Override

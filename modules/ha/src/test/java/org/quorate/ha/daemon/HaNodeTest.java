@@ -218,6 +218,21 @@ class HaNodeTest {
   }
 
   @Test
+  void anUnmountedFileSystemDoesNotEmptyTheListOfGuestsToStop() throws Exception {
+    cluster.start(1);
+    until("vm:100 runs on node1", () -> Integer.valueOf(1).equals(cluster.running.get(VM)));
+    Path list = directory.resolve("run/node1/ha-guests");
+    assertThat(list).hasContent("vm:100");
+
+    cluster.unmount();
+
+    await()
+        .during(Duration.ofSeconds(2))
+        .atMost(Duration.ofSeconds(20))
+        .untilAsserted(() -> assertThat(list).hasContent("vm:100"));
+  }
+
+  @Test
   void aNodeWithoutAnyHaLockIsNotShot() throws Exception {
     for (int id = 1; id <= 3; id++) {
       cluster.start(id);

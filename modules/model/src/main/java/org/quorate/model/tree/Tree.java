@@ -25,7 +25,8 @@ import org.quorate.model.io.DurableFile;
 
 /**
  * {@code /etc/pve} as plain files. Paths are relative, such as {@code ha/manager_status}. Every
- * method ends within the limit; an IOException of a write leaves open whether it happened.
+ * method ends within the limit; an IOException of a write leaves open whether it happened. While
+ * {@code /etc/pve} is not mounted, no file counts as missing: the methods throw an IOException.
  */
 public final class Tree implements AutoCloseable {
   public static final Path ETC_PVE = Path.of("/etc/pve");
@@ -47,9 +48,15 @@ public final class Tree implements AutoCloseable {
 
   private final Path root;
   private final TimeLimit limit;
+  private final Path mountPoint;
 
   public Tree(Path root, Duration limit) {
+    this(root, limit, ETC_PVE);
+  }
+
+  Tree(Path root, Duration limit, Path mountPoint) {
     this.root = root;
+    this.mountPoint = mountPoint;
     this.limit = new TimeLimit(limit);
   }
 
@@ -71,6 +78,7 @@ public final class Tree implements AutoCloseable {
     try (SeekableByteChannel file = Files.newByteChannel(root.resolve(path))) {
       return Optional.of(FileText.of(bytes(path, file)));
     } catch (NoSuchFileException none) {
+      confirmAbsent();
       return Optional.empty();
     }
   }
@@ -96,7 +104,18 @@ public final class Tree implements AutoCloseable {
   }
 
   public boolean exists(String path) throws IOException {
-    return limit.call("checking " + path, () -> Files.exists(root.resolve(path)));
+    return limit.call("checking " + path, () -> found(Files.exists(root.resolve(path))));
+  }
+
+  private boolean found(boolean present) throws IOException {
+    if (!present) {
+      confirmAbsent();
+    }
+    return present;
+  }
+
+  private void confirmAbsent() throws IOException {
+    Mount.confirmAbsent(mountPoint, root);
   }
 
   /** Names in a directory, ascending; empty when there is no such directory. */
@@ -108,6 +127,7 @@ public final class Tree implements AutoCloseable {
           try (DirectoryStream<Path> entries = Files.newDirectoryStream(root.resolve(path))) {
             entries.forEach(entry -> names.add(String.valueOf(entry.getFileName())));
           } catch (NoSuchFileException | NotDirectoryException none) {
+            confirmAbsent();
             return List.of();
           }
           names.sort(null);
@@ -169,7 +189,7 @@ public final class Tree implements AutoCloseable {
 
   /** Removes a file or an empty directory, if it is there. */
   public void remove(String path) throws IOException {
-    limit.call("removing " + path, () -> Files.deleteIfExists(root.resolve(path)));
+    limit.call("removing " + path, () -> found(Files.deleteIfExists(root.resolve(path))));
   }
 
   public void touch(String path, Instant time) throws IOException {

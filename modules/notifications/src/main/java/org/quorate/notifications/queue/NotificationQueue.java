@@ -1,6 +1,7 @@
 package org.quorate.notifications.queue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -15,6 +16,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.config.Section;
 import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.Mount;
 import org.quorate.model.tree.Tree;
 import org.quorate.notifications.Notification;
 import org.quorate.notifications.Notifier;
@@ -210,8 +212,8 @@ public final class NotificationQueue implements Notifier {
   /** An unmounted /etc/pve shows no targets, which must not be taken as fact. */
   private boolean isConfigurationReadable() throws IOException {
     return !cluster.senders().isEmpty()
-        || tree.exists(".version")
-        || tree.exists(NotificationConfig.FILE);
+        || Mount.isAt(tree.root())
+        || Files.exists(tree.root().resolve(NotificationConfig.FILE));
   }
 
   private Optional<String> send(Section target, Notification notification)

@@ -1,0 +1,44 @@
+package org.quorate.model.tree;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A file is absent only if the cluster file system says so. */
+class TreeTest {
+  @TempDir Path root;
+
+  @Test
+  void anEmptyMountPointGivesNoAnswer() {
+    try (Tree tree = new Tree(root, Tree.LIMIT, root)) {
+      assertThatIOException()
+          .isThrownBy(() -> tree.read("ha/resources.cfg"))
+          .withMessageContaining("is not mounted");
+      assertThatIOException().isThrownBy(() -> tree.exists("ha/resources.cfg"));
+      assertThatIOException().isThrownBy(() -> tree.list("nodes"));
+      assertThatIOException().isThrownBy(() -> tree.remove("ha/resources.cfg"));
+    }
+  }
+
+  @Test
+  void theMountedFileSystemReportsMissingFiles() throws IOException {
+    Files.writeString(root.resolve(".version"), "{}\n");
+    try (Tree tree = new Tree(root, Tree.LIMIT, root)) {
+      assertThat(tree.read("ha/resources.cfg")).isEmpty();
+      assertThat(tree.exists("ha/resources.cfg")).isFalse();
+      assertThat(tree.list("nodes")).isEmpty();
+    }
+  }
+
+  @Test
+  void aCopyNeedsNoMount() throws IOException {
+    try (Tree tree = new Tree(root, Tree.LIMIT)) {
+      assertThat(tree.read("ha/resources.cfg")).isEmpty();
+    }
+  }
+}
