@@ -151,11 +151,21 @@ public final class StartCheck {
   private List<StartObstacle> volumes(
       VmId vmid, SortedMap<String, String> values, Optional<VolumeId> state)
       throws IOException, InterruptedException {
+    return volumeObstacles(settings, storages, vmid, needed(values, state));
+  }
+
+  /** Which of a guest's volumes this node cannot use now; for any type of guest. */
+  public static List<StartObstacle> volumeObstacles(
+      GuestSettings settings,
+      Storages storages,
+      VmId vmid,
+      Map<VolumeId, VolumeProbe.Access> needed)
+      throws IOException, InterruptedException {
     List<VolumeId> arriving =
         new ReplicaRecords(settings.replicas())
             .read(vmid).arriving().stream().map(ReplicaDisk::volume).toList();
     List<StartObstacle> found = new ArrayList<>();
-    for (var probed : storages.probe().probe(needed(values, state), LIMIT).entrySet()) {
+    for (var probed : storages.probe().probe(needed, LIMIT).entrySet()) {
       VolumeId volume = probed.getKey();
       String storage = volume.storage().toString();
       String text = probed.getValue().text();

@@ -9,6 +9,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
 import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
@@ -31,10 +33,17 @@ final class HostIsolation {
 
   /** Isolates an interface that was created for guests; call before it comes up. */
   static void apply(String name) {
-    set(NET.resolve("ipv6/conf").resolve(name).resolve("disable_ipv6"), "1");
-    set(NET.resolve("ipv4/conf").resolve(name).resolve("arp_ignore"), NO_ARP_REPLIES);
+    settings(name).forEach(HostIsolation::set);
+  }
+
+  /** The kernel settings that isolate an interface. */
+  static Map<Path, String> settings(String name) {
+    Map<Path, String> settings = new LinkedHashMap<>();
+    settings.put(NET.resolve("ipv6/conf").resolve(name).resolve("disable_ipv6"), "1");
+    settings.put(NET.resolve("ipv4/conf").resolve(name).resolve("arp_ignore"), NO_ARP_REPLIES);
     // On an interface without an address, any reverse path filter drops all that is for the host.
-    set(NET.resolve("ipv4/conf").resolve(name).resolve("rp_filter"), "1");
+    settings.put(NET.resolve("ipv4/conf").resolve(name).resolve("rp_filter"), "1");
+    return settings;
   }
 
   /**

@@ -1,14 +1,19 @@
 package org.quorate.guest.network;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
+import org.quorate.guest.qemu.Tap;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -21,6 +26,22 @@ import org.quorate.model.VmId;
 public final class NicReconnect {
   /** Without guests only unused VLAN bridges need care, which can wait for this many polls. */
   private static final int IDLE_POLLS = 30;
+
+  /** The network interfaces of this node's running containers. */
+  public interface ContainerPorts {
+    Set<VmId> running() throws IOException;
+
+    List<Net> ports(VmId vmid) throws IOException;
+
+    /** Whether the holder of the container's lock may be changing its interfaces. */
+    boolean isChanging(VmId vmid) throws IOException;
+
+    /** Called after a repair, which a reboot from inside must not undo. */
+    void repaired(VmId vmid) throws IOException, InterruptedException;
+  }
+
+  /** Set once, by {@link #include}; guarded by this object. */
+  private Optional<ContainerPorts> containers = Optional.empty();
 
   private final VmConfigStore store;
   private final RunFiles runFiles;
@@ -50,6 +71,15 @@ public final class NicReconnect {
     this.processes = processes;
   }
 
+  /** Also reconnects containers from now on. */
+  public synchronized void include(ContainerPorts ports) {
+    containers = Optional.of(ports);
+  }
+
+  private Set<VmId> runningContainers() throws IOException {
+    return containers.isPresent() ? containers.get().running() : Set.of();
+  }
+
   /**
    * As {@link #repair}, for a caller that asks every second: while no guest runs, most calls do not
    * read the interfaces.
@@ -57,7 +87,7 @@ public final class NicReconnect {
    * @return whether they were read
    */
   public synchronized boolean poll(Progress progress) throws IOException, InterruptedException {
-    if (processes.started().isEmpty() && ++skipped < IDLE_POLLS) {
+    if (processes.started().isEmpty() && runningContainers().isEmpty() && ++skipped < IDLE_POLLS) {
       last = new Topology(Map.of()); // a guest that starts must not be compared with an old state
       return false;
     }
@@ -86,6 +116,13 @@ public final class NicReconnect {
         complete = false; // /etc/pve may be restarting
       }
     }
+    for (VmId vmid : runningContainers()) {
+      try {
+        complete &= taps.exclusively(() -> repair(containers.orElseThrow(), vmid, progress));
+      } catch (IOException | Refused | InvalidInput unreadable) {
+        complete = false;
+      }
+    }
     taps.liftIsolation(now);
     taps.removeObsoleteVlans();
     last = now;
@@ -101,16 +138,42 @@ public final class NicReconnect {
       if (config.pending().concerns(key) && locks.holder(vmid).isPresent()) {
         complete = false;
       } else if (card.bridge().isPresent()) {
-        String name = "VM " + vmid + ": " + key;
-        try {
-          if (taps.repair(vmid, card, last)) {
-            progress.line(name + " is connected to bridge '" + card.bridge().get() + "' again");
-          }
-        } catch (IOException | InvalidInput failed) {
-          progress.warn(name + " is disconnected: " + failed.getMessage());
-        }
+        var unused = repair(GuestType.VM.label(vmid), Tap.name(vmid, card.index()), card, progress);
       }
     }
     return complete;
+  }
+
+  private boolean repair(ContainerPorts ports, VmId vmid, Progress progress)
+      throws IOException, InterruptedException {
+    if (locks.holder(vmid).isPresent() && ports.isChanging(vmid)) {
+      return false;
+    }
+    boolean repaired = false;
+    for (Net card : ports.ports(vmid)) {
+      String name = Veths.name(vmid, card.index());
+      if (card.bridge().isPresent() && Veths.isConnected(name)) {
+        repaired |= repair(GuestType.CONTAINER.label(vmid), name, card, progress);
+      }
+    }
+    if (repaired) {
+      ports.repaired(vmid);
+    }
+    return true;
+  }
+
+  /** Whether the interface had to be reconnected, and was. */
+  private boolean repair(String guest, String port, Net card, Progress progress)
+      throws InterruptedException {
+    String name = guest + ": net" + card.index();
+    try {
+      if (taps.repair(port, card, last)) {
+        progress.line(name + " is connected to bridge '" + card.bridge().orElseThrow() + "' again");
+        return true;
+      }
+    } catch (IOException | InvalidInput failed) {
+      progress.warn(name + " is disconnected: " + failed.getMessage());
+    }
+    return false;
   }
 }

@@ -67,7 +67,7 @@ record TapCommands(List<String> links, List<String> vlans, List<String> limits) 
    * shaped.
    */
   static String back(String tap) {
-    return tap.replaceFirst("^tap", "ifb");
+    return tap.replaceFirst("^(tap|" + Veths.PREFIX + ")", "ifb");
   }
 
   /** Creates that interface. */

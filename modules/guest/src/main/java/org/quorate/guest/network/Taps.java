@@ -127,6 +127,32 @@ public final class Taps {
     }
   }
 
+  /** Creates the VLAN bridge of a port that does not exist yet, and returns the port's commands. */
+  TapCommands prepareBridge(Tap port) throws IOException, InterruptedException {
+    return exclusively(
+        () -> {
+          Bridge bridge = Bridge.of(INTERFACES, port.bridge());
+          TapCommands commands = TapCommands.of(port, bridge);
+          if (port.tag().isPresent() && !bridge.aware()) {
+            connect(port, TapCommands.uplinks(port, bridge), List.of());
+          }
+          return commands;
+        });
+  }
+
+  /** Removes interfaces that the kernel may be removing at the same time. */
+  void removeVanishing(String kind, VmId vmid) throws IOException, InterruptedException {
+    for (String name : names(kind, vmid)) {
+      try {
+        run(List.of("link delete dev " + name));
+      } catch (IOException failed) {
+        if (!String.valueOf(failed.getMessage()).matches("(?s).*(Cannot find|No such) device.*")) {
+          throw failed;
+        }
+      }
+    }
+  }
+
   /**
    * Moves a running guest's tap to another bridge or to other VLANs.
    *
@@ -223,8 +249,7 @@ public final class Taps {
    * @return whether anything had to be reconnected
    * @throws IOException if the NIC stays disconnected
    */
-  boolean repair(VmId vmid, Net card, Topology before) throws IOException, InterruptedException {
-    String name = Tap.name(vmid, card.index());
+  boolean repair(String name, Net card, Topology before) throws IOException, InterruptedException {
     String bridge = card.bridge().orElseThrow();
     if (!Files.exists(INTERFACES.resolve(name))) {
       return false;
@@ -298,7 +323,10 @@ public final class Taps {
   private boolean repairVlanBridge(Tap tap, String own, Bridge bridge)
       throws IOException, InterruptedException {
     Topology now = topology();
-    List<String> uplinks = now.ports(own).stream().filter(port -> !port.startsWith(TAP)).toList();
+    List<String> uplinks =
+        now.ports(own).stream()
+            .filter(port -> !port.startsWith(TAP) && !port.matches(Veths.PREFIX + "[0-9]+i[0-9]+"))
+            .toList();
     if (!now.isOurs(own) && !uplinks.isEmpty()) {
       return false; // the administrator's, or an earlier release's that still works
     }
@@ -369,9 +397,13 @@ public final class Taps {
 
   /** The traffic through the guest's taps since they were created. */
   public Traffic traffic(VmId vmid) throws IOException {
+    return traffic(TAP, vmid);
+  }
+
+  Traffic traffic(String kind, VmId vmid) throws IOException {
     long in = 0;
     long out = 0;
-    for (String name : names(TAP, vmid)) {
+    for (String name : names(kind, vmid)) {
       Path statistics = INTERFACES.resolve(name).resolve("statistics");
       in += counter(statistics.resolve("tx_bytes"));
       out += counter(statistics.resolve("rx_bytes"));

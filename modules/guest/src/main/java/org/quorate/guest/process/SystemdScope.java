@@ -41,6 +41,27 @@ public final class SystemdScope {
   }
 
   /**
+   * The start of a command that runs a container's monitor as a transient service, which inherits
+   * neither the daemon's OOM score nor its seccomp filters.
+   *
+   * @param now makes the unit's name unique
+   */
+  public static List<String> containerService(VmId vmid, long now) {
+    return List.of(
+        "systemd-run",
+        "--quiet",
+        "--collect",
+        "--service-type=exec",
+        "--unit=ct-" + vmid + "-" + Long.toString(now, Character.MAX_RADIX),
+        "--description=CT " + vmid,
+        "--property=Before=" + STOPS_FIRST,
+        "--property=Delegate=yes",
+        "--property=TasksMax=infinity",
+        "--property=SuccessExitStatus=SIGKILL",
+        "--");
+  }
+
+  /**
    * @param now makes the unit's name unique: the scope of an exited guest may linger briefly
    */
   public static List<String> argv(
