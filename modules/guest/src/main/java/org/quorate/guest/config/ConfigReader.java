@@ -3,10 +3,13 @@ package org.quorate.guest.config;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.GuestType;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.LineNotice;
 import org.quorate.model.config.OptionLine;
@@ -16,6 +19,14 @@ final class ConfigReader {
   private static final Pattern HEADER =
       Pattern.compile("\\[(PENDING|special:[a-z-]+|[A-Za-z][A-Za-z0-9_-]*)\\]");
 
+  private static final Pattern CONTAINER_HEADER =
+      Pattern.compile("\\[((?:pve|special):[a-z-]+|[A-Za-z][A-Za-z0-9_-]*)\\]");
+
+  /** Proxmox VE writes {@code tags: } into a container's file when the last tag is removed. */
+  private static final Pattern EMPTY_OPTION =
+      Pattern.compile("\\h*+([A-Za-z][A-Za-z0-9_-]*+)\\h*+:\\h*+");
+
+  private final boolean container;
   private final List<ConfigSection> sections = new ArrayList<>();
   private final List<LineNotice> problems = new ArrayList<>();
   private final Set<String> names = new HashSet<>();
@@ -23,6 +34,10 @@ final class ConfigReader {
   private List<ConfigSection.Line> lines = new ArrayList<>();
   private String name = "";
   private @Nullable String header;
+
+  ConfigReader(GuestType type) {
+    this.container = type == GuestType.CONTAINER;
+  }
 
   List<ConfigSection> read(String text) {
     int number = 0;
@@ -32,6 +47,8 @@ final class ConfigReader {
         header(raw, number);
       } else if (OptionLine.isComment(raw)) {
         keep(raw);
+      } else if (container) {
+        containerLine(raw, number);
       } else {
         option(raw, number);
       }
@@ -46,7 +63,7 @@ final class ConfigReader {
 
   private void header(String raw, int number) {
     String text = raw.replaceAll("^[\\s\\h]+|[\\s\\h]+$", "");
-    Matcher m = HEADER.matcher(text);
+    Matcher m = (container ? CONTAINER_HEADER : HEADER).matcher(text);
     if (!m.matches()) {
       skip(number, "'" + Quoted.line(text) + "' is not a section header");
       openSkipped(raw);
@@ -73,6 +90,21 @@ final class ConfigReader {
     header = raw;
     lines = new ArrayList<>();
     keys.clear();
+  }
+
+  private void containerLine(String raw, int number) {
+    Optional<RawLine> forLxc = RawLine.read(raw);
+    Matcher empty = EMPTY_OPTION.matcher(raw);
+    if (forLxc.isPresent()) {
+      lines.add(new ConfigSection.Line(raw, null, "", forLxc.get()));
+    } else if (OptionLine.read(raw).filter(read -> read.key().contains(".")).isPresent()) {
+      skip(number, "'" + Quoted.line(raw) + "' is neither an option nor a line 'lxc.KEY: value'");
+      keep(raw);
+    } else if (empty.matches()) {
+      lines.add(new ConfigSection.Line(raw, empty.group(1).toLowerCase(Locale.ROOT), ""));
+    } else {
+      option(raw, number);
+    }
   }
 
   private void option(String raw, int number) {

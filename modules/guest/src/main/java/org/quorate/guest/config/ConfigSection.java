@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
@@ -22,8 +23,15 @@ import org.quorate.model.config.OptionLine;
 record ConfigSection(String name, @Nullable String header, List<Line> lines) {
   private static final Pattern KEY = Pattern.compile("[A-Za-z][A-Za-z0-9_-]*");
 
-  /** A physical line; without a key it is a comment, blank or unreadable. */
-  record Line(String raw, @Nullable String key, String value) {
+  /**
+   * A physical line. Without a key it is a comment, blank, unreadable or a container's raw line.
+   * With a key and an empty value it sets nothing.
+   */
+  record Line(String raw, @Nullable String key, String value, @Nullable RawLine forLxc) {
+    Line(String raw, @Nullable String key, String value) {
+      this(raw, key, value, null);
+    }
+
     static Line of(String key, String value) {
       return new Line(key + ": " + value, key, value);
     }
@@ -41,13 +49,17 @@ record ConfigSection(String name, @Nullable String header, List<Line> lines) {
   }
 
   Optional<String> get(String key) {
-    return lines.stream().filter(line -> key.equals(line.key())).map(Line::value).findFirst();
+    return lines.stream()
+        .filter(line -> key.equals(line.key()))
+        .map(Line::value)
+        .filter(value -> !value.isEmpty())
+        .findFirst();
   }
 
   SortedMap<String, String> values() {
     SortedMap<String, String> values = new TreeMap<>();
     for (Line line : lines) {
-      if (line.key() != null) {
+      if (line.key() != null && !line.value().isEmpty()) {
         values.put(line.key(), line.value());
       }
     }
@@ -69,11 +81,13 @@ record ConfigSection(String name, @Nullable String header, List<Line> lines) {
       return replaced(key, text);
     }
     List<Line> changed = new ArrayList<>(lines);
+    changed.removeIf(line -> key.equals(line.key()));
     int place = -1;
     int end = 0;
     for (int i = 0; i < changed.size(); i++) {
       String there = changed.get(i).key();
-      if (there != null && place < 0 && there.compareTo(key) > 0) {
+      boolean later = there == null ? changed.get(i).forLxc() != null : there.compareTo(key) > 0;
+      if (place < 0 && later) {
         place = i;
       }
       end = changed.get(i).raw().isBlank() ? end : i + 1;
@@ -88,13 +102,39 @@ record ConfigSection(String name, @Nullable String header, List<Line> lines) {
         name,
         header,
         lines.stream()
-            .filter(line -> key.equals(line.key()) || !line.says(key))
+            .filter(line -> key.equals(line.key()) ? !line.value().isEmpty() : !line.says(key))
             .map(line -> key.equals(line.key()) ? Line.of(key, text) : line)
             .toList());
   }
 
   ConfigSection without(String key) {
     return new ConfigSection(name, header, lines.stream().filter(line -> !line.says(key)).toList());
+  }
+
+  List<RawLine> rawLines() {
+    return lines.stream().flatMap(line -> Stream.ofNullable(line.forLxc())).toList();
+  }
+
+  /** Lines that are wanted in their present order stay in place; the others follow at the end. */
+  ConfigSection withRawLines(List<RawLine> wanted) {
+    List<Line> changed = new ArrayList<>();
+    int kept = 0;
+    for (Line line : lines) {
+      if (line.forLxc() == null) {
+        changed.add(line);
+      } else if (kept < wanted.size() && wanted.get(kept).equals(line.forLxc())) {
+        changed.add(line);
+        kept++;
+      }
+    }
+    int end = changed.size();
+    while (end > 0 && changed.get(end - 1).raw().isBlank()) {
+      end--;
+    }
+    changed.addAll(
+        end,
+        wanted.stream().skip(kept).map(line -> new Line(line.toString(), null, "", line)).toList());
+    return new ConfigSection(name, header, changed);
   }
 
   String description() {

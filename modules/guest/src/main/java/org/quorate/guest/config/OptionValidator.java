@@ -12,7 +12,7 @@ import org.quorate.model.config.Flag;
 /** Validates option values before they are used. */
 public final class OptionValidator {
   /** Longer values are refused: no real option comes near, and the file has a limit of its own. */
-  private static final int MAX_LENGTH = 1 << 16;
+  public static final int MAX_LENGTH = 1 << 16;
 
   private OptionValidator() {}
 
@@ -25,10 +25,15 @@ public final class OptionValidator {
     VmOption option =
         VmOption.of(key)
             .orElseThrow(() -> new InvalidInput("'" + Quoted.of(key) + "' is not a VM option"));
+    return normal(key, option.kind(), value);
+  }
+
+  /** The value in its stored form, for an option of this kind. */
+  public static String normal(String key, VmOption.Kind kind, String value) {
     if (value.length() > MAX_LENGTH) {
       throw new InvalidInput("option '" + key + "' is longer than " + MAX_LENGTH + " characters");
     }
-    return switch (option.kind()) {
+    return switch (kind) {
       case VmOption.Kind.Bool() ->
           Flag.text(Flag.parse(value).orElseThrow(() -> wrong(key, value, "use 1 or 0")));
       case VmOption.Kind.Whole(long min, long max) -> whole(key, value, min, max);

@@ -1,0 +1,30 @@
+package org.quorate.guest.lxc.config;
+
+import java.net.Inet4Address;
+import java.net.Inet6Address;
+
+/** The syntax of IP addresses; nothing is looked up. */
+final class Addresses {
+  private Addresses() {}
+
+  static boolean is(String text, boolean version6) {
+    if (!text.matches(version6 ? "[0-9A-Fa-f:.]{2,45}" : "[0-9]{1,3}(\\.[0-9]{1,3}){3}")) {
+      return false;
+    }
+    try {
+      var unused = version6 ? Inet6Address.ofLiteral(text) : Inet4Address.ofLiteral(text);
+      return true;
+    } catch (IllegalArgumentException invalid) {
+      return false;
+    }
+  }
+
+  static boolean isCidr(String text, boolean version6) {
+    int slash = text.indexOf('/');
+    String prefix = text.substring(slash + 1);
+    return slash > 0
+        && is(text.substring(0, slash), version6)
+        && prefix.matches("[0-9]{1,3}")
+        && Integer.parseInt(prefix) <= (version6 ? 128 : 32);
+  }
+}

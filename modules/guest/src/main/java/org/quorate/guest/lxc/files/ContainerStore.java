@@ -1,0 +1,18 @@
+package org.quorate.guest.lxc.files;
+
+import java.nio.file.Path;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.model.GuestType;
+import org.quorate.model.NodeName;
+
+/** The configuration files {@code nodes/NODE/lxc/ID.conf}. */
+public class ContainerStore extends ConfigStore<ContainerConfig> {
+  /**
+   * @param nodes normally {@code /etc/pve/nodes}
+   * @param node this node
+   */
+  public ContainerStore(Path nodes, NodeName node) {
+    super(nodes, node, GuestType.CONTAINER, ContainerConfig::parse);
+  }
+}
