@@ -27,9 +27,10 @@ public final class DirectoryLayout {
               + GUEST
               + "/base-[^/]+\\.(?:raw|qcow2)/)?("
               + GUEST
-              + "/(?:vm|base)-[^/]+\\.(?:raw|qcow2))");
+              + "/(?:(?:vm|base)-[^/]+\\.(?:raw|qcow2)|(?:sub|base)vol-[^/@]+\\.subvol))");
   private static final Pattern FILE = Pattern.compile("([a-z]+)/([^/]+)");
-  private static final Pattern DISK = Pattern.compile("vm-([0-9]+)-disk-([0-9]{1,6})(?:[.@].*)?");
+  private static final Pattern DISK =
+      Pattern.compile("(?:vm|subvol|basevol)-([0-9]+)-disk-([0-9]{1,6})(?:[.@].*)?");
   private static final String PART = "[A-Za-z0-9][A-Za-z0-9_.+-]*";
   private static final Pattern DIRECTORY = Pattern.compile(PART + "(?:/" + PART + ")*");
   private static final DirectoryLayout USUAL = new DirectoryLayout(Map.of());
@@ -106,6 +107,9 @@ public final class DirectoryLayout {
 
   /** The format by the file name; an ISO image is raw. */
   public static DiskFormat format(VolumeId volume) {
+    if (volume.isSubvolume()) {
+      return DiskFormat.SUBVOL;
+    }
     return volume.name().endsWith(".qcow2") ? DiskFormat.QCOW2 : DiskFormat.RAW;
   }
 

@@ -6,7 +6,9 @@ import org.quorate.model.Quoted;
 /** The image format of a disk. */
 public enum DiskFormat {
   RAW("raw"),
-  QCOW2("qcow2");
+  QCOW2("qcow2"),
+  /** A container's directory or ZFS dataset, which is no image. */
+  SUBVOL("subvol");
 
   private final String word;
 
@@ -19,9 +21,10 @@ public enum DiskFormat {
     return word;
   }
 
+  /** Reads the format of a VM's disk. */
   public static DiskFormat parse(String text) {
     for (DiskFormat format : values()) {
-      if (format.word.equals(text)) {
+      if (format != SUBVOL && format.word.equals(text)) {
         return format;
       }
     }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 
 /** A storage of any type, as seen from this node. */
@@ -37,6 +38,18 @@ public interface Storage {
    * or gone is fine. Only storages whose activation leaves state in the kernel do anything.
    */
   default void deactivate(VolumeId volume) throws IOException {}
+
+  /**
+   * Activates a container's volume, or one of its snapshots, and returns how to mount it.
+   *
+   * @throws org.quorate.model.InvalidInput if this node's kernel cannot reach it
+   */
+  default MountSource mountSource(VolumeId volume, Optional<String> snapshot)
+      throws IOException, InterruptedException {
+    throw new InvalidInput(
+        "cannot mount '%s': on this node, storage '%s' supports only VM disks"
+            .formatted(volume, volume.storage()));
+  }
 
   /** Whether a newly allocated volume is known to read as zeros, so a copy may skip zeros. */
   default boolean allocatesZeroed() throws IOException {

@@ -118,7 +118,12 @@ public record StorageDefinition(
 
   /** Whether it allows VM disks or container volumes. */
   public boolean holdsVolumes() {
-    return holdsImages() || content.contains("rootdir");
+    return holdsImages() || holdsContainers();
+  }
+
+  /** Whether its {@code content} allows container volumes. */
+  public boolean holdsContainers() {
+    return content.contains(Content.ROOTDIR.word());
   }
 
   /** Its content types, sorted and separated by commas. */

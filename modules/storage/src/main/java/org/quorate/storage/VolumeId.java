@@ -23,18 +23,26 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
   /** A disk on a file-based storage belongs to the guest whose directory contains it. */
   private static final Pattern OWNED_FILE =
       Pattern.compile(
-          "(?:" + GUEST + "/base-[^/]+/)?(" + GUEST + ")/(?:vm|base)-" + GUEST + "-[^/]+");
+          "(?:"
+              + GUEST
+              + "/base-[^/]+/)?("
+              + GUEST
+              + ")/(?:vm|base|subvol|basevol)-"
+              + GUEST
+              + "-[^/]+");
 
   private static final Pattern OWNED_DEVICE =
-      Pattern.compile("(?:base-[^/]+/)?(?:vm|base)-(" + GUEST + ")-[^/]+");
+      Pattern.compile("(?:base(?:vol)?-[^/]+/)?(?:vm|base|subvol|basevol)-(" + GUEST + ")-[^/]+");
 
   private static final Pattern IN_ARCHIVE = Pattern.compile("(import/[^/]+\\.ova)/[^/]+");
 
   /** A linked clone: its base, then its own name. */
-  private static final Pattern LINKED = Pattern.compile("((?:[0-9]+/)?base-[^/]+)/(.+)");
+  private static final Pattern LINKED = Pattern.compile("((?:[0-9]+/)?base(?:vol)?-[^/]+)/(.+)");
 
   private static final Pattern DISK = Pattern.compile("((?:.*/)?)vm-([^/]+)");
   private static final Pattern BASE = Pattern.compile("((?:.*/)?)base-([^/]+)");
+  private static final Pattern SUBVOL = Pattern.compile("((?:.*/)?)subvol-([^/]+)");
+  private static final Pattern BASEVOL = Pattern.compile("((?:.*/)?)basevol-([^/]+)");
   private static final int MAX_LENGTH = 250;
 
   public VolumeId {
@@ -71,6 +79,10 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
    * @throws InvalidInput with the remedy
    */
   public void requireDrive() {
+    if (isSubvolume()) {
+      throw new InvalidInput(
+          "'" + this + "' is a container's directory and cannot be a drive: use a disk image");
+    }
     Content content = content();
     if (content != Content.IMAGES && content != Content.ISO) {
       throw new InvalidInput(
@@ -118,17 +130,32 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
 
   /** Whether this is a base: an immutable volume for linked clones. */
   public boolean isBase() {
-    return content() == Content.IMAGES && BASE.matcher(name).matches();
+    return content() == Content.IMAGES
+        && (BASE.matcher(name).matches() || BASEVOL.matcher(name).matches());
+  }
+
+  /** Whether it is a container's directory or ZFS dataset, and not an image. */
+  public boolean isSubvolume() {
+    return content() == Content.IMAGES
+        && (SUBVOL.matcher(name).matches() || BASEVOL.matcher(name).matches());
   }
 
   /** The disk's name as a base. */
   public VolumeId asBase() {
-    return new VolumeId(storage, DISK.matcher(name).replaceFirst("$1base-$2"));
+    return new VolumeId(
+        storage,
+        isSubvolume()
+            ? SUBVOL.matcher(name).replaceFirst("$1basevol-$2")
+            : DISK.matcher(name).replaceFirst("$1base-$2"));
   }
 
   /** The base's name as an ordinary disk. */
   public VolumeId asDisk() {
-    return new VolumeId(storage, BASE.matcher(name).replaceFirst("$1vm-$2"));
+    return new VolumeId(
+        storage,
+        isSubvolume()
+            ? BASEVOL.matcher(name).replaceFirst("$1subvol-$2")
+            : BASE.matcher(name).replaceFirst("$1vm-$2"));
   }
 
   @Override

@@ -16,6 +16,7 @@ import org.quorate.model.VmId;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.MountSource;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeChanges;
@@ -28,11 +29,12 @@ import org.quorate.storage.image.ImageStorage;
 
 /** A storage of raw block devices, {@code local-lvm:vm-100-disk-0}. */
 public final class BlockStorage implements ImageStorage {
-  private static final Pattern NAME = Pattern.compile("(vm|base)-[1-9][0-9]{2,8}-[^/]+");
+  private static final Pattern NAME =
+      Pattern.compile("(vm|base|subvol|basevol)-[1-9][0-9]{2,8}-[^/]+");
 
   /** A linked clone's name is prefixed with its base. */
   private static final Pattern VOLUME =
-      Pattern.compile("(?:base-[1-9][0-9]{2,8}-[^/]+/)?(" + NAME + ")");
+      Pattern.compile("(?:base(?:vol)?-[1-9][0-9]{2,8}-[^/]+/)?(" + NAME + ")");
 
   private final StorageDefinition definition;
   private final Pool pool;
@@ -125,6 +127,12 @@ public final class BlockStorage implements ImageStorage {
     pool.activate(name(volume));
   }
 
+  @Override
+  public MountSource mountSource(VolumeId volume, Optional<String> snapshot)
+      throws IOException, InterruptedException {
+    return pool.mountSource(name(volume), snapshot);
+  }
+
   /** The backing files of a qcow2 volume are its own snapshot volumes. */
   @Override
   public Image withBackingFiles(VolumeId volume) throws IOException {
@@ -201,19 +209,22 @@ public final class BlockStorage implements ImageStorage {
   public Volume allocate(VmId vmid, DiskFormat format, DiskSize size)
       throws IOException, InterruptedException {
     requireRaw(format);
-    return exclusion.alone(() -> made(vmid, next(vmid), size));
+    return exclusion.alone(() -> made(vmid, next(vmid, format), size));
   }
 
-  private String next(VmId vmid) throws IOException {
+  private String next(VmId vmid, DiskFormat format) throws IOException {
     Set<String> taken =
         pool.takenNames().stream()
-            .map(name -> name.replaceFirst("^base-", "vm-").replaceFirst("\\.qcow2$", ""))
+            .map(
+                name ->
+                    name.replaceFirst("^(base|subvol|basevol)-", "vm-")
+                        .replaceFirst("\\.qcow2$", ""))
             .collect(Collectors.toSet());
     int number = 0;
     while (taken.contains("vm-" + vmid + "-disk-" + number)) {
       number++;
     }
-    return "vm-" + vmid + "-disk-" + number;
+    return (format == DiskFormat.SUBVOL ? "subvol-" : "vm-") + vmid + "-disk-" + number;
   }
 
   @Override
@@ -254,10 +265,10 @@ public final class BlockStorage implements ImageStorage {
     refuseQcow2(disk, "reassign");
     return exclusion.alone(
         () -> {
-          String name = next(to);
+          String name = next(to, DirectoryLayout.format(disk));
           Pool.Cut cut = pool.volume(name(disk)).orElseThrow(() -> absent(disk));
           pool.give(name(disk), to, name);
-          return new Volume(id(name, cut.origin()), DiskFormat.RAW, cut.size());
+          return volume(id(name, cut.origin()), cut);
         });
   }
 
@@ -266,7 +277,7 @@ public final class BlockStorage implements ImageStorage {
     refuseQcow2(base, "create a linked clone of");
     return exclusion.alone(
         () -> {
-          String name = next(vmid);
+          String name = next(vmid, DirectoryLayout.format(base));
           pool.clone(vmid, name(base), name);
           VolumeId made = id(name, name(base));
           return find(made).orElseThrow(() -> absent(made));
@@ -304,7 +315,7 @@ public final class BlockStorage implements ImageStorage {
   private Volume made(VmId vmid, String name, DiskSize size) throws IOException {
     pool.create(vmid, name, size);
     Pool.Cut real = pool.volume(name).orElse(new Pool.Cut(size, ""));
-    return new Volume(new VolumeId(definition.id(), name), DiskFormat.RAW, real.size());
+    return volume(new VolumeId(definition.id(), name), real);
   }
 
   @Override
@@ -337,7 +348,7 @@ public final class BlockStorage implements ImageStorage {
   }
 
   private void requireRaw(DiskFormat format) {
-    if (format != DiskFormat.RAW) {
+    if (format != DiskFormat.RAW && !(format == DiskFormat.SUBVOL && pool instanceof ZfsPool)) {
       throw new InvalidInput(
           "storage '"
               + definition.id()

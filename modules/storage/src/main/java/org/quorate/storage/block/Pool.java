@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.MountSource;
 import org.quorate.storage.Storage;
 import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.VolumeSnapshots;
@@ -79,6 +80,21 @@ interface Pool {
 
   /** Activates an existing volume, so that its device exists. */
   void activate(String name) throws IOException;
+
+  /** As {@link Storage#mountSource}. */
+  default MountSource mountSource(String name, Optional<String> snapshot)
+      throws IOException, InterruptedException {
+    if (snapshot.isEmpty()) {
+      activate(name);
+      return new MountSource.Device(device(name), () -> {});
+    }
+    VolumeSnapshots.RawImage image =
+        snapshots(name)
+            .orElseThrow(() -> noSnapshot(name, snapshot.get()))
+            .open(snapshot.get())
+            .orElseThrow(() -> noSnapshot(name, snapshot.get()));
+    return new MountSource.Device(Path.of(image.address()), image);
+  }
 
   /** As {@link Storage#deactivate}. */
   default void deactivate(String name) throws IOException {}

@@ -15,6 +15,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.MountSource;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeSnapshots;
@@ -251,6 +252,11 @@ final class RbdPool implements Pool {
   @Override
   public void activate(String name) {
     // QEMU opens RBD images directly.
+  }
+
+  @Override
+  public MountSource mountSource(String name, Optional<String> snapshot) {
+    return new KernelRbd(this, pool + "/" + namespace, name, snapshot);
   }
 
   @Override

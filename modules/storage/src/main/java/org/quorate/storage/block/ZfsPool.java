@@ -8,19 +8,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.MountSource;
 import org.quorate.storage.Storage;
 import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.VolumeSnapshots;
 
-/** ZFS volumes directly below a pool or dataset. */
+/** ZFS volumes, and the file systems of containers, directly below a pool or dataset. */
 final class ZfsPool implements Pool {
   /** Volumes are made of whole blocks of at most this size. */
   private static final long STEP = 1 << 20;
 
   private final ProgramRunner programs;
   private final Zvols zvols;
+  private final ZfsDatasets datasets;
   private final String dataset;
   private final boolean sparse;
   private final String blockSize;
@@ -28,6 +31,7 @@ final class ZfsPool implements Pool {
   ZfsPool(ProgramRunner programs, String dataset, boolean sparse, String blockSize) {
     this.programs = programs;
     this.zvols = new Zvols(programs);
+    this.datasets = new ZfsDatasets(programs, dataset);
     this.dataset = dataset;
     this.sparse = sparse;
     this.blockSize = blockSize;
@@ -46,19 +50,21 @@ final class ZfsPool implements Pool {
                 "-d",
                 "1",
                 "-t",
-                "volume",
+                "volume,filesystem",
                 "-o",
-                "name,volsize,origin",
+                "name,volsize,origin,refquota",
                 dataset));
-    listed
-        .lines()
-        .map(line -> line.split("\t"))
-        .filter(row -> row.length == 3 && row[0].startsWith(dataset + "/"))
-        .forEach(
-            row ->
-                volumes.put(
-                    row[0].substring(dataset.length() + 1),
-                    new Cut(new DiskSize(Long.parseLong(row[1])), origin(row[2]))));
+    for (String line : listed.lines().toList()) {
+      String[] row = line.split("\t", -1);
+      if (row.length >= 3 && row[0].startsWith(dataset + "/")) {
+        String name = row[0].substring(dataset.length() + 1);
+        String bytes = row[ZfsDatasets.isOne(name) ? row.length - 1 : 1];
+        if (bytes.matches("[0-9]{1,18}")) { // "-" if its type does not match its name
+          long size = Math.min(Long.parseLong(bytes), DiskSize.MAX_BYTES);
+          volumes.put(name, new Cut(new DiskSize(size), origin(row[2])));
+        }
+      }
+    }
     return volumes;
   }
 
@@ -67,13 +73,18 @@ final class ZfsPool implements Pool {
   }
 
   private String origin(String snapshot) {
-    return snapshot.startsWith(dataset + "/base-") && snapshot.endsWith("@" + CLONED)
+    return (snapshot.startsWith(dataset + "/base-") || snapshot.startsWith(dataset + "/basevol-"))
+            && snapshot.endsWith("@" + CLONED)
         ? snapshot.substring(dataset.length() + 1, snapshot.lastIndexOf('@'))
         : "";
   }
 
   @Override
   public void create(VmId vmid, String name, DiskSize size) throws IOException {
+    if (ZfsDatasets.isOne(name)) {
+      datasets.create(name, size.bytes());
+      return;
+    }
     List<String> argv = new ArrayList<>(List.of("zfs", "create"));
     if (sparse) {
       argv.add("-s");
@@ -109,6 +120,10 @@ final class ZfsPool implements Pool {
 
   @Override
   public void grow(String name, DiskSize size) throws IOException {
+    if (ZfsDatasets.isOne(name)) {
+      datasets.grow(name, size.bytes());
+      return;
+    }
     programs.run(List.of("zfs", "set", "volsize=" + whole(size), dataset + "/" + name));
   }
 
@@ -126,7 +141,9 @@ final class ZfsPool implements Pool {
 
   @Override
   public Optional<VolumeChanges> changes(String name) {
-    return Optional.of(new ZfsChanges(programs, dataset + "/" + name));
+    return ZfsDatasets.isOne(name)
+        ? Optional.empty()
+        : Optional.of(new ZfsChanges(programs, dataset + "/" + name));
   }
 
   private ZfsSnapshots snapshotsOf(String name) {
@@ -165,7 +182,9 @@ final class ZfsPool implements Pool {
       zvols.awaitRemoval(dataset + "/" + to);
     }
     zvols.change("rename", dataset + "/" + from, dataset + "/" + to);
-    zvols.awaitDevice(dataset + "/" + to);
+    if (!ZfsDatasets.isOne(to)) {
+      zvols.awaitDevice(dataset + "/" + to);
+    }
   }
 
   @Override
@@ -183,13 +202,25 @@ final class ZfsPool implements Pool {
       snapshotsOf(base).take(CLONED);
     }
     String snapshot = dataset + "/" + base + "@" + CLONED;
-    add(name, List.of("zfs", "clone", snapshot, dataset + "/" + name));
+    if (ZfsDatasets.isOne(base)) {
+      datasets.clone(snapshot, name, volume(base).map(cut -> cut.size().bytes()).orElse(0L));
+    } else {
+      add(name, List.of("zfs", "clone", snapshot, dataset + "/" + name));
+    }
+  }
+
+  @Override
+  public MountSource mountSource(String name, Optional<String> snapshot)
+      throws IOException, InterruptedException {
+    return ZfsDatasets.isOne(name)
+        ? datasets.mountSource(name, snapshot)
+        : Pool.super.mountSource(name, snapshot);
   }
 
   /** The device appears shortly after the volume is created. */
   @Override
   public void activate(String name) throws IOException {
-    if (!Files.exists(device(name))) {
+    if (!ZfsDatasets.isOne(name) && !Files.exists(device(name))) {
       if (volume(name).isEmpty()) {
         throw new IOException("ZFS volume '" + dataset + "/" + name + "' does not exist");
       }
@@ -199,7 +230,18 @@ final class ZfsPool implements Pool {
 
   @Override
   public Path device(String name) {
+    if (ZfsDatasets.isOne(name)) {
+      throw new InvalidInput(
+          "'"
+              + name
+              + "' is a ZFS dataset, which has a path only while it is mounted: use 'pct mount'");
+    }
     return Zvols.device(dataset + "/" + name);
+  }
+
+  @Override
+  public String address(String name) {
+    return ZfsDatasets.isOne(name) ? dataset + "/" + name : device(name).toString();
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.MountSource;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
@@ -89,7 +91,54 @@ public final class DirectoryStorage implements ImageStorage {
   @Override
   public Volume allocate(VmId vmid, DiskFormat format, DiskSize size)
       throws IOException, InterruptedException {
-    return next(vmid, format, size, id -> file(id).makeEmpty(format, size));
+    return format == DiskFormat.SUBVOL
+        ? nextDirectory(vmid, id -> tree(id).create())
+        : next(vmid, format, size, id -> file(id).makeEmpty(format, size));
+  }
+
+  private DirectoryVolume tree(VolumeId volume) {
+    return new DirectoryVolume(plain(volume), sharesBlocks());
+  }
+
+  /**
+   * @param making fails with {@link FileAlreadyExistsException} if the name is taken
+   */
+  private Volume nextDirectory(VmId vmid, Filling making) throws IOException, InterruptedException {
+    Path directory = directory(vmid);
+    for (int attempt = 0; attempt < ALLOCATE_ATTEMPTS; attempt++) {
+      int number = DirectoryLayout.nextDisk(vmid, names(directory));
+      VolumeId id =
+          new VolumeId(definition.id(), vmid + "/subvol-" + vmid + "-disk-" + number + ".subvol");
+      try {
+        making.fill(id);
+        Fsync.sync(images());
+        return new Volume(id, DiskFormat.SUBVOL, new DiskSize(0));
+      } catch (FileAlreadyExistsException takenByAnotherNode) {
+        continue;
+      }
+    }
+    throw new IOException("storage '" + definition.id() + "' has no free name for CT " + vmid);
+  }
+
+  @Override
+  public MountSource mountSource(VolumeId volume, Optional<String> snapshot)
+      throws IOException, InterruptedException {
+    if (volume.isSubvolume()) {
+      DirectoryVolume tree = tree(volume);
+      if (!tree.exists()) {
+        throw absent(volume);
+      }
+      tree.hide();
+      return new MountSource.Directory(snapshot.map(tree::at).orElse(tree.directory()));
+    }
+    if (snapshot.isEmpty()) {
+      return new MountSource.ImageFile(path(volume));
+    }
+    VolumeSnapshots snapshots =
+        snapshots(volume)
+            .orElseThrow(() -> new InvalidInput("'" + volume + "' does not support snapshots"));
+    return new MountSource.ImageFile(
+        Path.of(snapshots.open(snapshot.get()).orElseThrow().address()));
   }
 
   /** Initializes a disk's newly created file. */
@@ -123,8 +172,13 @@ public final class DirectoryStorage implements ImageStorage {
         throw new FileAlreadyExistsException(definition.id() + ":" + vmid + "/" + there);
       }
     }
-    return made(
-        new VolumeId(definition.id(), vmid + "/" + name + "." + format.word()), format, size);
+    VolumeId id = new VolumeId(definition.id(), vmid + "/" + name + "." + format.word());
+    if (format == DiskFormat.SUBVOL) {
+      tree(id).create();
+      Fsync.sync(images());
+      return new Volume(id, format, new DiskSize(0));
+    }
+    return made(id, format, size);
   }
 
   /** The guest's cloud-init volume; an existing one is reused. */
@@ -216,7 +270,16 @@ public final class DirectoryStorage implements ImageStorage {
   public Volume give(VolumeId disk, VmId to) throws IOException, InterruptedException {
     Volume now = find(disk).orElseThrow(() -> absent(disk));
     VolumeId given;
-    if (subvolume(disk).isPresent()) {
+    if (disk.isSubvolume()) {
+      given =
+          nextDirectory(
+                  to,
+                  id -> {
+                    tree(id).hide();
+                    rename(disk, id);
+                  })
+              .id();
+    } else if (subvolume(disk).isPresent()) {
       int number = DirectoryLayout.nextDisk(to, names(directory(to)));
       given = new VolumeId(definition.id(), to + "/vm-" + to + "-disk-" + number + ".raw");
       rename(disk, given);
@@ -252,8 +315,9 @@ public final class DirectoryStorage implements ImageStorage {
   }
 
   @Override
-  public Optional<VolumeSnapshots> snapshots(VolumeId disk) {
+  public Optional<VolumeSnapshots> snapshots(VolumeId disk) throws IOException {
     return switch (DirectoryLayout.format(disk)) {
+      case SUBVOL -> tree(disk).isSubvolume() ? Optional.of(tree(disk)) : Optional.empty();
       case QCOW2 -> Optional.of(new QcowSnapshots(this, disk));
       case RAW -> {
         Optional<Subvolume> own = subvolume(disk);
@@ -273,6 +337,12 @@ public final class DirectoryStorage implements ImageStorage {
   @Override
   public Volume link(VolumeId base, VmId vmid) throws IOException, InterruptedException {
     Volume from = find(base).orElseThrow(() -> absent(base));
+    if (base.isSubvolume()) {
+      if (!tree(base).isSubvolume()) {
+        throw new InvalidInput("'" + base + "' does not support linked clones: make a full clone");
+      }
+      return nextDirectory(vmid, id -> tree(id).createFrom(tree(base)));
+    }
     if (sharesBlocks() && from.format() == DiskFormat.RAW) {
       // A reflink copy shares blocks, but neither file depends on the other.
       return next(vmid, DiskFormat.RAW, from.size(), id -> file(id).share(path(base)));
@@ -289,6 +359,10 @@ public final class DirectoryStorage implements ImageStorage {
   public Volume grow(VolumeId id, DiskSize size, boolean inUse)
       throws IOException, InterruptedException {
     Volume now = find(id).orElseThrow(() -> absent(id));
+    if (id.isSubvolume()) {
+      throw new InvalidInput(
+          "cannot resize '" + id + "': it is a directory, limited only by its storage's space");
+    }
     if (size.compareTo(now.size()) <= 0) {
       return now;
     }
@@ -305,7 +379,9 @@ public final class DirectoryStorage implements ImageStorage {
       throw new InvalidInput("volume '" + volume + "' is not a guest's disk");
     }
     Optional<Subvolume> own = subvolume(volume);
-    if (own.isPresent()) {
+    if (volume.isSubvolume()) {
+      tree(volume).free();
+    } else if (own.isPresent()) {
       own.get().free();
     } else {
       if (sharesBlocks()) {
@@ -344,7 +420,8 @@ public final class DirectoryStorage implements ImageStorage {
     for (String guest : names(images())) {
       for (String file : names(images().resolve(guest))) {
         Path entry = images().resolve(guest).resolve(file);
-        String shown = sharesBlocks() ? Subvolume.name(entry).orElse(file) : file;
+        String shown =
+            sharesBlocks() && !file.endsWith(".subvol") ? Subvolume.name(entry).orElse(file) : file;
         Optional<String> name = DirectoryLayout.imageName(guest, shown);
         if (name.isPresent()) {
           listed(new VolumeId(definition.id(), name.get())).ifPresent(volumes::add);
@@ -376,6 +453,12 @@ public final class DirectoryStorage implements ImageStorage {
 
   private static DiskSize size(Path path, DiskFormat format) throws IOException {
     return switch (format) {
+      case SUBVOL -> {
+        if (!Files.readAttributes(path, BasicFileAttributes.class).isDirectory()) {
+          throw new IOException("'" + path + "' is not a directory");
+        }
+        yield new DiskSize(0);
+      }
       case RAW -> new DiskSize(Files.size(path));
       case QCOW2 -> QcowFile.read(path).size();
     };
@@ -383,7 +466,9 @@ public final class DirectoryStorage implements ImageStorage {
 
   @Override
   public void activate(VolumeId volume) throws IOException {
-    var checked = withBackingFiles(volume);
+    if (!volume.isSubvolume()) {
+      var checked = withBackingFiles(volume);
+    }
   }
 
   @Override

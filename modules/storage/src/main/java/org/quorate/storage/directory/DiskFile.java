@@ -27,6 +27,7 @@ record DiskFile(VolumeId id, Path path) {
           file.setLength(size.bytes());
         }
       }
+      case SUBVOL -> throw new IllegalArgumentException(id + " is not a file");
       case QCOW2 -> qemuImg("make", "create", "-q", "-f", "qcow2", path.toString(), bytes(size));
     }
   }

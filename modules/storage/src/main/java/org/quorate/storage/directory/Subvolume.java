@@ -51,7 +51,7 @@ final class Subvolume implements VolumeSnapshots {
     return directory.resolve(FILE);
   }
 
-  private static void btrfs(String action, Path... arguments) throws IOException {
+  static void btrfs(String action, Path... arguments) throws IOException {
     List<String> argv = new ArrayList<>(List.of("btrfs", "subvolume"));
     argv.addAll(List.of(action.split(" ")));
     for (Path argument : arguments) {

@@ -148,6 +148,7 @@ public final class NfsStorage implements ImageStorage {
     try {
       long bytes =
           switch (format) {
+            case SUBVOL -> 0L;
             case RAW -> export.size(layout.path(volume));
             case QCOW2 -> header(export, volume).map(QcowHeader::virtualBytes).orElse(0L);
           };

@@ -17,9 +17,11 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.MountSource;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
@@ -99,6 +101,127 @@ public final class Storages {
     requireImages(storage);
     VolumeUsage named = usage(vmid::equals);
     return withUnreferencedName(storage(storage).allocate(vmid, format, size), vmid, named);
+  }
+
+  /**
+   * Allocates an empty container volume under the guest's next free name: a dataset on ZFS, a
+   * directory for size 0, and otherwise a raw image without a file system.
+   */
+  public Volume allocateForContainer(StorageId storage, VmId vmid, DiskSize size)
+      throws IOException, InterruptedException {
+    DiskFormat format = containerFormat(storage, size);
+    VolumeUsage named = usage(vmid::equals);
+    return withUnreferencedName(storage(storage).allocate(vmid, format, size), vmid, named);
+  }
+
+  /** The id that a new container volume can have; neither a volume nor a reference has it now. */
+  public VolumeId nextContainerVolume(StorageId id, VmId vmid, DiskSize size) throws IOException {
+    DiskFormat format = containerFormat(id, size);
+    Storage storage = storage(id);
+    List<String> taken = new ArrayList<>(usage(vmid::equals).fileNames());
+    storage.list().forEach(volume -> taken.add(volume.id().name().replaceFirst(".*/", "")));
+    taken.addAll(storage.reservedNames());
+    taken.replaceAll(name -> name.replaceFirst("^base-", "vm-"));
+    String name =
+        (format == DiskFormat.SUBVOL ? "subvol-" : "vm-")
+            + vmid
+            + "-disk-"
+            + DirectoryLayout.nextDisk(vmid, taken);
+    return new VolumeId(
+        id, definition(id).isDirectory() ? vmid + "/" + name + "." + format.word() : name);
+  }
+
+  /**
+   * Allocates an empty container volume with a given id, such as {@link #nextContainerVolume}.
+   *
+   * @throws java.nio.file.FileAlreadyExistsException when the name exists
+   */
+  public Volume createForContainer(VolumeId volume, DiskSize size)
+      throws IOException, InterruptedException {
+    requireContainers(volume.storage());
+    VmId owner =
+        volume.owner().orElseThrow(() -> new InvalidInput("'" + volume + "' has no owner"));
+    String name = volume.name().replaceFirst(".*/", "").replaceFirst("\\.(raw|subvol)$", "");
+    return storage(volume.storage()).create(owner, name, DirectoryLayout.format(volume), size);
+  }
+
+  /**
+   * The format of a new container volume of this size.
+   *
+   * @throws InvalidInput if the storage cannot hold it
+   */
+  public DiskFormat containerFormat(StorageId storage, DiskSize size) throws IOException {
+    requireContainers(storage);
+    StorageDefinition definition = definition(storage);
+    if (definition.type().equals("zfspool") || (definition.isDirectory() && size.bytes() == 0)) {
+      return DiskFormat.SUBVOL;
+    }
+    if (size.bytes() == 0) {
+      throw new InvalidInput(
+          "storage '%s' of type '%s' cannot hold a volume without a size: specify one, such as %s:8"
+              .formatted(storage, definition.type(), storage));
+    }
+    return DiskFormat.RAW;
+  }
+
+  /**
+   * Checks, without touching anything, that container volumes can be used there.
+   *
+   * @throws InvalidInput with the reason when not
+   */
+  public void requireContainers(StorageId storage) throws IOException {
+    StorageDefinition definition = definition(storage);
+    if (!definition.holdsContainers()) {
+      throw new InvalidInput(
+          "storage '%s' is not configured for content type 'rootdir': add it with 'pvesm set %s --content', or use another storage"
+              .formatted(storage, storage));
+    }
+    if (definition.offersLuns() || NfsStorage.isNeeded(definition)) {
+      throw new InvalidInput(
+          "storage '%s' cannot hold container volumes: %s"
+              .formatted(
+                  storage,
+                  definition.offersLuns()
+                      ? "create an LVM storage on its LUN"
+                      : "this node's kernel cannot mount NFS"));
+    }
+  }
+
+  /** As {@link Storage#mountSource}. */
+  public MountSource mountSource(VolumeId volume, Optional<String> snapshot)
+      throws IOException, InterruptedException {
+    if (volume.content() != Content.IMAGES || DirectoryLayout.format(volume) == DiskFormat.QCOW2) {
+      throw new InvalidInput(
+          "'" + volume + "' cannot be a container's volume: use a raw image or a subvolume");
+    }
+    return storage(volume.storage()).mountSource(volume, snapshot);
+  }
+
+  /** Whether a container's volume can have linked clones; qcow2 overlays cannot be mounted. */
+  public boolean linksContainerVolume(VolumeId volume) throws IOException {
+    return links(volume.storage()) && snapshots(volume).filter(one -> !one.inside()).isPresent();
+  }
+
+  /** As {@link Storage#link}, for a container's volume. */
+  public Volume linkForContainer(VolumeId base, VmId vmid)
+      throws IOException, InterruptedException {
+    requireContainers(base.storage());
+    if (!linksContainerVolume(base)) {
+      throw new InvalidInput("'" + base + "' does not support linked clones: make a full clone");
+    }
+    return storage(base.storage()).link(base, vmid);
+  }
+
+  /**
+   * The container's volumes on the storages for containers that this node can use.
+   *
+   * @param asked which of these storages are listed
+   */
+  public List<VolumeId> containerVolumes(VmId vmid, Predicate<StorageDefinition> asked)
+      throws IOException {
+    return owned(vmid, asked.and(StorageDefinition::holdsContainers)).stream()
+        .filter(volume -> DirectoryLayout.format(volume) != DiskFormat.QCOW2)
+        .toList();
   }
 
   /**
@@ -189,7 +312,9 @@ public final class Storages {
   /** As {@link Storage#grow}. */
   public Volume grow(VolumeId volume, DiskSize size, boolean inUse)
       throws IOException, InterruptedException {
-    volume.requireDrive();
+    if (!volume.isSubvolume()) {
+      volume.requireDrive();
+    }
     guard().requireNoNeed(volume);
     new VolumeChains(this).require(VolumeChains.Operation.RESIZE, volume);
     return storage(volume.storage()).grow(volume, size, inUse);
@@ -481,11 +606,15 @@ public final class Storages {
   }
 
   private List<VolumeId> of(VmId vmid, Predicate<StorageDefinition> asked) throws IOException {
+    return owned(vmid, asked.and(StorageDefinition::holdsImages)).stream()
+        .filter(volume -> !volume.isSubvolume())
+        .toList();
+  }
+
+  private List<VolumeId> owned(VmId vmid, Predicate<StorageDefinition> asked) throws IOException {
     List<VolumeId> volumes = new ArrayList<>();
     for (StorageDefinition definition : config().storages()) {
-      if (asked.test(definition)
-          && definition.refusal(node).isEmpty()
-          && definition.holdsImages()) {
+      if (asked.test(definition) && definition.refusal(node).isEmpty()) {
         for (Volume volume : storage(definition).list()) {
           volume.id().owner().filter(vmid::equals).ifPresent(owner -> volumes.add(volume.id()));
         }

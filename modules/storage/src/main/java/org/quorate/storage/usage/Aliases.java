@@ -82,7 +82,9 @@ public final class Aliases {
     }
     if (storage.isDirectory()) {
       Optional<Path> file = file(storage, volume);
-      return file.isPresent() && SameFile.test(file.get(), path);
+      return file.isPresent()
+          && ((volume.isSubvolume() && path.normalize().startsWith(file.get()))
+              || SameFile.test(file.get(), path));
     }
     // An inactive volume has no device node, so the names are compared as well.
     String link = Files.isSymbolicLink(path) ? linkTarget(path) : "";

@@ -25,7 +25,7 @@ public record VolumeOwners(Function<VmId, List<String>> configs) {
     return Pattern.compile(
             "[ :=,]"
                 + own.storage()
-                + ":(([0-9]+/)?base-[^/,\\s]+/)?"
+                + ":(([0-9]+/)?base(vol)?-[^/,\\s]+/)?"
                 + Pattern.quote(own.name())
                 + "(?=[,\\s]|$)")
         .matcher(config)

@@ -1,0 +1,79 @@
+package org.quorate.model.container;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.KernelException;
+import org.quorate.model.kernel.PathHandle;
+
+/**
+ * One attachment of a block device. The kernel reuses names and numbers, but not sequence numbers.
+ *
+ * @param number {@code MAJOR:MINOR}
+ * @param sequence its {@code diskseq} in sysfs
+ */
+public record BlockDevice(Path path, String number, long sequence) {
+  private static final Path SYSFS = Path.of("/sys/dev/block");
+
+  public BlockDevice {
+    if (!path.isAbsolute() || !number.matches("[0-9]{1,9}:[0-9]{1,9}")) {
+      throw new InvalidInput("'" + path + "' (" + number + ") is not a block device");
+    }
+  }
+
+  /** The device that the path leads to now. */
+  public static BlockDevice at(Path path) throws IOException {
+    Path real = path.toRealPath();
+    PathHandle.Status status = PathHandle.status(real);
+    if (!status.isBlockDevice()) {
+      throw new IOException("'" + path + "' is not a block device");
+    }
+    return new BlockDevice(real, status.device(), sequence(status.device()));
+  }
+
+  private static long sequence(String number) throws IOException {
+    Path device = SYSFS.resolve(number);
+    Path file =
+        device.resolve(Files.exists(device.resolve("partition")) ? "../diskseq" : "diskseq");
+    try {
+      return Long.parseLong(ReadLimit.DEFAULT.readString(file).strip());
+    } catch (NumberFormatException malformed) {
+      throw new IOException("'" + file + "' does not contain a number", malformed);
+    }
+  }
+
+  /** Its directory in sysfs. */
+  public Path attributes() {
+    return SYSFS.resolve(number);
+  }
+
+  /** Whether this attachment has ended; a detached loop device gets a new sequence number. */
+  public boolean isGone() throws IOException {
+    try {
+      return sequence(number) != sequence;
+    } catch (NoSuchFileException removed) {
+      if (!Files.isDirectory(SYSFS)) {
+        throw new IOException("cannot look up '" + path + "': /sys is not mounted", removed);
+      }
+      return true;
+    }
+  }
+
+  /** Whether a file system in any mount namespace, or another exclusive user, has it open. */
+  public boolean isClaimed() throws IOException {
+    try (PathHandle exclusive = PathHandle.open(path, PathHandle.READ | PathHandle.EXCLUSIVE)) {
+      if (!exclusive.status().device().equals(number)) {
+        throw new IOException("'" + path + "' is no longer the device " + number);
+      }
+      return false;
+    } catch (KernelException failed) {
+      if (failed.is(KernelException.EBUSY)) {
+        return true;
+      }
+      throw failed;
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package org.quorate.model.container;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.kernel.PathHandle;
+
+/** The steps that release one record. Each can be repeated, and may block while storage hangs. */
+final class Detachment {
+  /** EXT4_IOC_SHUTDOWN, which XFS has under the same number. */
+  private static final long SHUTDOWN = 0x8004587DL;
+
+  /** EXT4_GOING_FLAGS_NOLOGFLUSH, as a little-endian integer. */
+  private static final byte NO_LOG_FLUSH = 2;
+
+  private static final long FITHAW = 0xC0045878L;
+
+  private final VolumeRecord record;
+  private final MountNamespace namespace;
+
+  Detachment(VolumeRecord record) throws IOException {
+    this.record = record;
+    this.namespace = MountNamespace.named(record.namespace());
+  }
+
+  /** Makes a file system on a device drop its dirty pages and fail all further writes. */
+  void dropWrites() throws IOException {
+    Optional<PathHandle> root = ownFileSystem();
+    if (root.isPresent()) {
+      try (PathHandle mounted = root.get()) {
+        mounted.control("shut down", SHUTDOWN, new byte[] {NO_LOG_FLUSH, 0, 0, 0});
+      }
+    }
+  }
+
+  /** A file system that a killed daemon left frozen would outlive its unmount. */
+  private void thaw() {
+    try {
+      Optional<PathHandle> root = ownFileSystem();
+      if (root.isPresent()) {
+        try (PathHandle mounted = root.get()) {
+          int unused = mounted.control("thaw", FITHAW, 0);
+        }
+      }
+    } catch (IOException notFrozen) {
+      // The proof after the unmount decides.
+    }
+  }
+
+  /** Never the host's file system, which the path leads to once the volume is unmounted. */
+  private Optional<PathHandle> ownFileSystem() throws IOException {
+    BlockDevice device = record.device().orElse(null);
+    if (device == null || !record.writable() || !namespace.isMounted(record.mount())) {
+      return Optional.empty();
+    }
+    PathHandle root = PathHandle.open(namespace.reach(record.mount()), PathHandle.DIRECTORY);
+    boolean own = false;
+    try {
+      own = root.status().fileSystem().equals(device.number()) && !device.isGone();
+      return own ? Optional.of(root) : Optional.empty();
+    } finally {
+      if (!own) {
+        root.close();
+      }
+    }
+  }
+
+  /**
+   * Returns only if the host can no longer write to the volume through this record.
+   *
+   * @throws IOException with the reason why that is not proven yet
+   */
+  void complete(Duration limit) throws IOException, InterruptedException {
+    switch (record.kind()) {
+      case TREE, BIND -> namespace.unmount(record.mount(), true, limit);
+      case DIRECTORY -> directory(limit);
+      case LOOP -> loop(limit);
+      case DEVICE -> device(limit);
+      case RBD -> rbd(limit);
+    }
+    if (record.kind() != VolumeRecord.Kind.TREE) {
+      removeMountPoint();
+    }
+  }
+
+  /** The mount stays until the proof, so that a later attempt can repeat the search. */
+  private void directory(Duration limit) throws IOException, InterruptedException {
+    if (record.writable() && namespace.isMounted(record.mount())) {
+      try (PathHandle root =
+          PathHandle.open(namespace.reach(record.mount()), PathHandle.DIRECTORY)) {
+        Optional<String> user = OpenFiles.user(root);
+        if (user.isPresent()) {
+          throw new IOException("process " + user.get() + " has a file open in it");
+        }
+        root.syncFileSystem();
+      }
+    }
+    namespace.unmount(record.mount(), !record.writable(), limit);
+  }
+
+  private void unmountDevice(Duration limit) throws IOException, InterruptedException {
+    thaw();
+    namespace.unmount(record.mount(), !record.writable(), limit);
+  }
+
+  private void loop(Duration limit) throws IOException, InterruptedException {
+    unmountDevice(limit);
+    if (!record.writable()) {
+      return;
+    }
+    BlockDevice device = record.device().orElseThrow();
+    if (!device.isGone()) {
+      throw stillInUse(device);
+    }
+    if (!record.source().isEmpty()) {
+      try {
+        DurableFile.sync(Path.of(record.source()));
+      } catch (NoSuchFileException freed) {
+        // Nobody else can use it either.
+      }
+    }
+  }
+
+  private void device(Duration limit) throws IOException, InterruptedException {
+    unmountDevice(limit);
+    BlockDevice device = record.device().orElseThrow();
+    if (record.writable() && !device.isGone() && device.isClaimed()) {
+      throw stillInUse(device);
+    }
+  }
+
+  private void rbd(Duration limit) throws IOException, InterruptedException {
+    unmountDevice(limit);
+    BlockDevice device = record.device().orElse(null);
+    if (device == null) {
+      for (Path mapped : RbdMappings.of(record.source())) {
+        RbdMappings.unmap(mapped, limit);
+      }
+    } else if (!device.isGone()) {
+      if (device.isClaimed()) {
+        throw stillInUse(device);
+      }
+      RbdMappings.unmap(device.path(), limit);
+    }
+  }
+
+  private static IOException stillInUse(BlockDevice device) {
+    return new IOException(
+        "'%s' is still in use, by a process or in another mount namespace: see 'grep -l \" %s \" /proc/*/mountinfo'"
+            .formatted(device.path(), device.number()));
+  }
+
+  /** Also removes the directory of the use with its last mount point. */
+  private void removeMountPoint() {
+    try {
+      Path mount = namespace.reach(record.mount());
+      Files.deleteIfExists(mount);
+      Files.deleteIfExists(mount.resolveSibling(""));
+    } catch (IOException othersRemain) {
+      // An empty directory in /run does no harm.
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package org.quorate.model.container;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Program;
+
+/**
+ * The mount namespace in which volumes were mounted. A daemon with a namespace of its own reaches
+ * it through one of its processes.
+ */
+public final class MountNamespace {
+  private static final Path PROC = Path.of("/proc");
+  private static final Path SELF = PROC.resolve("self");
+
+  /** The field of the mount point in proc_pid_mountinfo(5). */
+  private static final int MOUNT_POINT = 4;
+
+  private final Path process;
+
+  private MountNamespace(Path process) {
+    this.process = process;
+  }
+
+  /** The name of this process's namespace. */
+  public static String current() throws IOException {
+    return Files.readSymbolicLink(SELF.resolve("ns/mnt")).toString();
+  }
+
+  /** Finds a namespace by its name, preferably through the oldest process. */
+  public static MountNamespace named(String name) throws IOException {
+    if (current().equals(name)) {
+      return new MountNamespace(SELF);
+    }
+    for (Path process : processes()) {
+      if (isIn(process, name)) {
+        return new MountNamespace(process);
+      }
+    }
+    // Without processes its mounts are gone, unless they have propagated to this namespace.
+    if (Files.readSymbolicLink(PROC.resolve("1/ns/mnt")).toString().equals(current())) {
+      return new MountNamespace(SELF);
+    }
+    return new MountNamespace(PROC.resolve("1"));
+  }
+
+  static List<Path> processes() throws IOException {
+    try (Stream<Path> entries = Files.list(PROC)) {
+      return entries
+          .map(entry -> String.valueOf(entry.getFileName()))
+          .filter(entry -> entry.chars().allMatch(Character::isDigit))
+          .map(Long::valueOf)
+          .sorted()
+          .map(pid -> PROC.resolve(pid.toString()))
+          .toList();
+    }
+  }
+
+  private static boolean isIn(Path process, String name) {
+    try {
+      return Files.readSymbolicLink(process.resolve("ns/mnt")).toString().equals(name);
+    } catch (IOException exited) {
+      return false;
+    }
+  }
+
+  /** A path of that namespace, as this process can open it. */
+  Path reach(Path path) {
+    return process.equals(SELF) ? path : Path.of(process + "/root" + path);
+  }
+
+  /** Whether something is mounted at a path without symbolic links. No file system is accessed. */
+  public boolean isMounted(Path path) throws IOException {
+    String escaped = path.toString().replace("\\", "\\134").replace(" ", "\\040");
+    // Containers choose names that need not be UTF-8.
+    String table =
+        new String(
+            ReadLimit.mebibytes(32).readBytes(process.resolve("mountinfo")),
+            StandardCharsets.UTF_8);
+    return table
+        .lines()
+        .map(line -> line.split(" ", MOUNT_POINT + 2))
+        .anyMatch(fields -> fields.length > MOUNT_POINT && fields[MOUNT_POINT].equals(escaped));
+  }
+
+  /**
+   * Unmounts a path if it is mounted. A child process does it, since the call blocks for as long as
+   * the storage does.
+   *
+   * @param lazy also while it is in use, and with the mounts below it
+   */
+  void unmount(Path path, boolean lazy, Duration limit) throws IOException, InterruptedException {
+    List<String> argv = new ArrayList<>(List.of("umount", "--no-canonicalize", "--internal-only"));
+    if (!process.equals(SELF)) {
+      argv.addAll(List.of("--namespace", process.resolve("ns/mnt").toString()));
+    }
+    if (lazy) {
+      argv.add("--lazy");
+    }
+    argv.add(path.toString());
+    while (isMounted(path)) {
+      Program.Result result = Program.of(argv).inheritOomScore().run(limit);
+      if (result.exitCode() != 0) {
+        throw new IOException(result.errors());
+      }
+    }
+  }
+}

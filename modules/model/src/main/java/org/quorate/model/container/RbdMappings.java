@@ -1,0 +1,64 @@
+package org.quorate.model.container;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Program;
+
+/** The images that this kernel's RBD client has mapped (sysfs-bus-rbd). */
+public final class RbdMappings {
+  private static final Path DEVICES = Path.of("/sys/bus/rbd/devices");
+
+  private RbdMappings() {}
+
+  /**
+   * The devices of an image.
+   *
+   * @param image as {@link VolumeRecord#source}
+   */
+  public static List<Path> of(String image) throws IOException {
+    List<Path> mappings;
+    try (Stream<Path> entries = Files.list(DEVICES)) {
+      mappings = entries.toList();
+    } catch (NoSuchFileException moduleNotLoaded) {
+      return List.of();
+    }
+    List<Path> devices = new ArrayList<>();
+    for (Path mapping : mappings) {
+      try {
+        String name =
+            "%s/%s/%s@%s"
+                .formatted(
+                    read(mapping, "pool"),
+                    read(mapping, "pool_ns").replace("(null)", ""),
+                    read(mapping, "name"),
+                    read(mapping, "current_snap"));
+        if (name.equals(image)) {
+          devices.add(Path.of("/dev/rbd" + mapping.getFileName()));
+        }
+      } catch (NoSuchFileException unmappedMeanwhile) {
+        continue;
+      }
+    }
+    return devices;
+  }
+
+  private static String read(Path mapping, String attribute) throws IOException {
+    return ReadLimit.DEFAULT.readString(mapping.resolve(attribute)).strip();
+  }
+
+  /** Unmaps a device, which releases its lock. The kernel refuses while the device is open. */
+  static void unmap(Path device, Duration limit) throws IOException, InterruptedException {
+    Program.Result result =
+        Program.of(List.of("rbd", "unmap", device.toString())).inheritOomScore().run(limit);
+    if (result.exitCode() != 0) {
+      throw new IOException("cannot unmap '" + device + "': " + result.errors());
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package org.quorate.storage;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** How the host's kernel reaches a container's volume, or one of its snapshots. */
+public sealed interface MountSource {
+  /** A raw image, for a loop device. */
+  record ImageFile(Path path) implements MountSource {}
+
+  /**
+   * An active block device.
+   *
+   * @param release undoes what made a snapshot readable
+   */
+  record Device(Path path, Closeable release) implements MountSource {}
+
+  /** A directory, for a bind mount. */
+  record Directory(Path path) implements MountSource {}
+
+  /** A ZFS file system or a snapshot of one, by its full name. */
+  record Dataset(String name) implements MountSource {}
+
+  /** An image for the kernel's RBD client. */
+  non-sealed interface RbdImage extends MountSource {
+    /** {@code POOL/NAMESPACE/IMAGE@SNAPSHOT}, where {@code -} is no snapshot. */
+    String name();
+
+    /**
+     * Maps it to a new device. A writable mapping holds the exclusive lock until it is unmapped.
+     *
+     * @throws IOException also if a live client has the lock
+     */
+    Path map(boolean writable) throws IOException;
+
+    /** Whether any client has the exclusive lock. */
+    boolean isLocked() throws IOException;
+
+    /** Blocklists the lock's owner and removes the lock. Only for an owner that is proven dead. */
+    void breakLock() throws IOException;
+  }
+}
