@@ -60,6 +60,11 @@ suite_guests() {
   stage "guests' network under ifupdown2" bin/test-guest-network "$(tagged_sources guest-network | class_names)"
 }
 
+suite_containers() {
+  prepare lab containers
+  stage "tests tagged containers" tagged_tests containers -Djvm="$PWD/tools/laboratory/src/test/own-host/bin/java"
+}
+
 suite_migration() {
   prepare lab
   tagged migration

@@ -35,6 +35,9 @@ public final class Suite {
   /** Part of the suite {@code guests}: needs a kernel with VLANs, and ifupdown2. */
   public static final String GUEST_NETWORK = "guest-network";
 
+  /** Containers in real LXC on one host, and their volumes. */
+  public static final String CONTAINERS = "containers";
+
   /** Live migration in a lab, under faults. */
   public static final String MIGRATION = "migration";
 
