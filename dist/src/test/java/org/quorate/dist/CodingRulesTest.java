@@ -92,6 +92,8 @@ class CodingRulesTest {
           Map.entry("VirtiofsDaemon", "virtiofsd outlives the daemon"),
           Map.entry("HostProgram", "qm and pct must survive a restart of quorate-ha"),
           Map.entry("IpmiSession", "ipmitool stays logged in between commands"),
+          Map.entry(
+              "StreamProcess", "a container's archive streams through tar and a decompressor"),
           Map.entry("TerminalMode", "stty needs the caller's terminal"),
           Map.entry("MountGuard", "the guard outlives the daemon"),
           Map.entry("Offline", "the child uses the caller's terminal"),

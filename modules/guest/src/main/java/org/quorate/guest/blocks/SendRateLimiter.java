@@ -3,7 +3,7 @@ package org.quorate.guest.blocks;
 import java.util.concurrent.TimeUnit;
 
 /** A rate limiter in bytes per second. */
-final class SendRateLimiter {
+public final class SendRateLimiter {
   /** Unused credit expires after this time, which limits the burst after a pause. */
   private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -12,7 +12,7 @@ final class SendRateLimiter {
   /** The time at which all earlier bytes are within the rate; each call advances it. */
   private long free;
 
-  SendRateLimiter(long bytesPerSecond, long now) {
+  public SendRateLimiter(long bytesPerSecond, long now) {
     this.bytesPerSecond = bytesPerSecond;
     this.free = now;
   }
@@ -22,7 +22,7 @@ final class SendRateLimiter {
    *
    * @param now monotonic time in nanoseconds
    */
-  synchronized long pause(int bytes, long now) {
+  public synchronized long pause(int bytes, long now) {
     if (now - free > BURST_NANOS) {
       free = now - BURST_NANOS;
     }

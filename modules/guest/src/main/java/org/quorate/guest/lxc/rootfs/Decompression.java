@@ -1,0 +1,110 @@
+package org.quorate.guest.lxc.rootfs;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The expanded bytes of a compressed stream. The format is taken from its first bytes. */
+final class Decompression extends BlockInput {
+  private static final int BUFFER_BYTES = 64 << 10;
+
+  /** By magic number. The memory limits admit every preset, and zstd's {@code --long=28}. */
+  private static final Map<String, List<String>> PROGRAMS =
+      Map.of(
+          "1f8b08", List.of("gzip", "-dc"),
+          "fd377a585a00", List.of("xz", "-dc", "--memlimit-decompress=256MiB"),
+          "28b52ffd", List.of("zstd", "-dcq", "--memory=256MB"),
+          "5.2a4d18", List.of("zstd", "-dcq", "--memory=256MB"),
+          "425a683.(314159|177245)", List.of("bzip2", "-dc"),
+          "894c5a4f00", List.of("lzop", "-dc"));
+
+  private final String program;
+  private final StreamProcess process;
+  private final Thread feeder;
+
+  /** Set by {@link #feeder} if the archive cannot be read. */
+  private volatile @Nullable IOException readFailure;
+
+  private Decompression(List<String> argv, InputStream source) throws IOException {
+    program = argv.getFirst();
+    process = new StreamProcess(argv);
+    feeder = Thread.ofPlatform().daemon().name("archive-input").start(() -> feed(source));
+  }
+
+  /** The source itself if it is not compressed. */
+  static InputStream of(InputStream source) throws IOException {
+    InputStream in = new BufferedInputStream(source, BUFFER_BYTES);
+    in.mark(8);
+    String magic = HexFormat.of().formatHex(in.readNBytes(8));
+    in.reset();
+    for (Map.Entry<String, List<String>> format : PROGRAMS.entrySet()) {
+      if (magic.matches(format.getKey() + ".*")) {
+        return new Decompression(format.getValue(), in);
+      }
+    }
+    return in;
+  }
+
+  private void feed(InputStream source) {
+    byte[] buffer = new byte[BUFFER_BYTES];
+    try (OutputStream out = process.input()) {
+      for (int count = next(source, buffer); count >= 0; count = next(source, buffer)) {
+        out.write(buffer, 0, count);
+      }
+    } catch (IOException ended) {
+      // The program's exit code gives the reason.
+    }
+  }
+
+  private int next(InputStream source, byte[] buffer) {
+    try {
+      return source.read(buffer);
+    } catch (IOException failed) {
+      readFailure = failed;
+      return -1;
+    }
+  }
+
+  @Override
+  public int read(byte[] into, int offset, int length) throws IOException {
+    int count = process.output().read(into, offset, length);
+    if (count < 0) {
+      requireSuccess();
+    }
+    return count;
+  }
+
+  private void requireSuccess() throws IOException {
+    try {
+      int code = process.await();
+      feeder.join();
+      IOException failure = readFailure;
+      if (failure != null) {
+        throw new IOException(String.valueOf(failure.getMessage()), failure);
+      }
+      if (code == 127) {
+        throw new IOException(
+            "cannot decompress the archive: '%s' is not installed. Install the package %s."
+                .formatted(program, program.equals("xz") ? "xz-utils" : program));
+      }
+      if (code != 0) {
+        throw new IOException("the archive is damaged: " + String.join("; ", process.messages()));
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted");
+    }
+  }
+
+  @Override
+  public void close() {
+    process.close();
+    feeder.interrupt();
+  }
+}

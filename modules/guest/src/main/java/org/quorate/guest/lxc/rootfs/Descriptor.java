@@ -1,0 +1,222 @@
+package org.quorate.guest.lxc.rootfs;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.quorate.model.Quoted;
+import org.quorate.model.kernel.SystemCalls;
+
+/**
+ * An {@code O_PATH} descriptor. It pins a file without opening it, so that a FIFO cannot block and
+ * a device's driver is not called. Source: openat2(2), statx(2).
+ */
+final class Descriptor implements AutoCloseable {
+  /** What statx(2) reports; the owner's IDs are the host's. */
+  record Status(int mode, long uid, long gid, long mountId) {
+    private static final int TYPE = 0170000;
+
+    boolean isFile() {
+      return (mode & TYPE) == 0100000;
+    }
+
+    boolean isDirectory() {
+      return (mode & TYPE) == 0040000;
+    }
+
+    boolean isLink() {
+      return (mode & TYPE) == 0120000;
+    }
+
+    int permissions() {
+      return mode & 0777;
+    }
+  }
+
+  private static final MethodHandle SYSCALL =
+      SystemCalls.call(
+          "syscall",
+          FunctionDescriptor.of(
+              JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+          Linker.Option.firstVariadicArg(1));
+
+  private static final boolean X86 = System.getProperty("os.arch").equals("amd64");
+
+  // The second number is that of asm-generic/unistd.h, which arm64 and riscv64 use.
+  private static final long OPENAT2 = 437;
+  private static final long CLOSE = X86 ? 3 : 57;
+  private static final long STATX = X86 ? 332 : 291;
+  private static final long RENAMEAT2 = X86 ? 316 : 276;
+  private static final long FCHOWNAT = X86 ? 260 : 54;
+  private static final long FCHMODAT = X86 ? 268 : 53;
+
+  private static final long O_PATH_CLOEXEC = 010000000 | 02000000;
+  private static final long O_NEW_FILE = 01 | 0100 | 0200 | 02000000;
+  private static final long O_NOFOLLOW =
+      System.getProperty("os.arch").equals("aarch64") ? 0100000 : 0400000;
+  private static final long RESOLVE_CONFINED = 0x10 | 0x02; // IN_ROOT, NO_MAGICLINKS
+  private static final int AT_FDCWD = -100;
+  private static final long AT_EMPTY_PATH = 0x1000;
+  private static final long STATX_BASIC_AND_MOUNT = 0x7ff | 0x1000;
+  private static final int ENOENT = 2;
+  private static final int EAGAIN = 11;
+  private static final int ENOTDIR = 20;
+  private static final int ELOOP = 40;
+
+  /** The kernel asks for a retry when any rename or mount on the host coincides with a "..". */
+  private static final int MAX_ATTEMPTS = 64;
+
+  private final int fd;
+  private final String name;
+
+  private Descriptor(long fd, String name) {
+    this.fd = (int) fd;
+    this.name = name;
+  }
+
+  /** Opens a path of the host, which is trusted. */
+  static Descriptor ofHost(Path path) throws IOException {
+    String name = path.toString();
+    return new Descriptor(check(open(AT_FDCWD, name, O_PATH_CLOEXEC, 0, 0), "open", name), name);
+  }
+
+  /**
+   * Resolves a path as if this directory were the root; empty if it leads nowhere.
+   *
+   * @param follow whether a link in the last component is followed
+   */
+  Optional<Descriptor> find(String path, boolean follow) throws IOException {
+    long result = open(fd, path, O_PATH_CLOEXEC | (follow ? 0 : O_NOFOLLOW), 0, RESOLVE_CONFINED);
+    return result == -ENOENT || result == -ENOTDIR || result == -ELOOP
+        ? Optional.empty()
+        : Optional.of(new Descriptor(check(result, "open", path), path));
+  }
+
+  /** Creates a file in this directory that only its owner can read; fails if the name exists. */
+  Descriptor create(String file) throws IOException {
+    return new Descriptor(
+        check(open(fd, file, O_NEW_FILE, 0600, RESOLVE_CONFINED), "create", name + "/" + file),
+        file);
+  }
+
+  /** A path of the host that leads to exactly this file, whatever is renamed meanwhile. */
+  Path path() {
+    return Path.of("/proc/self/fd/" + fd);
+  }
+
+  Status status() throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment statx = arena.allocate(256, Long.BYTES);
+      check(
+          call(
+              STATX,
+              fd,
+              arena.allocateFrom("").address(),
+              AT_EMPTY_PATH,
+              STATX_BASIC_AND_MOUNT,
+              statx.address()),
+          "examine",
+          name);
+      return new Status(
+          Short.toUnsignedInt(statx.get(JAVA_SHORT, 28)),
+          Integer.toUnsignedLong(statx.get(JAVA_INT, 20)),
+          Integer.toUnsignedLong(statx.get(JAVA_INT, 24)),
+          statx.get(JAVA_LONG, 144));
+    }
+  }
+
+  void setOwner(long uid, long gid) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      check(
+          call(FCHOWNAT, fd, arena.allocateFrom("").address(), uid, gid, AT_EMPTY_PATH),
+          "set the owner of",
+          name);
+    }
+  }
+
+  /** Not for links. */
+  void setMode(int mode) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      check(
+          call(FCHMODAT, AT_FDCWD, arena.allocateFrom(path().toString()).address(), mode, 0, 0),
+          "set the mode of",
+          name);
+    }
+  }
+
+  /** Renames an entry of this directory. */
+  void rename(String from, String to) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      check(
+          call(
+              RENAMEAT2,
+              fd,
+              arena.allocateFrom(from).address(),
+              fd,
+              arena.allocateFrom(to).address(),
+              0),
+          "replace",
+          name + "/" + to);
+    }
+  }
+
+  @Override
+  public void close() {
+    call(CLOSE, fd, 0, 0, 0, 0);
+  }
+
+  private static long open(int directory, String path, long flags, long mode, long resolve)
+      throws IOException {
+    if (path.indexOf('\0') >= 0) {
+      throw new IOException(
+          "cannot open '" + Quoted.of(path) + "': the name contains a NUL character");
+    }
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment how = arena.allocateFrom(JAVA_LONG, flags, mode, resolve);
+      long text = arena.allocateFrom(path).address();
+      long result = -EAGAIN;
+      for (int i = 0; i < MAX_ATTEMPTS && result == -EAGAIN; i++) {
+        result = call(OPENAT2, directory, text, how.address(), how.byteSize(), 0);
+      }
+      return result;
+    }
+  }
+
+  private static long call(long number, long a, long b, long c, long d, long e) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
+      long result = (long) SYSCALL.invokeExact(state, number, a, b, c, d, e);
+      return result < 0 ? -SystemCalls.errno(state) : result;
+    } catch (Throwable t) {
+      throw SystemCalls.impossible(t);
+    }
+  }
+
+  private static long check(long result, String verb, String name) throws IOException {
+    if (result >= 0) {
+      return result;
+    }
+    String reason =
+        switch ((int) -result) {
+          case 1 -> "operation not permitted (is it immutable?)";
+          case ENOENT -> "no such file or directory";
+          case 5 -> "input/output error";
+          case 13 -> "permission denied";
+          case 16 -> "it is a mount point";
+          case 21 -> "it is a directory";
+          case 28, 122 -> "no space left on the volume";
+          case 30 -> "read-only file system";
+          case 36 -> "file name too long";
+          default -> "error number " + -result;
+        };
+    throw new IOException("cannot %s '%s': %s".formatted(verb, Quoted.of(name), reason));
+  }
+}

@@ -1,0 +1,110 @@
+package org.quorate.guest.lxc.setup;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.rootfs.GuestRoot;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+
+/**
+ * Sets up the files of a stopped container whose tree is mounted at {@code root}. Nothing is
+ * written for {@code ostype: unmanaged}. A setting that cannot be written is a warning, so that no
+ * content of a container prevents its start; only the credentials and the identity must succeed.
+ */
+public final class GuestSetup {
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  private GuestSetup() {}
+
+  /**
+   * Writes the host name, DNS, network, time zone and gettys. Unchanged files are not rewritten.
+   */
+  public static void atStart(Path root, VmId vmid, ContainerConfig config, Progress progress)
+      throws IOException {
+    if (isUnmanaged(config)) {
+      return;
+    }
+    try (GuestRoot guest = GuestRoot.open(root, config)) {
+      ManagedFiles files = new ManagedFiles(guest);
+      GuestSystem system = GuestSystem.of(guest, config, progress);
+      if (system.type().equals(GuestSystem.UNMANAGED)) {
+        return;
+      }
+      Resolver resolver = Resolver.of(config);
+      NameFiles names = new NameFiles(files, config.hostname(vmid));
+      attempt("host name", progress, () -> names.writeHostname(system));
+      attempt("hosts file", progress, () -> names.writeHosts(config.nets(), resolver));
+      attempt("DNS settings", progress, () -> names.writeResolver(resolver));
+      attempt(
+          "network",
+          progress,
+          () -> NetworkSetup.write(files, system, config.nets(), resolver, progress));
+      attempt("time zone", progress, () -> TimeZoneFiles.write(files, config.timezone()));
+      attempt("gettys", progress, () -> Gettys.write(files, config.ttys()));
+    }
+  }
+
+  /** Gives a container from a template its credentials, its own identity and its settings. */
+  public static void atCreation(
+      Path root, VmId vmid, ContainerConfig config, Credentials credentials, Progress progress)
+      throws IOException, InterruptedException {
+    afterRestore(root, vmid, config, credentials, progress);
+    afterClone(root, vmid, config, progress);
+    atStart(root, vmid, config, progress);
+  }
+
+  /** Sets the credentials that are given. A restored container keeps its identity. */
+  public static void afterRestore(
+      Path root, VmId vmid, ContainerConfig config, Credentials credentials, Progress progress)
+      throws IOException, InterruptedException {
+    if (credentials.equals(Credentials.NONE)) {
+      return;
+    }
+    if (isUnmanaged(config)) {
+      progress.warn(
+          "the password and SSH keys have no effect: container "
+              + vmid
+              + " has the OS type 'unmanaged'");
+      return;
+    }
+    try (GuestRoot guest = GuestRoot.open(root, config)) {
+      RootAccount.write(new ManagedFiles(guest), credentials, progress);
+    } catch (IOException failed) {
+      throw new IOException(
+          "cannot set root's credentials in container " + vmid + ": " + failed.getMessage(),
+          failed);
+    }
+  }
+
+  /** Replaces what no two systems may share: SSH host keys and the machine ID. */
+  public static void afterClone(Path root, VmId vmid, ContainerConfig config, Progress progress)
+      throws IOException, InterruptedException {
+    if (isUnmanaged(config)) {
+      return;
+    }
+    try (GuestRoot guest = GuestRoot.open(root, config)) {
+      ManagedFiles files = new ManagedFiles(guest);
+      Identity.renewHostKeys(files, config.hostname(vmid), progress);
+      attempt("machine ID", progress, () -> Identity.clearMachineId(files));
+      attempt("cron schedule", progress, () -> Identity.spreadCron(files, new SecureRandom()));
+    }
+  }
+
+  private static boolean isUnmanaged(ContainerConfig config) {
+    return config.osType().filter(GuestSystem.UNMANAGED::equals).isPresent();
+  }
+
+  private static void attempt(String what, Progress progress, Step step) {
+    try {
+      step.run();
+    } catch (IOException failed) {
+      progress.warn(
+          "cannot set up the container's %s: %s. Correct this in the container, or create a file .pve-ignore.NAME beside the file."
+              .formatted(what, failed.getMessage()));
+    }
+  }
+}
