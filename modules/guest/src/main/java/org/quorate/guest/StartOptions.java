@@ -1,5 +1,8 @@
 package org.quorate.guest;
 
+import java.util.Optional;
+import org.quorate.model.NodeName;
+
 /**
  * How a guest is started.
  *
@@ -11,16 +14,27 @@ package org.quorate.guest;
  * @param ignoreLock start although the configuration is locked
  * @param recovered it is proven that the guest's previous instance can no longer write
  * @param waitForQuorum wait some seconds if quorum is missing, instead of refusing at once
+ * @param fencedNode the node that the proof is about, if it is known
  */
-public record StartOptions(boolean ignoreLock, boolean recovered, boolean waitForQuorum) {
+public record StartOptions(
+    boolean ignoreLock, boolean recovered, boolean waitForQuorum, Optional<NodeName> fencedNode) {
   /** An ordinary start. */
   public static final StartOptions DEFAULT = new StartOptions(false, false, false);
 
+  public StartOptions(boolean ignoreLock, boolean recovered, boolean waitForQuorum) {
+    this(ignoreLock, recovered, waitForQuorum, Optional.empty());
+  }
+
+  /** With the proof that this node can no longer write to the guest's volumes. */
+  public StartOptions recoveredFrom(NodeName fenced) {
+    return new StartOptions(ignoreLock, true, waitForQuorum, Optional.of(fenced));
+  }
+
   public StartOptions withIgnoreLock(boolean ignore) {
-    return new StartOptions(ignore, recovered, waitForQuorum);
+    return new StartOptions(ignore, recovered, waitForQuorum, fencedNode);
   }
 
   public StartOptions waitingForQuorum() {
-    return new StartOptions(ignoreLock, recovered, true);
+    return new StartOptions(ignoreLock, recovered, true, fencedNode);
   }
 }
