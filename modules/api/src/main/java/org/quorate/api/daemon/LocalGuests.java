@@ -41,6 +41,7 @@ final class LocalGuests {
               return Optional.of(RETRY);
             }
             guests.recovery().start(scheduler, findings);
+            guests.containers().supervise(scheduler);
             started.set(true);
             guests.warmUp();
           }

@@ -1,5 +1,7 @@
 package org.quorate.guest.vm;
 
+import org.quorate.guest.lxc.driver.ContainerWiring;
+import org.quorate.guest.lxc.driver.SharedWithVms;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.recovery.GuestRecovery;
 import org.quorate.guest.recovery.ReleasedMarkers;
@@ -23,6 +25,7 @@ public final class GuestWiring {
   public final ReplicationWiring replicating;
   public final MigrationWiring migration;
   public final GuestRecovery recovery;
+  public final ContainerWiring containers;
 
   /**
    * @param quorum queried at each start
@@ -60,5 +63,20 @@ public final class GuestWiring {
     replicating = new ReplicationWiring(runtime, volumes);
     migration = new MigrationWiring(runtime, volumes, configuration, lifecycle, replicating);
     recovery = RecoveryWiring.build(runtime, volumes, copies, migration);
+    containers =
+        new ContainerWiring(
+            new SharedWithVms(
+                settings,
+                storages,
+                cluster,
+                quorum,
+                journal,
+                runtime.locks,
+                runtime.lockWaiters,
+                runtime.allocationLocks,
+                runtime.replicas::takeOver,
+                runtime.bootQueue,
+                runtime.taps));
+    monitoring.nicReconnect.include(containers.run.live);
   }
 }

@@ -13,6 +13,7 @@ import org.quorate.guest.edit.GuestCreation;
 import org.quorate.guest.importing.DiskImport;
 import org.quorate.guest.launch.LaunchPlanner;
 import org.quorate.guest.lifecycle.StartCheck;
+import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.disks.VolumeLookup;
 import org.quorate.guest.migration.live.LiveMigration;
@@ -47,6 +48,7 @@ import org.quorate.storage.node.Storages;
 public final class Guests {
   private final GuestWiring wiring;
   private final QemuDriver driver;
+  private final Containers containers;
 
   /** For a node without live migration. */
   public Guests(GuestSettings settings, Storages storages) {
@@ -82,6 +84,12 @@ public final class Guests {
   public Guests(GuestWiring wiring) {
     this.wiring = wiring;
     this.driver = new QemuDriver(wiring);
+    this.containers = new Containers(wiring.containers);
+  }
+
+  /** This node's containers, which share the locks, the journal and the storages with the VMs. */
+  public Containers containers() {
+    return containers;
   }
 
   /** The recovery of what a previous daemon left unfinished. */

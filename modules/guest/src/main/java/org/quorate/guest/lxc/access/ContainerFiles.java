@@ -1,0 +1,130 @@
+package org.quorate.guest.lxc.access;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.guest.process.SystemdScope;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
+
+/**
+ * Copies files into and out of a running container. The container's side is a process inside it, so
+ * its links and mounts lead only where its own root could go. That process gets a pipe, never a
+ * descriptor of the host's file. The container needs {@code sh} and {@code cat}.
+ */
+public record ContainerFiles(ContainerCommands commands) {
+  /**
+   * The owner and mode of the copy, by name or number on the side that receives it.
+   *
+   * @param permissions octal, such as {@code 0640}
+   */
+  public record Attributes(Optional<String> user, Optional<String> group, Optional<String> permissions) {
+    public static final Attributes DEFAULT = new Attributes(Optional.empty(), Optional.empty(), Optional.empty());
+
+    public Attributes {
+      for (Optional<String> name : List.of(user, group)) {
+        if (name.isPresent() && !name.get().matches("[A-Za-z0-9_][A-Za-z0-9_.@-]{0,63}")) {
+          throw new InvalidInput("'" + Quoted.of(name.get()) + "' is not a user or group name or ID");
+        }
+      }
+      if (permissions.isPresent() && !permissions.get().matches("0?[0-7]{1,4}")) {
+        throw new InvalidInput("'" + Quoted.of(permissions.get()) + "' is not an octal mode such as 0640");
+      }
+    }
+
+    private String owner() {
+      return user.orElse("") + group.map(name -> ":" + name).orElse("");
+    }
+  }
+
+  /** Arguments: file, owner, mode. Owner and mode are set before the content is there to read. */
+  private static final String RECEIVE =
+      """
+      set -e
+      if [ -n "$3" ]; then umask 077; else umask 022; fi
+      : >"$1"
+      [ -z "$2" ] || chown "$2" "$1"
+      cat >"$1"
+      [ -z "$3" ] || chmod "$3" "$1"
+      """;
+
+  private static final String SEND =
+      "[ -f \"$1\" ] || { echo 'no such regular file' >&2; exit 1; }; exec cat \"$1\"";
+
+  private static final String PUSH = "file=$1; shift; cat -- \"$file\" | \"$@\" >/dev/null";
+
+  /** Arguments: file, owner, mode, the size limit in KiB, then the sender. */
+  private static final String PULL =
+      """
+      set -e
+      file=$1 owner=$2 mode=$3
+      ulimit -f "$4"
+      shift 4
+      partial=$(mktemp -- "$file.XXXXXX")
+      trap 'rm -f -- "$partial"' EXIT
+      "$@" </dev/null | cat >"$partial"
+      [ -z "$owner" ] || chown "$owner" -- "$partial"
+      chmod "$mode" -- "$partial"
+      mv -T -- "$partial" "$file"
+      """;
+
+  /** A container can send without end; it may fill only this part of the host's free space. */
+  private static final double SHARE_OF_FREE_SPACE = 0.9;
+
+  /** Copies a file of the host to a path in the container. */
+  public void push(VmId vmid, Path file, String destination, Attributes attributes) throws IOException, InterruptedException {
+    String failure = "cannot copy '%s' to '%s' in CT %s".formatted(file, Quoted.of(destination), vmid);
+    if (!Files.isRegularFile(file)) {
+      throw new IOException(failure + ": the source is not a regular file");
+    }
+    List<String> arguments = new ArrayList<>(List.of(file.toString()));
+    arguments.addAll(inside(vmid, RECEIVE, absolute(destination), attributes.owner(), attributes.permissions().orElse("")));
+    run(failure, PUSH, arguments);
+  }
+
+  /** Copies a file of the container to the host, where it replaces the destination atomically. */
+  public void pull(VmId vmid, String path, Path destination, Attributes attributes) throws IOException, InterruptedException {
+    Path file = destination.toAbsolutePath();
+    String failure = "cannot copy '%s' of CT %s to '%s'".formatted(Quoted.of(path), vmid, file);
+    if (Files.exists(file) && !Files.isRegularFile(file)) {
+      throw new IOException(failure + ": the destination is not a regular file");
+    }
+    long limitKib = (long) (file.resolveSibling(".").toFile().getUsableSpace() * SHARE_OF_FREE_SPACE / 1024);
+    List<String> arguments =
+        new ArrayList<>(List.of(file.toString(), attributes.owner(), attributes.permissions().orElse("644"), Long.toString(limitKib)));
+    arguments.addAll(inside(vmid, SEND, absolute(path)));
+    run(failure, PULL, arguments);
+  }
+
+  private static String absolute(String path) {
+    return path.startsWith("/") ? path : "/" + path;
+  }
+
+  private List<String> inside(VmId vmid, String script, String... arguments) throws IOException {
+    List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", script, "sh"));
+    command.addAll(List.of(arguments));
+    List<String> attach = commands.exec(vmid, command, false);
+    if (!SystemdScope.isPossible() || commands.store().require(vmid).arch().endsWith("64")) {
+      return attach;
+    }
+    // The daemon's seccomp filters forbid 32-bit programs. systemd expands variables.
+    List<String> service = new ArrayList<>(List.of("systemd-run", "--quiet", "--collect", "--pipe", "--"));
+    attach.forEach(word -> service.add(word.replace("$", "$$")));
+    return service;
+  }
+
+  /** The script is constant; all data is in its arguments. */
+  private static void run(String failure, String script, List<String> arguments) throws IOException, InterruptedException {
+    List<String> argv = new ArrayList<>(List.of("bash", "-o", "pipefail", "-c", script, "pct"));
+    argv.addAll(arguments);
+    Program.Result result = Program.run(argv, Program.NO_LIMIT);
+    if (result.exitCode() != 0) {
+      throw new IOException(failure + ": " + Quoted.of(result.errors().replace('\n', ' ')));
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package org.quorate.guest.lxc.driver;
+
+import org.quorate.guest.lxc.files.ContainerPaths;
+import org.quorate.guest.lxc.files.ContainerStore;
+import org.quorate.guest.lxc.lifecycle.ContainerStart;
+
+/**
+ * Builds the operations on this node's containers, one capability after another. Only this package
+ * and tests read the fields; an operation takes the few objects that it needs.
+ */
+public final class ContainerWiring {
+  public final SharedWithVms node;
+  public final ContainerStore store;
+  public final ContainerPaths paths;
+
+  public final RunWiring run;
+
+  public final ContainerStart start;
+
+  public ContainerWiring(SharedWithVms node) {
+    this(node, new ContainerStore(node.settings().nodes(), node.settings().node()));
+  }
+
+  public ContainerWiring(SharedWithVms node, ContainerStore store) {
+    this.node = node;
+    this.store = store;
+    paths = ContainerPaths.of(node.settings());
+
+    run = new RunWiring(node, store, new PreparedRoot());
+
+    start = run.start((vmid, config, progress) -> config);
+  }
+}

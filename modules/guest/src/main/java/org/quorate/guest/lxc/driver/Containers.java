@@ -1,0 +1,95 @@
+package org.quorate.guest.lxc.driver;
+
+import java.io.IOException;
+import org.quorate.guest.Ownership;
+import org.quorate.guest.lxc.access.ContainerCommands;
+import org.quorate.guest.lxc.access.ContainerFiles;
+import org.quorate.guest.lxc.access.ContainerInterfaces;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.files.ContainerStore;
+import org.quorate.guest.lxc.launch.CpuSets;
+import org.quorate.guest.lxc.lifecycle.ContainerStartCheck;
+import org.quorate.guest.lxc.lifecycle.ContainerStatusReader;
+import org.quorate.guest.lxc.lifecycle.MisplacedContainers;
+import org.quorate.model.VmId;
+import org.quorate.operations.schedule.Scheduler;
+
+/**
+ * Gives access to each capability of this node's containers. Containers outlive the daemon; they
+ * are found again by their cgroups.
+ *
+ * <p>All capabilities report failures as {@link org.quorate.guest.GuestDriver} describes.
+ */
+public final class Containers {
+  private final ContainerWiring wiring;
+  private final LxcDriver driver;
+
+  public Containers(ContainerWiring wiring) {
+    this.wiring = wiring;
+    this.driver = new LxcDriver(wiring);
+  }
+
+  /**
+   * Registers the recovery of interrupted operations with the journal, and cleans up after the
+   * containers that end from now on, or have ended while no daemon ran. Call it once, when /etc/pve
+   * is mounted.
+   */
+  public void supervise(Scheduler scheduler) {
+    wiring.run.exitWatcher.start(scheduler);
+  }
+
+  /** Status and lifecycle: start, stop, shutdown and removal. */
+  public LxcDriver driver() {
+    return driver;
+  }
+
+  /** The configuration of a container of this node; refused for any other. */
+  public ContainerConfig config(VmId vmid) throws IOException {
+    return wiring.store.require(vmid);
+  }
+
+  /** The configuration files. A change needs the container's lock. */
+  public ContainerStore configs() {
+    return wiring.store;
+  }
+
+  /** Whether this node may start containers. */
+  public Ownership ownership() {
+    return wiring.run.ownership;
+  }
+
+  /** Containers that run here although their configuration is on another node. */
+  public MisplacedContainers misplaced() {
+    return wiring.run.misplaced;
+  }
+
+  /** What prevents a container from starting on this node. */
+  public ContainerStartCheck startCheck() {
+    return wiring.run.startCheck;
+  }
+
+  /** The status with the values that only containers have. */
+  public ContainerStatusReader status() {
+    return wiring.run.status;
+  }
+
+  /** The host's CPUs that each running container uses. */
+  public CpuSets cpuSets() {
+    return wiring.run.launcher.cpuSets();
+  }
+
+  /** The command lines that enter a running container. */
+  public ContainerCommands commands() {
+    return new ContainerCommands(wiring.store, wiring.run.processes);
+  }
+
+  /** Copies files into and out of running containers. */
+  public ContainerFiles files() {
+    return new ContainerFiles(commands());
+  }
+
+  /** The network interfaces and addresses of running containers. */
+  public ContainerInterfaces interfaces() {
+    return new ContainerInterfaces(wiring.run.processes);
+  }
+}

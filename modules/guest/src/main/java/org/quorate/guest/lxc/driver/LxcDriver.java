@@ -1,0 +1,161 @@
+package org.quorate.guest.lxc.driver;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import org.quorate.guest.GuestDriver;
+import org.quorate.guest.GuestStatus;
+import org.quorate.guest.StartObstacle;
+import org.quorate.guest.StartOptions;
+import org.quorate.guest.lxc.lifecycle.ContainerStatus;
+import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.model.GuestType;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+
+/** The driver for LXC containers, with the lifecycle operations that only containers have. */
+public final class LxcDriver implements GuestDriver {
+  private final ContainerWiring wiring;
+
+  LxcDriver(ContainerWiring wiring) {
+    this.wiring = wiring;
+  }
+
+  @Override
+  public GuestType type() {
+    return GuestType.CONTAINER;
+  }
+
+  @Override
+  public SortedSet<VmId> local() throws IOException {
+    return wiring.store.local();
+  }
+
+  @Override
+  public Optional<NodeName> owner(VmId vmid) throws IOException {
+    return Optional.ofNullable(wiring.store.everywhere().get(vmid));
+  }
+
+  @Override
+  public SortedSet<VmId> runningHere() throws IOException {
+    return wiring.run.processes.running();
+  }
+
+  @Override
+  public boolean running(VmId vmid) throws IOException {
+    return wiring.run.processes.isRunning(vmid);
+  }
+
+  @Override
+  public List<GuestStatus> list() throws IOException {
+    return wiring.run.status.all().stream().map(ContainerStatus::guest).toList();
+  }
+
+  @Override
+  public GuestStatus status(VmId vmid) throws IOException {
+    return wiring.run.status.of(vmid).guest();
+  }
+
+  @Override
+  public Optional<String> option(VmId vmid, String key) throws IOException {
+    return wiring.store.require(vmid).get(key);
+  }
+
+  @Override
+  public List<VolumeId> volumes(VmId vmid) throws IOException {
+    return wiring.node.storages().reachableVolumes(vmid);
+  }
+
+  @Override
+  public List<StartObstacle> startObstacles(VmId vmid) throws IOException, InterruptedException {
+    return wiring.run.startCheck.of(vmid).obstacles();
+  }
+
+  @Override
+  public void start(VmId vmid, StartOptions options, Progress progress)
+      throws IOException, InterruptedException {
+    start(vmid, options, false, progress);
+  }
+
+  /**
+   * As {@link #start(VmId, StartOptions, Progress)}.
+   *
+   * @param debug copy LXC's detailed log to the progress
+   */
+  public void start(VmId vmid, StartOptions options, boolean debug, Progress progress)
+      throws IOException, InterruptedException {
+    wiring.start.start(vmid, options, debug, progress);
+  }
+
+  @Override
+  public boolean startQueued(VmId vmid, Progress progress)
+      throws IOException, InterruptedException {
+    return wiring.start.startQueued(vmid, progress);
+  }
+
+  @Override
+  public void stop(VmId vmid, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException {
+    wiring.run.stop.stop(vmid, ignoreLock, progress);
+  }
+
+  @Override
+  public boolean shutdown(
+      VmId vmid, Duration timeout, boolean force, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException {
+    return wiring.run.stop.shutdown(vmid, timeout, force, ignoreLock, progress);
+  }
+
+  /** Shuts the container down and starts it again, with its pending changes. */
+  public void reboot(VmId vmid, Duration limit, Progress progress)
+      throws IOException, InterruptedException {
+    String undone = "cannot reboot " + type().label(vmid);
+    wiring.run.processes.requireRunning(vmid);
+    wiring.run.ownership.await(vmid, undone, false, progress);
+    List<String> obstacles = wiring.run.startCheck.rebootObstacles(vmid);
+    if (!obstacles.isEmpty()) {
+      throw new Refused(
+          undone + ", because it would fail to start again: " + String.join("; ", obstacles));
+    }
+    shutdown(vmid, limit, false, false, progress);
+    start(vmid, StartOptions.DEFAULT.waitingForQuorum(), progress);
+  }
+
+  /** Freezes the container's processes. */
+  @Override
+  public void pause(VmId vmid) throws IOException, InterruptedException {
+    wiring.run.stop.setFrozen(vmid, true);
+  }
+
+  /** Lets the processes of a frozen container continue. */
+  public void resume(VmId vmid) throws IOException, InterruptedException {
+    wiring.run.stop.setFrozen(vmid, false);
+  }
+
+  /** Always refused. */
+  @Override
+  public void hibernate(VmId vmid, Optional<StorageId> storage, Progress progress) {
+    throw new Refused(
+        "cannot hibernate %s: a container's memory cannot be saved. Shut it down with '%s'."
+            .formatted(type().label(vmid), type().command("shutdown", vmid)));
+  }
+
+  @Override
+  public void destroy(VmId vmid, boolean unreferenced, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException {
+    throw new Refused("destroying a container is not supported yet");
+  }
+
+  @Override
+  public void migrateOffline(
+      VmId vmid, NodeName target, MigrationOptions options, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException {
+    throw new Refused("migrating a container is not supported yet");
+  }
+}

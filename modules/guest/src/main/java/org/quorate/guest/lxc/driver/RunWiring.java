@@ -1,0 +1,79 @@
+package org.quorate.guest.lxc.driver;
+
+import org.quorate.guest.BootQueue;
+import org.quorate.guest.GuestLocker;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.HookScript;
+import org.quorate.guest.LockWaiters;
+import org.quorate.guest.Ownership;
+import org.quorate.guest.lxc.files.ContainerPaths;
+import org.quorate.guest.lxc.files.ContainerStore;
+import org.quorate.guest.lxc.launch.ContainerNetwork;
+import org.quorate.guest.lxc.launch.CpuSets;
+import org.quorate.guest.lxc.launch.Launcher;
+import org.quorate.guest.lxc.lifecycle.ContainerCleanup;
+import org.quorate.guest.lxc.lifecycle.ContainerExitWatcher;
+import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
+import org.quorate.guest.lxc.lifecycle.ContainerStart;
+import org.quorate.guest.lxc.lifecycle.ContainerStartCheck;
+import org.quorate.guest.lxc.lifecycle.ContainerStatusReader;
+import org.quorate.guest.lxc.lifecycle.ContainerStop;
+import org.quorate.guest.lxc.lifecycle.LiveChanges;
+import org.quorate.guest.lxc.lifecycle.MisplacedContainers;
+import org.quorate.guest.lxc.lifecycle.RootMounts;
+import org.quorate.guest.network.Veths;
+import org.quorate.model.GuestType;
+import org.quorate.model.container.ContainerCgroup;
+
+/** Builds what runs containers: start, stop, status and cleanup. */
+public final class RunWiring {
+  public final Ownership ownership;
+  public final ContainerProcesses processes;
+  public final MisplacedContainers misplaced;
+  public final Launcher launcher;
+  public final ContainerCleanup cleanup;
+
+  /** Also cleans up after a container that has ended, before the operation sees it. */
+  public final GuestLocker locker;
+
+  public final ContainerStartCheck startCheck;
+  public final ContainerStop stop;
+  public final ContainerStatusReader status;
+  public final LiveChanges live;
+  public final ContainerExitWatcher exitWatcher;
+
+  private final ContainerStore store;
+  private final BootQueue bootQueue;
+
+  public RunWiring(SharedWithVms node, ContainerStore store, RootMounts mounts) {
+    this.store = store;
+    bootQueue = node.bootQueue();
+    ownership = new Ownership(GuestType.CONTAINER, node.quorum());
+    processes = new ContainerProcesses(ContainerPaths.of(node.settings()), ContainerCgroup.ROOT);
+    misplaced = new MisplacedContainers(store, processes, ownership);
+    launcher = new Launcher(new ContainerNetwork(node.taps()), new CpuSets(processes.cgroups()));
+    Veths veths = new Veths(node.taps());
+    cleanup = new ContainerCleanup(store, processes, mounts, veths, new HookScript(node.storages()));
+    locker =
+        locker(
+            node,
+            vmid -> {
+              cleanup.settle(vmid);
+              node.takeover().takeOver(vmid);
+            });
+    startCheck = new ContainerStartCheck(node.settings(), store, node.storages(), processes, launcher.network());
+    stop = new ContainerStop(store, locker(node, node.takeover()), bootQueue, processes, cleanup);
+    status = new ContainerStatusReader(node.settings(), store, processes, veths, bootQueue);
+    live = new LiveChanges(store, processes, launcher);
+    exitWatcher = new ContainerExitWatcher(node.locks(), cleanup);
+  }
+
+  private static GuestLocker locker(SharedWithVms node, GuestLocker.Takeover first) {
+    return new GuestLocker(GuestType.CONTAINER, node.settings().lockWait(), node.locks(), node.lockWaiters(), first);
+  }
+
+  /** The start comes last: applying pending changes needs the objects above. */
+  public ContainerStart start(ContainerStart.PendingApplier pending) {
+    return new ContainerStart(store, locker, ownership, bootQueue, processes, startCheck, pending, launcher, cleanup);
+  }
+}

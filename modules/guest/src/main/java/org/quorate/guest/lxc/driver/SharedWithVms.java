@@ -1,0 +1,29 @@
+package org.quorate.guest.lxc.driver;
+
+import org.quorate.guest.BootQueue;
+import org.quorate.guest.GuestLocker;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.LockWaiters;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.network.Taps;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.model.tree.Quorum;
+import org.quorate.operations.journal.Journal; import org.quorate.storage.node.Storages; 
+
+/**
+ * What the containers and the VMs of a node have in common.
+ *
+ * @param takeover promotes this node's replica to a guest's volumes
+ */
+public record SharedWithVms(
+    GuestSettings settings,
+    Storages storages,
+    Cluster cluster,
+    Quorum quorum,
+    Journal journal,
+    GuestLocks locks,
+    LockWaiters lockWaiters,
+    GuestLocks allocationLocks,
+    GuestLocker.Takeover takeover,
+    BootQueue bootQueue,
+    Taps taps) {}

@@ -1,0 +1,92 @@
+package org.quorate.guest.lxc.launch;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.model.VmId;
+import org.quorate.model.container.ContainerCgroup;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * Assigns the host's CPUs to containers with the option {@code cores}: each gets those that the
+ * fewest other containers have.
+ *
+ * @param cgroups normally {@link ContainerCgroup#ROOT}
+ */
+public record CpuSets(Path cgroups) {
+  /** The CPUs that containers may use; empty if the host has no cpuset controller. */
+  public SortedSet<Integer> available() throws IOException {
+    Path file =
+        cgroups.resolve(
+            ContainerCgroup.isUnified(cgroups) ? "cpuset.cpus.effective" : "cpuset/cpuset.cpus");
+    return parse(Files.exists(file) ? ReadLimit.DEFAULT.readString(file) : "");
+  }
+
+  /** The CPUs of each running container. */
+  public SortedMap<VmId, SortedSet<Integer>> assigned() throws IOException {
+    SortedMap<VmId, SortedSet<Integer>> assigned = new TreeMap<>();
+    for (VmId vmid : ContainerCgroup.running(cgroups)) {
+      SortedSet<Integer> cpus = of(vmid);
+      assigned.put(vmid, cpus.isEmpty() ? available() : cpus);
+    }
+    return assigned;
+  }
+
+  /** The CPUs to which a running container is restricted; empty if it is not. */
+  public SortedSet<Integer> of(VmId vmid) throws IOException {
+    return parse(new ContainerCgroup(cgroups, vmid).read("cpuset.cpus").orElse(""));
+  }
+
+  /** The CPUs for a container; one that runs keeps its own if their number is right. */
+  public SortedSet<Integer> choose(VmId vmid, ContainerConfig config) throws IOException {
+    SortedSet<Integer> available = available();
+    int cores = config.cores().orElse(available.size());
+    if (cores >= available.size()) {
+      return available;
+    }
+    SortedMap<VmId, SortedSet<Integer>> others = assigned();
+    SortedSet<Integer> own = others.remove(vmid);
+    return own != null && own.size() == cores ? own : leastUsed(cores, available, others.values());
+  }
+
+  static SortedSet<Integer> leastUsed(
+      int count, SortedSet<Integer> available, Collection<SortedSet<Integer>> others) {
+    Map<Integer, Integer> users = new HashMap<>();
+    others.forEach(cpus -> cpus.forEach(cpu -> users.merge(cpu, 1, Integer::sum)));
+    return available.stream()
+        .sorted(Comparator.comparing(cpu -> users.getOrDefault(cpu, 0)))
+        .limit(count)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Reads the kernel's list format: {@code 0-2,5}. */
+  static SortedSet<Integer> parse(String list) {
+    SortedSet<Integer> cpus = new TreeSet<>();
+    for (String range : list.strip().split(",", -1)) {
+      if (range.matches("[0-9]{1,5}(-[0-9]{1,5})?")) {
+        int dash = range.indexOf('-');
+        IntStream.rangeClosed(
+                Integer.parseInt(dash < 0 ? range : range.substring(0, dash)),
+                Integer.parseInt(range.substring(dash + 1)))
+            .forEach(cpus::add);
+      }
+    }
+    return cpus;
+  }
+
+  /** The kernel's list format. */
+  public static String list(SortedSet<Integer> cpus) {
+    return cpus.stream().map(String::valueOf).collect(Collectors.joining(","));
+  }
+}

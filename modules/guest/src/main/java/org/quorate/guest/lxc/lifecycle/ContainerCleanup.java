@@ -1,0 +1,120 @@
+package org.quorate.guest.lxc.lifecycle;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.quorate.guest.HookScript;
+import org.quorate.guest.LoggedProgress;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.files.ContainerStore;
+import org.quorate.guest.network.Veths;
+import org.quorate.model.GuestType;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.container.ContainerCgroup;
+import org.quorate.model.io.DurableFile;
+
+/**
+ * Removes what a container leaves on the host. Markers in /run say what is due, so that any later
+ * daemon can do it. Call with the container's lock held.
+ */
+public record ContainerCleanup(
+    ContainerStore store, ContainerProcesses processes, RootMounts mounts, Veths veths, HookScript hooks) {
+  /** Exists from before the first change of a start until everything is released. */
+  private static final String ACTIVE = "active";
+
+  /** Exists from a successful start until the post-stop hook has run. */
+  private static final String STARTED = "started";
+
+  /** The monitor needs a fraction of this to run LXC's hooks and unload the AppArmor profile. */
+  private static final Duration MONITOR_LIMIT = Duration.ofSeconds(2);
+
+  /** Killed processes may first have to free much memory, or finish their I/O. */
+  private static final Duration KILL_LIMIT = Duration.ofSeconds(30);
+
+  private Path marker(VmId vmid, String name) {
+    return processes.paths().runFile(vmid, name);
+  }
+
+  void beginStart(VmId vmid) throws IOException {
+    DurableFile.writeUnsynced(marker(vmid, ACTIVE), "");
+  }
+
+  void started(VmId vmid) throws IOException {
+    DurableFile.writeUnsynced(marker(vmid, STARTED), "");
+  }
+
+  /** The containers that run, or have not been cleaned up since. */
+  SortedSet<VmId> active() throws IOException {
+    SortedSet<VmId> active = new TreeSet<>();
+    if (Files.isDirectory(processes.paths().run())) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(processes.paths().run())) {
+        for (Path file : files) {
+          String name = String.valueOf(file.getFileName());
+          if (name.endsWith("." + ACTIVE) && name.matches("[1-9][0-9]{2,8}\\.[a-z]+")) {
+            active.add(VmId.parse(name.substring(0, name.indexOf('.'))));
+          }
+        }
+      }
+    }
+    return active;
+  }
+
+  boolean isActive(VmId vmid) {
+    return Files.exists(marker(vmid, ACTIVE));
+  }
+
+  /** Cleans up if the container has ended by itself, so that an operation finds it stopped. */
+  public void settle(VmId vmid) throws IOException, InterruptedException {
+    if (isActive(vmid) && !processes.isRunning(vmid)) {
+      end(vmid, new LoggedProgress(GuestType.CONTAINER, vmid));
+    }
+  }
+
+  /**
+   * Kills what still runs, releases everything, and runs the post-stop hook if it is due. What
+   * {@code pct mount} has mounted for a stopped container stays.
+   *
+   * @throws IOException if a process is left, or a volume may still be written
+   */
+  void end(VmId vmid, Progress progress) throws IOException, InterruptedException {
+    ContainerCgroup cgroup = processes.cgroup(vmid);
+    if (!cgroup.isEmpty()) {
+      cgroup.killProcesses();
+      if (!cgroup.awaitEmpty(MONITOR_LIMIT) && !cgroup.kill(KILL_LIMIT)) {
+        throw new IOException(
+            "CT %s still has processes %d s after SIGKILL: its storage may be hung"
+                .formatted(vmid, KILL_LIMIT.toSeconds()));
+      }
+    } else if (!isActive(vmid)) {
+      cgroup.remove();
+      return;
+    }
+    mounts.release(vmid);
+    cgroup.remove();
+    veths.removeAll(vmid);
+    processes.files(vmid).remove();
+    boolean hookDue = Files.deleteIfExists(marker(vmid, STARTED));
+    Files.deleteIfExists(marker(vmid, ACTIVE));
+    if (hookDue) {
+      runHook(vmid, HookScript.Phase.POST_STOP, progress);
+    }
+  }
+
+  /** A configuration that is unreadable, or has moved to another node, must not prevent a stop. */
+  void runHook(VmId vmid, HookScript.Phase phase, Progress progress) throws InterruptedException {
+    try {
+      Optional<ContainerConfig> config = store.read(vmid);
+      if (config.isPresent()) {
+        hooks.tell(vmid, config.get(), phase, progress);
+      }
+    } catch (IOException unreadable) {
+      progress.line("WARN: no hook script was run: " + unreadable.getMessage());
+    }
+  }
+}

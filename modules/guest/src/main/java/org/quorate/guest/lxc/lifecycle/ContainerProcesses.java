@@ -1,0 +1,59 @@
+package org.quorate.guest.lxc.lifecycle;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.SortedSet;
+import org.quorate.guest.lxc.files.ContainerPaths;
+import org.quorate.guest.lxc.launch.LaunchFiles;
+import org.quorate.model.GuestType;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.container.ContainerCgroup;
+
+/**
+ * Finds the containers that run on this node, wherever their configuration is.
+ *
+ * @param cgroups normally {@link ContainerCgroup#ROOT}
+ */
+public record ContainerProcesses(ContainerPaths paths, Path cgroups) {
+  public ContainerCgroup cgroup(VmId vmid) {
+    return new ContainerCgroup(cgroups, vmid);
+  }
+
+  LaunchFiles files(VmId vmid) {
+    return new LaunchFiles(paths, vmid);
+  }
+
+  public boolean isRunning(VmId vmid) throws IOException {
+    return cgroup(vmid).isRunning();
+  }
+
+  public SortedSet<VmId> running() throws IOException {
+    return ContainerCgroup.running(cgroups);
+  }
+
+  public void requireRunning(VmId vmid) throws IOException {
+    if (!isRunning(vmid)) {
+      throw new Refused(GuestType.CONTAINER.label(vmid) + " not running");
+    }
+  }
+
+  /**
+   * @param undone the consequence of a refusal: {@code cannot destroy CT 100}
+   */
+  public void requireStopped(VmId vmid, String undone) throws IOException {
+    if (!cgroup(vmid).isEmpty()) {
+      throw new Refused(
+          undone + ": it is running; stop it with '" + GuestType.CONTAINER.command("shutdown", vmid) + "'");
+    }
+  }
+
+  /** The host's pid of the container's init; refused if it has none now. */
+  public long initPid(VmId vmid) throws IOException {
+    requireRunning(vmid);
+    return cgroup(vmid)
+        .initPid()
+        .orElseThrow(
+            () -> new Refused(GuestType.CONTAINER.label(vmid) + " is starting or stopping: try again"));
+  }
+}

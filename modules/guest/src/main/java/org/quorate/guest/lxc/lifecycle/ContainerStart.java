@@ -1,0 +1,172 @@
+package org.quorate.guest.lxc.lifecycle;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.quorate.guest.BootQueue;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.GuestLocker;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.HookScript;
+import org.quorate.guest.Ownership;
+import org.quorate.guest.StartObstacle;
+import org.quorate.guest.StartOptions;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.files.ContainerStore;
+import org.quorate.guest.lxc.launch.LaunchFiles;
+import org.quorate.guest.lxc.launch.Launcher;
+import org.quorate.guest.lxc.launch.LxcLog;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts containers that this node owns. A start that fails leaves nothing behind. */
+public record ContainerStart(
+    ContainerStore store,
+    GuestLocker locker,
+    Ownership ownership,
+    BootQueue bootQueue,
+    ContainerProcesses processes,
+    ContainerStartCheck check,
+    PendingApplier pending,
+    Launcher launcher,
+    ContainerCleanup cleanup) {
+  /** Applies the pending changes of a stopped container, whose lock is held. */
+  @FunctionalInterface
+  public interface PendingApplier {
+    /** Returns the configuration as it was written. */
+    ContainerConfig apply(VmId vmid, ContainerConfig config, Progress progress)
+        throws IOException, InterruptedException;
+  }
+
+  private static final Logger log = LoggerFactory.getLogger(ContainerStart.class);
+
+  /** LXC needs less than a second, and several to compile an AppArmor profile on a busy host. */
+  static final Duration LAUNCH_LIMIT = Duration.ofSeconds(120);
+
+  /**
+   * As {@link org.quorate.guest.GuestDriver#start}.
+   *
+   * @param debug copy LXC's detailed log to the progress
+   */
+  public void start(VmId vmid, StartOptions options, boolean debug, Progress progress)
+      throws IOException, InterruptedException {
+    ownership.await(vmid, ownership.notStarted(vmid), options.waitForQuorum(), progress);
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      startLocked(vmid, options, debug, progress);
+    }
+  }
+
+  /** As {@link org.quorate.guest.GuestDriver#startQueued}. */
+  public boolean startQueued(VmId vmid, Progress progress) throws IOException, InterruptedException {
+    ownership.await(vmid, ownership.notStarted(vmid), false, progress);
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      boolean queued = bootQueue.reason(vmid).isPresent();
+      if (queued) {
+        startLocked(vmid, StartOptions.DEFAULT, false, progress);
+      }
+      return queued;
+    }
+  }
+
+  private void startLocked(VmId vmid, StartOptions options, boolean debug, Progress progress)
+      throws IOException, InterruptedException {
+    ContainerConfig stored = store.require(vmid);
+    ConfigLock.requireUnlocked(vmid, stored, options.ignoreLock());
+    ConfigLock.requireNoUnfinishedRollback(vmid, stored);
+    if (stored.isTemplate()) {
+      throw new Refused("CT " + vmid + " is a template: clone it and start the clone");
+    }
+    if (!processes.cgroup(vmid).isEmpty()) {
+      throw new Refused("CT " + vmid + " already running");
+    }
+    cleanup.end(vmid, progress);
+    stored.problems().forEach(problem -> progress.warn(vmid + ".conf " + problem));
+    ContainerConfig config = pending.apply(vmid, stored, progress);
+    if (!config.invalidOptions().isEmpty()) {
+      throw new InvalidInput(ownership.notStarted(vmid) + ": " + String.join("; ", config.invalidOptions()));
+    }
+    // The script may be what mounts a bind mount's source, or creates the bridge or the device.
+    try {
+      cleanup.hooks().run(vmid, config, HookScript.Phase.PRE_START, progress);
+    } catch (IOException no) {
+      throw new Refused(ownership.notStarted(vmid) + ": " + no.getMessage(), no);
+    }
+    List<StartObstacle> obstacles = check.ofHost(vmid, config);
+    if (!obstacles.isEmpty()) {
+      throw new Refused(ownership.notStarted(vmid) + ": " + StartObstacle.text(obstacles));
+    }
+    boolean running = run(vmid, config, options.recovered(), debug || config.isOn("debug"), progress);
+    bootQueue.settle(vmid);
+    cleanup.hooks().tell(vmid, config, HookScript.Phase.POST_START, progress);
+    if (running) {
+      log.info("CT {} started", vmid);
+    } else {
+      progress.line("WARN: the init process of CT " + vmid + " exited right after its start");
+      cleanup.end(vmid, progress);
+    }
+  }
+
+  /** Returns false if init was executed and has exited already. */
+  private boolean run(VmId vmid, ContainerConfig config, boolean recovered, boolean debug, Progress progress)
+      throws IOException, InterruptedException {
+    LaunchFiles files = processes.files(vmid);
+    boolean started = false;
+    cleanup.beginStart(vmid);
+    try {
+      // Logged as plain lines: clients treat a task that ends with warnings as failed.
+      launcher.prepare(files, config, debug).forEach(warning -> progress.line("WARN: " + warning));
+      requireOurs(vmid); // a mount writes to the volume
+      cleanup.mounts().mount(vmid, config, recovered, progress);
+      requireOurs(vmid); // and it may have waited for the multi-mount protection
+      boolean running;
+      try {
+        running = launcher.launch(files, LAUNCH_LIMIT);
+      } finally {
+        if (debug) {
+          LxcLog.read(files.log()).lines().forEach(progress::line);
+        }
+      }
+      requireStillOurs(vmid);
+      cleanup.started(vmid);
+      started = true;
+      return running;
+    } finally {
+      if (!started) {
+        undo(vmid, progress);
+      }
+    }
+  }
+
+  private void requireOurs(VmId vmid) throws IOException {
+    ownership.requirePresent(ownership.notStarted(vmid));
+    if (store.read(vmid).isEmpty()) {
+      throw new Refused("CT " + vmid + " moved to another node while it was being started here");
+    }
+  }
+
+  /** Another node may have taken over the container during its start. */
+  private void requireStillOurs(VmId vmid) throws IOException {
+    boolean lost = ownership.isLost();
+    if (lost || new MisplacedContainers(store, processes, ownership).isElsewhere(vmid)) {
+      throw new Refused(
+          "CT "
+              + vmid
+              + " was stopped right after its start, because "
+              + (lost ? "this node lost quorum, see 'pvecm status'" : "it moved to another node"));
+    }
+  }
+
+  /** A failure here must not hide why the start failed; the exit watcher tries again. */
+  private void undo(VmId vmid, Progress progress) {
+    try {
+      Uninterruptible.run(() -> cleanup.end(vmid, progress));
+    } catch (IOException | Refused failed) {
+      progress.warn("cannot clean up after the failed start: " + failed.getMessage());
+    }
+  }
+}

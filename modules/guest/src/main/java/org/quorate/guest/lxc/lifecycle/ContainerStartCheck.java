@@ -1,0 +1,186 @@
+package org.quorate.guest.lxc.lifecycle;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.quorate.guest.StartObstacle;
+import org.quorate.guest.StartObstacle.Kind;
+import org.quorate.guest.config.RawLine;
+import org.quorate.guest.lifecycle.StartCheck;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.config.ContainerNet;
+import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.guest.lxc.files.ContainerStore;
+import org.quorate.guest.lxc.launch.ContainerNetwork;
+import org.quorate.guest.lxc.launch.LxcHost;
+import org.quorate.guest.lxc.launch.RawLines;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeProbe;
+import org.quorate.storage.process.BoundedQueries;
+
+/**
+ * Lists what prevents a container of any node from starting on this node now. It has no side
+ * effects, and returns even if a storage hangs. An error in the container's own configuration is no
+ * obstacle: waiting would not help, and the start reports it.
+ */
+public final class ContainerStartCheck {
+  /** How long storages, and then the sources of bind mounts, get to answer. */
+  private static final Duration LIMIT = Duration.ofSeconds(3);
+
+  /** Quorum, the lock, the hook script twice, and the wait of ext4's multi-mount protection. */
+  private static final Duration PREPARATION = Duration.ofSeconds(270);
+
+  /** A path that must exist, and the option that names it. */
+  private record Need(Kind kind, String option, String path) {
+    StartObstacle obstacle(String problem) {
+      return new StartObstacle(kind, option, option + ": '" + path + "' " + problem);
+    }
+  }
+
+  private final GuestSettings settings;
+  private final ContainerStore store;
+  private final Storages storages;
+  private final ContainerProcesses processes;
+  private final ContainerNetwork network;
+  private final BoundedQueries<List<Need>, List<Need>> paths = new BoundedQueries<>();
+
+  public ContainerStartCheck(
+      GuestSettings settings, ContainerStore store, Storages storages, ContainerProcesses processes, ContainerNetwork network) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.processes = processes;
+    this.network = network;
+  }
+
+  /** Checks the container with its pending changes; refused if no node has it. */
+  public StartCheck.Result of(VmId vmid) throws IOException, InterruptedException {
+    return of(vmid, store.requireOnAnyNode(vmid));
+  }
+
+  /** As {@link #of(VmId)}, for this configuration. */
+  public StartCheck.Result of(VmId vmid, ContainerConfig config) throws IOException, InterruptedException {
+    Set<StartObstacle> found = new LinkedHashSet<>();
+    try {
+      if (!processes.isRunning(vmid)) {
+        ContainerConfig next = withPending(config);
+        found.addAll(StartCheck.volumeObstacles(settings, storages, vmid, volumes(next)));
+        found.addAll(host(vmid, next, false));
+      }
+    } catch (InvalidInput misconfigured) {
+      // The start reports it.
+    }
+    return new StartCheck.Result(List.copyOf(found), PREPARATION.plus(ContainerStart.LAUNCH_LIMIT));
+  }
+
+  /** What would make the start after a shutdown fail, apart from the volumes. */
+  public List<String> rebootObstacles(VmId vmid) throws IOException, InterruptedException {
+    ContainerConfig next = withPending(store.require(vmid));
+    List<String> obstacles = new ArrayList<>(next.invalidOptions());
+    if (obstacles.isEmpty() && next.get("hookscript").isEmpty()) {
+      // A physical interface is in the container now, and returns to the host at its stop.
+      ofHost(vmid, next).stream()
+          .filter(obstacle -> !obstacle.name().startsWith("lxc.net."))
+          .forEach(obstacle -> obstacles.add(obstacle.text()));
+    }
+    return obstacles;
+  }
+
+  private static ContainerConfig withPending(ContainerConfig config) {
+    return config.withValues(new TreeMap<>(config.pending().over(config.values())));
+  }
+
+  private static Map<VolumeId, VolumeProbe.Access> volumes(ContainerConfig config) {
+    Map<VolumeId, VolumeProbe.Access> needed = new LinkedHashMap<>();
+    for (MountPoint mount : config.mountPoints()) {
+      VolumeProbe.Access access = mount.readOnly() ? VolumeProbe.Access.READ : VolumeProbe.Access.WRITE;
+      mount.volume().ifPresent(volume -> needed.put(volume, access));
+    }
+    config.get("hookscript").map(VolumeId::parse).ifPresent(script -> needed.put(script, VolumeProbe.Access.READ));
+    return needed;
+  }
+
+  /** Everything but the volumes, from fresh answers. */
+  List<StartObstacle> ofHost(VmId vmid, ContainerConfig config) throws IOException, InterruptedException {
+    return host(vmid, config, true);
+  }
+
+  private List<StartObstacle> host(VmId vmid, ContainerConfig config, boolean fresh)
+      throws IOException, InterruptedException {
+    List<StartObstacle> found = new ArrayList<>();
+    LxcHost.missingSoftware().ifPresent(why -> found.add(new StartObstacle(Kind.MACHINE, "lxc", why)));
+    for (ContainerNet net : config.nets()) {
+      network
+          .refusal(vmid, net)
+          .ifPresent(why -> found.add(new StartObstacle(Kind.BRIDGE, net.bridge().orElse(""), why)));
+      ContainerNetwork.missingSoftware(net)
+          .ifPresent(why -> found.add(new StartObstacle(Kind.MACHINE, net.key(), why)));
+    }
+    List<Need> needs = needs(config);
+    if (needs.isEmpty()) {
+      return found;
+    }
+    if (fresh) {
+      paths.forget(needs);
+    }
+    Optional<List<Need>> absent =
+        paths
+            .start(needs, needs, LIMIT, () -> needs.stream().filter(need -> !Files.exists(Path.of(need.path()))).toList())
+            .get();
+    if (absent.isPresent()) {
+      absent.get().forEach(need -> found.add(need.obstacle("does not exist on this node")));
+    } else {
+      found.add(needs.getFirst().obstacle("or another host path of the container does not respond"));
+    }
+    return found;
+  }
+
+  private List<Need> needs(ContainerConfig config) throws IOException {
+    List<Need> needs = new ArrayList<>();
+    for (MountPoint mount : config.mountPoints()) {
+      mount.hostPath().ifPresent(path -> needs.add(new Need(Kind.DEVICE, mount.key(), path)));
+    }
+    config.devices().forEach(device -> needs.add(new Need(Kind.DEVICE, device.key(), device.path())));
+    if (config.features().fuse()) {
+      needs.add(new Need(Kind.DEVICE, "features", "/dev/fuse"));
+    }
+    for (RawLine line : RawLines.translated(config.rawLines(), LxcHost.read(processes.cgroups()), ignored -> {})) {
+      need(line).ifPresent(needs::add);
+    }
+    return needs;
+  }
+
+  private static Optional<Need> need(RawLine line) {
+    String key = line.key();
+    if (line.value().isEmpty()) {
+      return Optional.empty();
+    }
+    if (key.matches("lxc\\.(include|seccomp\\.profile|mount\\.fstab)")) {
+      return Optional.of(new Need(Kind.MACHINE, key, line.value()));
+    }
+    if (key.matches("lxc\\.net\\.[0-9]+\\.link")) {
+      return Optional.of(new Need(Kind.DEVICE, key, "/sys/class/net/" + line.value()));
+    }
+    String[] fields = line.value().split("\\s+", -1);
+    if (key.equals("lxc.mount.entry") && fields.length > 3 && fields[0].startsWith("/")) {
+      List<String> options = List.of(fields[3].split(",", -1));
+      if (!options.contains("optional") && (options.contains("bind") || options.contains("rbind"))) {
+        return Optional.of(new Need(Kind.DEVICE, key, fields[0].replace("\\040", " ")));
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,151 @@
+package org.quorate.guest.lxc.lifecycle;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.guest.BootQueue;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.GuestLocker;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.HookScript;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.files.ContainerStore;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.container.ContainerCgroup;
+import org.quorate.model.process.Program;
+
+/** Stops, shuts down and freezes containers. A stop is done when its volumes are released. */
+public record ContainerStop(
+    ContainerStore store, GuestLocker locker, BootQueue bootQueue, ContainerProcesses processes, ContainerCleanup cleanup) {
+  /** An init that has just started ignores the signal, so it is sent again after this time. */
+  private static final Duration REPEAT = Duration.ofSeconds(3);
+
+  /** An older init has had its signal handlers; some programs take a second signal as a kill. */
+  private static final Duration BOOT = Duration.ofSeconds(60);
+
+  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration REQUEST_LIMIT = Duration.ofSeconds(10);
+  private static final Duration FREEZE_LIMIT = Duration.ofSeconds(30);
+
+  /** As {@link org.quorate.guest.GuestDriver#stop}. */
+  public void stop(VmId vmid, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      requireAllowed(vmid, ignoreLock);
+      bootQueue.settle(vmid);
+      stop(vmid, progress);
+    }
+  }
+
+  /** Kills the container. Call with its lock held. A stopped container is no error. */
+  public void stop(VmId vmid, Progress progress) throws IOException, InterruptedException {
+    if (processes.isRunning(vmid)) {
+      cleanup.runHook(vmid, HookScript.Phase.PRE_STOP, progress);
+    }
+    cleanup.end(vmid, progress);
+  }
+
+  /** What runs here can be stopped here, even if its configuration has moved or is unreadable. */
+  private void requireAllowed(VmId vmid, boolean ignoreLock) throws IOException {
+    if (!processes.isRunning(vmid) && !cleanup.isActive(vmid)) {
+      ConfigLock.requireUnlocked(vmid, store.require(vmid), ignoreLock);
+    } else if (!ignoreLock) {
+      readable(vmid).ifPresent(config -> ConfigLock.requireUnlocked(vmid, config, false));
+    }
+  }
+
+  private Optional<ContainerConfig> readable(VmId vmid) {
+    try {
+      return store.read(vmid);
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * As {@link org.quorate.guest.GuestDriver#shutdown}. The lock is not held during the wait, so
+   * that a stop can preempt it.
+   */
+  public boolean shutdown(VmId vmid, Duration limit, boolean force, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException {
+    ContainerCgroup cgroup = processes.cgroup(vmid);
+    String run;
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      requireAllowed(vmid, ignoreLock);
+      bootQueue.settle(vmid);
+      if (!cgroup.isRunning()) {
+        cleanup.end(vmid, progress);
+        return true;
+      }
+      cleanup.runHook(vmid, HookScript.Phase.PRE_STOP, progress);
+      cgroup.thaw();
+      run = processes.files(vmid).identity();
+    }
+    Optional<String> failure = awaitShutdown(vmid, run, limit);
+    if (failure.isPresent() && !force) {
+      throw new IOException(failure.get() + ": wait longer or stop it");
+    }
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      if (!cgroup.isRunning() || isSameRun(vmid, run)) {
+        cleanup.end(vmid, progress);
+      }
+    }
+    // Not a task warning: clients that request force would treat that as a failure.
+    failure.ifPresent(why -> progress.line("WARN: " + why + ": stopped by force"));
+    return failure.isEmpty();
+  }
+
+  private boolean isSameRun(VmId vmid, String run) throws IOException {
+    return processes.files(vmid).identity().equals(run);
+  }
+
+  /** Returns why the container still runs; empty if it has ended. */
+  private Optional<String> awaitShutdown(VmId vmid, String run, Duration limit)
+      throws IOException, InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
+    long nextRequest = System.nanoTime();
+    Optional<String> refusal = Optional.of("");
+    while (processes.isRunning(vmid) && isSameRun(vmid, run)) {
+      if (System.nanoTime() - nextRequest >= 0) {
+        if (refusal.isPresent() || processes.files(vmid).uptime().compareTo(BOOT) < 0) {
+          refusal = request(vmid);
+        }
+        nextRequest = System.nanoTime() + REPEAT.toNanos();
+      } else if (System.nanoTime() - end >= 0) {
+        return Optional.of(
+            "CT %s did not shut down within %d s%s".formatted(vmid, limit.toSeconds(), refusal.orElse("")));
+      }
+      Thread.sleep(POLL);
+    }
+    return Optional.empty();
+  }
+
+  /** LXC chooses the signal that this init understands. Returns why it could not be sent. */
+  private Optional<String> request(VmId vmid) throws InterruptedException {
+    String lxc = processes.paths().lxc().toString();
+    try {
+      Program.Result result =
+          Program.run(List.of("lxc-stop", "-P", lxc, "-n", vmid.toString(), "--nokill", "--nowait"), REQUEST_LIMIT);
+      return result.exitCode() == 0
+          ? Optional.empty()
+          : Optional.of(" (LXC's monitor did not take the request)");
+    } catch (IOException failed) {
+      return Optional.of(" (" + failed.getMessage() + ")");
+    }
+  }
+
+  /** Freezes or thaws all processes of a running container. */
+  public void setFrozen(VmId vmid, boolean frozen) throws IOException, InterruptedException {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      ConfigLock.requireUnlocked(vmid, store.require(vmid), false);
+      processes.requireRunning(vmid);
+      if (frozen) {
+        processes.cgroup(vmid).freeze(FREEZE_LIMIT);
+      } else {
+        processes.cgroup(vmid).thaw();
+      }
+    }
+  }
+}

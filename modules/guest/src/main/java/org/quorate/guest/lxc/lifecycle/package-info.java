@@ -1,0 +1,3 @@
+/** Starting, stopping and observing containers. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.guest.lxc.lifecycle;
