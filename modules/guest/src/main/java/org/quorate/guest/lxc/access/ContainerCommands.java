@@ -18,14 +18,16 @@ import org.quorate.model.VmId;
  * <p>Source: lxc-attach(1), lxc-console(1).
  */
 public record ContainerCommands(ContainerStore store, ContainerProcesses processes) {
-  private static final String PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+  private static final String PATH =
+      "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
   /**
    * Runs a program as the container's root; its exit code is passed on.
    *
    * @param keepEnvironment pass the caller's variables into the container
    */
-  public List<String> exec(VmId vmid, List<String> command, boolean keepEnvironment) throws IOException {
+  public List<String> exec(VmId vmid, List<String> command, boolean keepEnvironment)
+      throws IOException {
     if (command.isEmpty()) {
       throw new InvalidInput("no command was given: use 'pct exec " + vmid + " -- COMMAND'");
     }
@@ -64,7 +66,8 @@ public record ContainerCommands(ContainerStore store, ContainerProcesses process
     boolean tty = config.consoleMode().equals("tty");
     if (tty ? config.ttys() == 0 : !config.hasConsole()) {
       throw new Refused(
-          "CT %s has no %s: use 'pct enter %s', or change the option 'cmode'".formatted(vmid, tty ? "tty" : "console", vmid));
+          "CT %s has no %s: use 'pct enter %s', or change the option 'cmode'"
+              .formatted(vmid, tty ? "tty" : "console", vmid));
     }
     List<String> argv = lxc("lxc-console", vmid);
     if (!tty) { // otherwise LXC takes the first free one
@@ -72,7 +75,8 @@ public record ContainerCommands(ContainerStore store, ContainerProcesses process
     }
     if (escape.isPresent()) {
       if (!escape.get().matches("\\^?[a-z]")) {
-        throw new InvalidInput("'" + Quoted.of(escape.get()) + "' is not an escape key: use ^a to ^z");
+        throw new InvalidInput(
+            "'" + Quoted.of(escape.get()) + "' is not an escape key: use ^a to ^z");
       }
       argv.addAll(List.of("-e", escape.get()));
     }
@@ -80,7 +84,8 @@ public record ContainerCommands(ContainerStore store, ContainerProcesses process
   }
 
   private List<String> lxc(String program, VmId vmid) {
-    return new ArrayList<>(List.of(program, "-P", processes.paths().lxc().toString(), "-n", vmid.toString()));
+    return new ArrayList<>(
+        List.of(program, "-P", processes.paths().lxc().toString(), "-n", vmid.toString()));
   }
 
   private void requireReachable(VmId vmid) throws IOException {

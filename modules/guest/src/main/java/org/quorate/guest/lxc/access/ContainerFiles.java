@@ -23,17 +23,21 @@ public record ContainerFiles(ContainerCommands commands) {
    *
    * @param permissions octal, such as {@code 0640}
    */
-  public record Attributes(Optional<String> user, Optional<String> group, Optional<String> permissions) {
-    public static final Attributes DEFAULT = new Attributes(Optional.empty(), Optional.empty(), Optional.empty());
+  public record Attributes(
+      Optional<String> user, Optional<String> group, Optional<String> permissions) {
+    public static final Attributes DEFAULT =
+        new Attributes(Optional.empty(), Optional.empty(), Optional.empty());
 
     public Attributes {
       for (Optional<String> name : List.of(user, group)) {
         if (name.isPresent() && !name.get().matches("[A-Za-z0-9_][A-Za-z0-9_.@-]{0,63}")) {
-          throw new InvalidInput("'" + Quoted.of(name.get()) + "' is not a user or group name or ID");
+          throw new InvalidInput(
+              "'" + Quoted.of(name.get()) + "' is not a user or group name or ID");
         }
       }
       if (permissions.isPresent() && !permissions.get().matches("0?[0-7]{1,4}")) {
-        throw new InvalidInput("'" + Quoted.of(permissions.get()) + "' is not an octal mode such as 0640");
+        throw new InvalidInput(
+            "'" + Quoted.of(permissions.get()) + "' is not an octal mode such as 0640");
       }
     }
 
@@ -77,26 +81,41 @@ public record ContainerFiles(ContainerCommands commands) {
   private static final double SHARE_OF_FREE_SPACE = 0.9;
 
   /** Copies a file of the host to a path in the container. */
-  public void push(VmId vmid, Path file, String destination, Attributes attributes) throws IOException, InterruptedException {
-    String failure = "cannot copy '%s' to '%s' in CT %s".formatted(file, Quoted.of(destination), vmid);
+  public void push(VmId vmid, Path file, String destination, Attributes attributes)
+      throws IOException, InterruptedException {
+    String failure =
+        "cannot copy '%s' to '%s' in CT %s".formatted(file, Quoted.of(destination), vmid);
     if (!Files.isRegularFile(file)) {
       throw new IOException(failure + ": the source is not a regular file");
     }
     List<String> arguments = new ArrayList<>(List.of(file.toString()));
-    arguments.addAll(inside(vmid, RECEIVE, absolute(destination), attributes.owner(), attributes.permissions().orElse("")));
+    arguments.addAll(
+        inside(
+            vmid,
+            RECEIVE,
+            absolute(destination),
+            attributes.owner(),
+            attributes.permissions().orElse("")));
     run(failure, PUSH, arguments);
   }
 
   /** Copies a file of the container to the host, where it replaces the destination atomically. */
-  public void pull(VmId vmid, String path, Path destination, Attributes attributes) throws IOException, InterruptedException {
+  public void pull(VmId vmid, String path, Path destination, Attributes attributes)
+      throws IOException, InterruptedException {
     Path file = destination.toAbsolutePath();
     String failure = "cannot copy '%s' of CT %s to '%s'".formatted(Quoted.of(path), vmid, file);
     if (Files.exists(file) && !Files.isRegularFile(file)) {
       throw new IOException(failure + ": the destination is not a regular file");
     }
-    long limitKib = (long) (file.resolveSibling(".").toFile().getUsableSpace() * SHARE_OF_FREE_SPACE / 1024);
+    long limitKib =
+        (long) (file.resolveSibling(".").toFile().getUsableSpace() * SHARE_OF_FREE_SPACE / 1024);
     List<String> arguments =
-        new ArrayList<>(List.of(file.toString(), attributes.owner(), attributes.permissions().orElse("644"), Long.toString(limitKib)));
+        new ArrayList<>(
+            List.of(
+                file.toString(),
+                attributes.owner(),
+                attributes.permissions().orElse("644"),
+                Long.toString(limitKib)));
     arguments.addAll(inside(vmid, SEND, absolute(path)));
     run(failure, PULL, arguments);
   }
@@ -113,13 +132,15 @@ public record ContainerFiles(ContainerCommands commands) {
       return attach;
     }
     // The daemon's seccomp filters forbid 32-bit programs. systemd expands variables.
-    List<String> service = new ArrayList<>(List.of("systemd-run", "--quiet", "--collect", "--pipe", "--"));
+    List<String> service =
+        new ArrayList<>(List.of("systemd-run", "--quiet", "--collect", "--pipe", "--"));
     attach.forEach(word -> service.add(word.replace("$", "$$")));
     return service;
   }
 
   /** The script is constant; all data is in its arguments. */
-  private static void run(String failure, String script, List<String> arguments) throws IOException, InterruptedException {
+  private static void run(String failure, String script, List<String> arguments)
+      throws IOException, InterruptedException {
     List<String> argv = new ArrayList<>(List.of("bash", "-o", "pipefail", "-c", script, "pct"));
     argv.addAll(arguments);
     Program.Result result = Program.run(argv, Program.NO_LIMIT);

@@ -48,7 +48,11 @@ public record ContainerInterfaces(ContainerProcesses processes) {
                   address.path("local").asString(""),
                   address.path("prefixlen").asInt(0)));
         }
-        interfaces.add(new Interface(link.path("ifname").asString(""), link.path("address").asString(""), List.copyOf(addresses)));
+        interfaces.add(
+            new Interface(
+                link.path("ifname").asString(""),
+                link.path("address").asString(""),
+                List.copyOf(addresses)));
       }
       return interfaces;
     } catch (JacksonException malformed) {

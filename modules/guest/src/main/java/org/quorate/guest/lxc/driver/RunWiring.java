@@ -2,9 +2,7 @@ package org.quorate.guest.lxc.driver;
 
 import org.quorate.guest.BootQueue;
 import org.quorate.guest.GuestLocker;
-import org.quorate.guest.GuestLocks;
 import org.quorate.guest.HookScript;
-import org.quorate.guest.LockWaiters;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.lxc.files.ContainerPaths;
 import org.quorate.guest.lxc.files.ContainerStore;
@@ -53,7 +51,8 @@ public final class RunWiring {
     misplaced = new MisplacedContainers(store, processes, ownership);
     launcher = new Launcher(new ContainerNetwork(node.taps()), new CpuSets(processes.cgroups()));
     Veths veths = new Veths(node.taps());
-    cleanup = new ContainerCleanup(store, processes, mounts, veths, new HookScript(node.storages()));
+    cleanup =
+        new ContainerCleanup(store, processes, mounts, veths, new HookScript(node.storages()));
     locker =
         locker(
             node,
@@ -61,7 +60,9 @@ public final class RunWiring {
               cleanup.settle(vmid);
               node.takeover().takeOver(vmid);
             });
-    startCheck = new ContainerStartCheck(node.settings(), store, node.storages(), processes, launcher.network());
+    startCheck =
+        new ContainerStartCheck(
+            node.settings(), store, node.storages(), processes, launcher.network());
     stop = new ContainerStop(store, locker(node, node.takeover()), bootQueue, processes, cleanup);
     status = new ContainerStatusReader(node.settings(), store, processes, veths, bootQueue);
     live = new LiveChanges(store, processes, launcher);
@@ -69,11 +70,13 @@ public final class RunWiring {
   }
 
   private static GuestLocker locker(SharedWithVms node, GuestLocker.Takeover first) {
-    return new GuestLocker(GuestType.CONTAINER, node.settings().lockWait(), node.locks(), node.lockWaiters(), first);
+    return new GuestLocker(
+        GuestType.CONTAINER, node.settings().lockWait(), node.locks(), node.lockWaiters(), first);
   }
 
   /** The start comes last: applying pending changes needs the objects above. */
   public ContainerStart start(ContainerStart.PendingApplier pending) {
-    return new ContainerStart(store, locker, ownership, bootQueue, processes, startCheck, pending, launcher, cleanup);
+    return new ContainerStart(
+        store, locker, ownership, bootQueue, processes, startCheck, pending, launcher, cleanup);
   }
 }

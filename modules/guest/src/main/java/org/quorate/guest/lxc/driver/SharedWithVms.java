@@ -8,7 +8,8 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.tree.Quorum;
-import org.quorate.operations.journal.Journal; import org.quorate.storage.node.Storages; 
+import org.quorate.operations.journal.Journal;
+import org.quorate.storage.node.Storages;
 
 /**
  * What the containers and the VMs of a node have in common.

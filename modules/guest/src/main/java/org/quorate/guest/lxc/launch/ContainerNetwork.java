@@ -162,9 +162,11 @@ public record ContainerNetwork(Taps taps) {
       Files.copy(LxcHost.BUSYBOX, root.resolve("busybox"), StandardCopyOption.REPLACE_EXISTING);
       LaunchFiles.write(root.resolve("event"), DHCP_EVENT);
       LaunchFiles.write(root.resolve("dev/null"), ""); // busybox opens it at its start
-      Files.setPosixFilePermissions(root.resolve("dev/null"), PosixFilePermissions.fromString("r--r--r--"));
+      Files.setPosixFilePermissions(
+          root.resolve("dev/null"), PosixFilePermissions.fromString("r--r--r--"));
       for (String name : List.of("", "dev", "busybox", "event")) {
-        Files.setPosixFilePermissions(root.resolve(name), PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.setPosixFilePermissions(
+            root.resolve(name), PosixFilePermissions.fromString("rwxr-xr-x"));
       }
     }
     return root;
@@ -175,10 +177,12 @@ public record ContainerNetwork(Taps taps) {
       throws IOException, InterruptedException {
     write(files, net);
     List<String> mtu = new ArrayList<>();
-    mtu(net, taps.bridges()).ifPresent(bytes -> mtu.addAll(List.of("mtu", Integer.toString(bytes))));
+    mtu(net, taps.bridges())
+        .ifPresent(bytes -> mtu.addAll(List.of("mtu", Integer.toString(bytes))));
     List<String> argv = new ArrayList<>(List.of("ip", "link", "add", "name"));
     argv.add(Veths.name(files.vmid(), net.index()));
-    argv.addAll(List.of("type", "veth", "peer", "name", net.name(), "netns", Long.toString(initPid)));
+    argv.addAll(
+        List.of("type", "veth", "peer", "name", net.name(), "netns", Long.toString(initPid)));
     net.mac().ifPresent(mac -> argv.addAll(List.of("address", mac.toString())));
     argv.addAll(mtu);
     run(net, argv);
@@ -186,9 +190,19 @@ public record ContainerNetwork(Taps taps) {
     String pid = Long.toString(initPid);
     if (net.hostManaged()) {
       // The DHCP client must end with the container, so it starts in the launcher's cgroup.
-      run(net, List.of("sh", "-c", Launcher.joinCgroup(files) + "exec sh \"$0\" \"$1\"", inside(files, net).toString(), pid));
+      run(
+          net,
+          List.of(
+              "sh",
+              "-c",
+              Launcher.joinCgroup(files) + "exec sh \"$0\" \"$1\"",
+              inside(files, net).toString(),
+              pid));
     } else {
-      run(net, List.of("nsenter", "--target", pid, "--net", "ip", "link", "set", "dev", net.name(), "up"));
+      run(
+          net,
+          List.of(
+              "nsenter", "--target", pid, "--net", "ip", "link", "set", "dev", net.name(), "up"));
     }
   }
 
@@ -202,7 +216,10 @@ public record ContainerNetwork(Taps taps) {
   /** Removes an interface of a running container; a missing one is no error. */
   public void remove(LaunchFiles files, ContainerNet net) throws IOException, InterruptedException {
     String client = Shell.quoted(files.run(net.key() + ".dhcp"));
-    run(net, List.of("sh", "-c", "[ ! -e %1$s ] || { kill -9 $(cat %1$s); rm %1$s; }".formatted(client)));
+    run(
+        net,
+        List.of(
+            "sh", "-c", "[ ! -e %1$s ] || { kill -9 $(cat %1$s); rm %1$s; }".formatted(client)));
     Files.deleteIfExists(inside(files, net));
     taps.detach(Veths.name(files.vmid(), net.index()));
   }

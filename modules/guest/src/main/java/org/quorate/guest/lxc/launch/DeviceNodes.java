@@ -48,7 +48,8 @@ final class DeviceNodes {
     int gid = mapped(device, "gid", config.idMap().hostGid(device.gid().orElse(0)));
     String[] words = numbers(device, Path.of(device.path())).split("[ :]", -1);
     Program.Result made =
-        Program.run(List.of("mknod", "-m", "0", node.toString(), words[0], words[1], words[2]), LIMIT);
+        Program.run(
+            List.of("mknod", "-m", "0", node.toString(), words[0], words[1], words[2]), LIMIT);
     if (made.exitCode() != 0) {
       throw new IOException(device.key() + ": cannot create the device node: " + made.errors());
     }
@@ -61,7 +62,9 @@ final class DeviceNodes {
   private static int mapped(Device device, String property, OptionalLong id) {
     return (int)
         id.orElseThrow(
-            () -> new InvalidInput(device.key() + ": " + property + " is not in the container's ID map"));
+            () ->
+                new InvalidInput(
+                    device.key() + ": " + property + " is not in the container's ID map"));
   }
 
   /** The encoding of makedev(3). */

@@ -3,19 +3,19 @@ package org.quorate.guest.lxc.launch;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.time.Duration;
-import java.time.Instant;
-import java.nio.file.NoSuchFileException;
-import org.quorate.model.io.ReadLimit;
 import java.util.stream.Stream;
 import org.quorate.guest.lxc.files.ContainerPaths;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ReadLimit;
 
 /** The files that exist for one run of a container. */
 public record LaunchFiles(ContainerPaths paths, VmId vmid) {

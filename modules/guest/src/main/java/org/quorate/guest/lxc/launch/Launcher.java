@@ -59,7 +59,8 @@ public record Launcher(ContainerNetwork network, CpuSets cpuSets) {
     // With ENOSYS, programs do without keyrings, which all unprivileged containers would share.
     LaunchFiles.write(
         files.run(SECCOMP),
-        ReadLimit.DEFAULT.readString(COMMON_SECCOMP).stripTrailing() + "\n[all]\nkeyctl errno 38\n");
+        ReadLimit.DEFAULT.readString(COMMON_SECCOMP).stripTrailing()
+            + "\n[all]\nkeyctl errno 38\n");
     String directory = "cd " + Shell.quoted(files.run("")) + " || exit\n";
     LaunchFiles.write(
         files.run(START_HOOK),
@@ -72,13 +73,15 @@ public record Launcher(ContainerNetwork network, CpuSets cpuSets) {
             """);
     // If this hook fails, LXC exits instead of rebooting with the configuration in its memory.
     LaunchFiles.write(
-        files.run(STOP_HOOK), directory + "[ \"$LXC_TARGET\" != reboot ] || { : >reboot; exit 1; }\n");
+        files.run(STOP_HOOK),
+        directory + "[ \"$LXC_TARGET\" != reboot ] || { : >reboot; exit 1; }\n");
     LaunchFiles.write(files.run("launch"), script(files, config, debug));
     return writeConfig(files, config, cpuSets.choose(files.vmid(), config));
   }
 
   /** Writes LXC's configuration, which takes effect at the next start or reboot. */
-  public List<String> writeConfig(LaunchFiles files, ContainerConfig config, SortedSet<Integer> cpus)
+  public List<String> writeConfig(
+      LaunchFiles files, ContainerConfig config, SortedSet<Integer> cpus)
       throws IOException, InterruptedException {
     Map<String, String> devices = DeviceNodes.create(files, config);
     LxcConfig.Result result =
@@ -156,7 +159,8 @@ public record Launcher(ContainerNetwork network, CpuSets cpuSets) {
    * @return false if init has exited already
    * @throws IOException with LXC's reason; the caller must then remove what is left
    */
-  public boolean launch(LaunchFiles files, Duration limit) throws IOException, InterruptedException {
+  public boolean launch(LaunchFiles files, Duration limit)
+      throws IOException, InterruptedException {
     List<String> script =
         List.of("env", "-i", "--default-signal", PATH, "/bin/sh", files.run("launch").toString());
     List<String> argv = new ArrayList<>();
@@ -207,7 +211,8 @@ public record Launcher(ContainerNetwork network, CpuSets cpuSets) {
       String pid = ReadLimit.DEFAULT.readString(files.run("init")).strip();
       String stat =
           ReadLimit.DEFAULT.readString(
-              Path.of("/proc", Long.toString(Long.parseLong(pid)), "stat"), StandardCharsets.ISO_8859_1);
+              Path.of("/proc", Long.toString(Long.parseLong(pid)), "stat"),
+              StandardCharsets.ISO_8859_1);
       String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
       return (Long.parseLong(fields[FLAGS]) & NOT_EXECUTED) == 0;
     } catch (IOException | NumberFormatException endedOrBeingWritten) {

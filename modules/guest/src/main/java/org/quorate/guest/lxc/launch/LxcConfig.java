@@ -37,7 +37,10 @@ public final class LxcConfig {
    * @param mtus the MTU of each bridge
    */
   public record Resources(
-      LxcHost host, SortedSet<Integer> cpus, Map<String, String> devices, Map<String, Integer> mtus) {}
+      LxcHost host,
+      SortedSet<Integer> cpus,
+      Map<String, String> devices,
+      Map<String, Integer> mtus) {}
 
   /** The hooks that run programs of the host with the container's environment variables. */
   private static final List<String> HOOKS_WITH_ENVIRONMENT =
@@ -92,7 +95,8 @@ public final class LxcConfig {
   private void set(String key, Object value) {
     String line = key + " = " + value;
     if (line.chars().anyMatch(c -> c != '\t' && Character.isISOControl(c))) {
-      throw new InvalidInput(key + ": '" + Quoted.of(value.toString()) + "' has a control character");
+      throw new InvalidInput(
+          key + ": '" + Quoted.of(value.toString()) + "' has a control character");
     }
     text.append(line.stripTrailing()).append('\n');
   }

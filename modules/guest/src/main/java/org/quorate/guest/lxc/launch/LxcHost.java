@@ -26,7 +26,8 @@ public record LxcHost(boolean unified, boolean swapAccounting) {
   /** Reads this host's properties. */
   public static LxcHost read(Path cgroups) throws IOException {
     if (!ContainerCgroup.isUnified(cgroups)) {
-      return new LxcHost(false, Files.exists(cgroups.resolve("memory/memory.memsw.limit_in_bytes")));
+      return new LxcHost(
+          false, Files.exists(cgroups.resolve("memory/memory.memsw.limit_in_bytes")));
     }
     // The root cgroup has no such file; kernels from 6.1 on ignore the option.
     String kernel = ReadLimit.DEFAULT.readString(Path.of("/proc/cmdline"));

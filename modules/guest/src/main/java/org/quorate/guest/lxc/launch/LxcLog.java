@@ -10,7 +10,8 @@ import org.quorate.model.io.ReadLimit;
 /** The log of {@code lxc-start}. */
 public record LxcLog(List<String> lines) {
   /** As in {@code lxc-start 100 20260101120000.123 ERROR conf - conf.c:setup:12 - Failed}. */
-  private static final Pattern PREFIX = Pattern.compile("^lxc-start \\S* ?\\S+ \\w+ +\\S+ - \\S+ - ");
+  private static final Pattern PREFIX =
+      Pattern.compile("^lxc-start \\S* ?\\S+ \\w+ +\\S+ - \\S+ - ");
 
   /** The first errors name the cause; the later ones only pass it on. */
   private static final int REASONS = 3;

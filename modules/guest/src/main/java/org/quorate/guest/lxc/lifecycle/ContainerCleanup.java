@@ -24,7 +24,11 @@ import org.quorate.model.io.DurableFile;
  * daemon can do it. Call with the container's lock held.
  */
 public record ContainerCleanup(
-    ContainerStore store, ContainerProcesses processes, RootMounts mounts, Veths veths, HookScript hooks) {
+    ContainerStore store,
+    ContainerProcesses processes,
+    RootMounts mounts,
+    Veths veths,
+    HookScript hooks) {
   /** Exists from before the first change of a start until everything is released. */
   private static final String ACTIVE = "active";
 

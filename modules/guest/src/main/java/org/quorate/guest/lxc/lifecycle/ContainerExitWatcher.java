@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cleans up after containers that end by themselves. It keeps no state about running containers,
- * so it also serves those that an earlier daemon has started.
+ * Cleans up after containers that end by themselves. It keeps no state about running containers, so
+ * it also serves those that an earlier daemon has started.
  */
 public final class ContainerExitWatcher {
   private static final Logger log = LoggerFactory.getLogger(ContainerExitWatcher.class);
@@ -55,7 +55,8 @@ public final class ContainerExitWatcher {
           cleanup.settle(vmid);
         }
       } catch (IOException | Refused | InvalidInput failed) {
-        log.warn("CT {}: cannot clean up after its stop, will retry: {}", vmid, failed.getMessage());
+        log.warn(
+            "CT {}: cannot clean up after its stop, will retry: {}", vmid, failed.getMessage());
         Thread.sleep(RETRY);
       }
     } catch (InterruptedException ending) {

@@ -44,7 +44,10 @@ public record ContainerProcesses(ContainerPaths paths, Path cgroups) {
   public void requireStopped(VmId vmid, String undone) throws IOException {
     if (!cgroup(vmid).isEmpty()) {
       throw new Refused(
-          undone + ": it is running; stop it with '" + GuestType.CONTAINER.command("shutdown", vmid) + "'");
+          undone
+              + ": it is running; stop it with '"
+              + GuestType.CONTAINER.command("shutdown", vmid)
+              + "'");
     }
   }
 
@@ -54,6 +57,8 @@ public record ContainerProcesses(ContainerPaths paths, Path cgroups) {
     return cgroup(vmid)
         .initPid()
         .orElseThrow(
-            () -> new Refused(GuestType.CONTAINER.label(vmid) + " is starting or stopping: try again"));
+            () ->
+                new Refused(
+                    GuestType.CONTAINER.label(vmid) + " is starting or stopping: try again"));
   }
 }

@@ -62,7 +62,8 @@ public record ContainerStart(
   }
 
   /** As {@link org.quorate.guest.GuestDriver#startQueued}. */
-  public boolean startQueued(VmId vmid, Progress progress) throws IOException, InterruptedException {
+  public boolean startQueued(VmId vmid, Progress progress)
+      throws IOException, InterruptedException {
     ownership.await(vmid, ownership.notStarted(vmid), false, progress);
     try (GuestLocks.Held held = locker.lock(vmid)) {
       boolean queued = bootQueue.reason(vmid).isPresent();
@@ -88,7 +89,8 @@ public record ContainerStart(
     stored.problems().forEach(problem -> progress.warn(vmid + ".conf " + problem));
     ContainerConfig config = pending.apply(vmid, stored, progress);
     if (!config.invalidOptions().isEmpty()) {
-      throw new InvalidInput(ownership.notStarted(vmid) + ": " + String.join("; ", config.invalidOptions()));
+      throw new InvalidInput(
+          ownership.notStarted(vmid) + ": " + String.join("; ", config.invalidOptions()));
     }
     // The script may be what mounts a bind mount's source, or creates the bridge or the device.
     try {
@@ -100,7 +102,8 @@ public record ContainerStart(
     if (!obstacles.isEmpty()) {
       throw new Refused(ownership.notStarted(vmid) + ": " + StartObstacle.text(obstacles));
     }
-    boolean running = run(vmid, config, options.recovered(), debug || config.isOn("debug"), progress);
+    boolean running =
+        run(vmid, config, options.recovered(), debug || config.isOn("debug"), progress);
     bootQueue.settle(vmid);
     cleanup.hooks().tell(vmid, config, HookScript.Phase.POST_START, progress);
     if (running) {
@@ -112,7 +115,8 @@ public record ContainerStart(
   }
 
   /** Returns false if init was executed and has exited already. */
-  private boolean run(VmId vmid, ContainerConfig config, boolean recovered, boolean debug, Progress progress)
+  private boolean run(
+      VmId vmid, ContainerConfig config, boolean recovered, boolean debug, Progress progress)
       throws IOException, InterruptedException {
     LaunchFiles files = processes.files(vmid);
     boolean started = false;

@@ -58,7 +58,11 @@ public final class ContainerStartCheck {
   private final BoundedQueries<List<Need>, List<Need>> paths = new BoundedQueries<>();
 
   public ContainerStartCheck(
-      GuestSettings settings, ContainerStore store, Storages storages, ContainerProcesses processes, ContainerNetwork network) {
+      GuestSettings settings,
+      ContainerStore store,
+      Storages storages,
+      ContainerProcesses processes,
+      ContainerNetwork network) {
     this.settings = settings;
     this.store = store;
     this.storages = storages;
@@ -72,7 +76,8 @@ public final class ContainerStartCheck {
   }
 
   /** As {@link #of(VmId)}, for this configuration. */
-  public StartCheck.Result of(VmId vmid, ContainerConfig config) throws IOException, InterruptedException {
+  public StartCheck.Result of(VmId vmid, ContainerConfig config)
+      throws IOException, InterruptedException {
     Set<StartObstacle> found = new LinkedHashSet<>();
     try {
       if (!processes.isRunning(vmid)) {
@@ -106,26 +111,33 @@ public final class ContainerStartCheck {
   private static Map<VolumeId, VolumeProbe.Access> volumes(ContainerConfig config) {
     Map<VolumeId, VolumeProbe.Access> needed = new LinkedHashMap<>();
     for (MountPoint mount : config.mountPoints()) {
-      VolumeProbe.Access access = mount.readOnly() ? VolumeProbe.Access.READ : VolumeProbe.Access.WRITE;
+      VolumeProbe.Access access =
+          mount.readOnly() ? VolumeProbe.Access.READ : VolumeProbe.Access.WRITE;
       mount.volume().ifPresent(volume -> needed.put(volume, access));
     }
-    config.get("hookscript").map(VolumeId::parse).ifPresent(script -> needed.put(script, VolumeProbe.Access.READ));
+    config
+        .get("hookscript")
+        .map(VolumeId::parse)
+        .ifPresent(script -> needed.put(script, VolumeProbe.Access.READ));
     return needed;
   }
 
   /** Everything but the volumes, from fresh answers. */
-  List<StartObstacle> ofHost(VmId vmid, ContainerConfig config) throws IOException, InterruptedException {
+  List<StartObstacle> ofHost(VmId vmid, ContainerConfig config)
+      throws IOException, InterruptedException {
     return host(vmid, config, true);
   }
 
   private List<StartObstacle> host(VmId vmid, ContainerConfig config, boolean fresh)
       throws IOException, InterruptedException {
     List<StartObstacle> found = new ArrayList<>();
-    LxcHost.missingSoftware().ifPresent(why -> found.add(new StartObstacle(Kind.MACHINE, "lxc", why)));
+    LxcHost.missingSoftware()
+        .ifPresent(why -> found.add(new StartObstacle(Kind.MACHINE, "lxc", why)));
     for (ContainerNet net : config.nets()) {
       network
           .refusal(vmid, net)
-          .ifPresent(why -> found.add(new StartObstacle(Kind.BRIDGE, net.bridge().orElse(""), why)));
+          .ifPresent(
+              why -> found.add(new StartObstacle(Kind.BRIDGE, net.bridge().orElse(""), why)));
       ContainerNetwork.missingSoftware(net)
           .ifPresent(why -> found.add(new StartObstacle(Kind.MACHINE, net.key(), why)));
     }
@@ -138,12 +150,17 @@ public final class ContainerStartCheck {
     }
     Optional<List<Need>> absent =
         paths
-            .start(needs, needs, LIMIT, () -> needs.stream().filter(need -> !Files.exists(Path.of(need.path()))).toList())
+            .start(
+                needs,
+                needs,
+                LIMIT,
+                () -> needs.stream().filter(need -> !Files.exists(Path.of(need.path()))).toList())
             .get();
     if (absent.isPresent()) {
       absent.get().forEach(need -> found.add(need.obstacle("does not exist on this node")));
     } else {
-      found.add(needs.getFirst().obstacle("or another host path of the container does not respond"));
+      found.add(
+          needs.getFirst().obstacle("or another host path of the container does not respond"));
     }
     return found;
   }
@@ -153,11 +170,14 @@ public final class ContainerStartCheck {
     for (MountPoint mount : config.mountPoints()) {
       mount.hostPath().ifPresent(path -> needs.add(new Need(Kind.DEVICE, mount.key(), path)));
     }
-    config.devices().forEach(device -> needs.add(new Need(Kind.DEVICE, device.key(), device.path())));
+    config
+        .devices()
+        .forEach(device -> needs.add(new Need(Kind.DEVICE, device.key(), device.path())));
     if (config.features().fuse()) {
       needs.add(new Need(Kind.DEVICE, "features", "/dev/fuse"));
     }
-    for (RawLine line : RawLines.translated(config.rawLines(), LxcHost.read(processes.cgroups()), ignored -> {})) {
+    for (RawLine line :
+        RawLines.translated(config.rawLines(), LxcHost.read(processes.cgroups()), ignored -> {})) {
       need(line).ifPresent(needs::add);
     }
     return needs;
@@ -177,7 +197,8 @@ public final class ContainerStartCheck {
     String[] fields = line.value().split("\\s+", -1);
     if (key.equals("lxc.mount.entry") && fields.length > 3 && fields[0].startsWith("/")) {
       List<String> options = List.of(fields[3].split(",", -1));
-      if (!options.contains("optional") && (options.contains("bind") || options.contains("rbind"))) {
+      if (!options.contains("optional")
+          && (options.contains("bind") || options.contains("rbind"))) {
         return Optional.of(new Need(Kind.DEVICE, key, fields[0].replace("\\040", " ")));
       }
     }

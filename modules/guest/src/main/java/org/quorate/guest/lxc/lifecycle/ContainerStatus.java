@@ -7,4 +7,5 @@ import org.quorate.guest.GuestStatus;
  *
  * @param diskBytes used in the root file system; 0 if it is stopped, or its root is a directory
  */
-public record ContainerStatus(GuestStatus guest, long diskBytes, long swapBytes, long maxSwapBytes) {}
+public record ContainerStatus(
+    GuestStatus guest, long diskBytes, long swapBytes, long maxSwapBytes) {}

@@ -43,7 +43,8 @@ public final class ContainerStatusReader {
    * @param version empty if it must be read again
    * @param ownFileSystem false for a directory, which may be on a network mount that hangs
    */
-  private record Stopped(String version, GuestStatus guest, long maxSwapBytes, boolean ownFileSystem) {}
+  private record Stopped(
+      String version, GuestStatus guest, long maxSwapBytes, boolean ownFileSystem) {}
 
   private final GuestSettings settings;
   private final ContainerStore store;
@@ -56,7 +57,11 @@ public final class ContainerStatusReader {
   private volatile Map<VmId, Stopped> known = Map.of();
 
   public ContainerStatusReader(
-      GuestSettings settings, ContainerStore store, ContainerProcesses processes, Veths veths, BootQueue bootQueue) {
+      GuestSettings settings,
+      ContainerStore store,
+      ContainerProcesses processes,
+      Veths veths,
+      BootQueue bootQueue) {
     this.settings = settings;
     this.store = store;
     this.processes = processes;
@@ -66,25 +71,31 @@ public final class ContainerStatusReader {
 
   /** One container of this node; refused for any other. */
   public ContainerStatus of(VmId vmid) throws IOException {
-    return status(stopped(vmid, "", store.require(vmid)), processes.isRunning(vmid), bootQueue.reason(vmid));
+    return status(
+        stopped(vmid, "", store.require(vmid)), processes.isRunning(vmid), bootQueue.reason(vmid));
   }
 
   /** This node's containers, ordered by ID. Only changed configurations are read again. */
   public List<ContainerStatus> all() throws IOException {
-    Optional<ConfigVersions> versions = ConfigVersions.read(settings.nodes(), settings.node(), GuestType.CONTAINER);
+    Optional<ConfigVersions> versions =
+        ConfigVersions.read(settings.nodes(), settings.node(), GuestType.CONTAINER);
     Set<VmId> running = processes.running();
     Map<VmId, String> waiting = bootQueue.waiting();
     Map<VmId, Stopped> now = new HashMap<>();
     List<ContainerStatus> all = new ArrayList<>();
     for (VmId vmid : versions.isPresent() ? versions.get().guests().keySet() : store.local()) {
-      String version = versions.map(found -> found.start() + "/" + found.guests().get(vmid)).orElse("");
-      Optional<Stopped> stopped = Optional.ofNullable(known.get(vmid)).filter(old -> !version.isEmpty() && old.version().equals(version));
+      String version =
+          versions.map(found -> found.start() + "/" + found.guests().get(vmid)).orElse("");
+      Optional<Stopped> stopped =
+          Optional.ofNullable(known.get(vmid))
+              .filter(old -> !version.isEmpty() && old.version().equals(version));
       if (stopped.isEmpty()) {
         stopped = read(vmid, version);
       }
       if (stopped.isPresent()) {
         now.put(vmid, stopped.get());
-        all.add(status(stopped.get(), running.contains(vmid), Optional.ofNullable(waiting.get(vmid))));
+        all.add(
+            status(stopped.get(), running.contains(vmid), Optional.ofNullable(waiting.get(vmid))));
       }
     }
     known = now;
@@ -96,14 +107,17 @@ public final class ContainerStatusReader {
   private Optional<Stopped> read(VmId vmid, String version) {
     try {
       Optional<ContainerConfig> config = store.read(vmid);
-      for (int looks = 0; config.isEmpty() && looks < LOOKS && store.local().contains(vmid); looks++) {
+      for (int looks = 0;
+          config.isEmpty() && looks < LOOKS && store.local().contains(vmid);
+          looks++) {
         config = store.read(vmid);
       }
       return config.map(found -> stopped(vmid, version, found));
     } catch (IOException | InvalidInput unreadable) {
       GuestStatus guest = stopped(vmid, "", ContainerConfig.empty()).guest();
       String reason = "cannot read its configuration: " + unreadable.getMessage();
-      return Optional.of(new Stopped("", guest.with(Optional.empty(), Optional.of(reason)), 0, false));
+      return Optional.of(
+          new Stopped("", guest.with(Optional.empty(), Optional.of(reason)), 0, false));
     }
   }
 
@@ -123,7 +137,10 @@ public final class ContainerStatusReader {
             root.flatMap(MountPoint::size).map(size -> size.bytes()).orElse(0L),
             Optional.empty());
     boolean ownFileSystem =
-        root.filter(mount -> mount.kind() != MountPoint.Kind.BIND && !mount.source().endsWith(".subvol")).isPresent();
+        root.filter(
+                mount ->
+                    mount.kind() != MountPoint.Kind.BIND && !mount.source().endsWith(".subvol"))
+            .isPresent();
     return new Stopped(version, guest, config.swapBytes(), ownFileSystem);
   }
 
@@ -135,10 +152,12 @@ public final class ContainerStatusReader {
     }
   }
 
-  private ContainerStatus status(Stopped stopped, boolean running, Optional<String> waiting) throws IOException {
+  private ContainerStatus status(Stopped stopped, boolean running, Optional<String> waiting)
+      throws IOException {
     GuestStatus guest = stopped.guest();
     if (!running) {
-      return new ContainerStatus(guest.with(Optional.empty(), waiting.or(guest::reason)), 0, 0, stopped.maxSwapBytes());
+      return new ContainerStatus(
+          guest.with(Optional.empty(), waiting.or(guest::reason)), 0, 0, stopped.maxSwapBytes());
     }
     VmId vmid = guest.vmid();
     ContainerCgroup cgroup = processes.cgroup(vmid);
@@ -155,10 +174,12 @@ public final class ContainerStatusReader {
             counters.memoryBytes(),
             traffic.in(),
             traffic.out(),
-            Optional.of(new GuestStatus.DiskTraffic(counters.readBytes(), counters.writtenBytes())));
+            Optional.of(
+                new GuestStatus.DiskTraffic(counters.readBytes(), counters.writtenBytes())));
     File root = processes.paths().rootfs(vmid).toFile();
     return new ContainerStatus(
-        guest.with(Optional.of(run), frozen ? Optional.of("its processes are frozen") : guest.reason()),
+        guest.with(
+            Optional.of(run), frozen ? Optional.of("its processes are frozen") : guest.reason()),
         stopped.ownFileSystem() ? Math.max(0, root.getTotalSpace() - root.getFreeSpace()) : 0,
         counters.swapBytes(),
         stopped.maxSwapBytes());
@@ -172,7 +193,9 @@ public final class ContainerStatusReader {
             (before, now) -> {
               long nanos = now.nanos() - before.nanos();
               double used = (double) Math.max(0, now.cpuNanos() - before.cpuNanos());
-              return nanos < MIN_SAMPLE_NANOS ? before : new Sample(now.nanos(), now.cpuNanos(), used / nanos / cpus);
+              return nanos < MIN_SAMPLE_NANOS
+                  ? before
+                  : new Sample(now.nanos(), now.cpuNanos(), used / nanos / cpus);
             })
         .fraction();
   }

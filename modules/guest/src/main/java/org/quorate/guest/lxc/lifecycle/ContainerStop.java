@@ -18,7 +18,11 @@ import org.quorate.model.process.Program;
 
 /** Stops, shuts down and freezes containers. A stop is done when its volumes are released. */
 public record ContainerStop(
-    ContainerStore store, GuestLocker locker, BootQueue bootQueue, ContainerProcesses processes, ContainerCleanup cleanup) {
+    ContainerStore store,
+    GuestLocker locker,
+    BootQueue bootQueue,
+    ContainerProcesses processes,
+    ContainerCleanup cleanup) {
   /** An init that has just started ignores the signal, so it is sent again after this time. */
   private static final Duration REPEAT = Duration.ofSeconds(3);
 
@@ -68,7 +72,8 @@ public record ContainerStop(
    * As {@link org.quorate.guest.GuestDriver#shutdown}. The lock is not held during the wait, so
    * that a stop can preempt it.
    */
-  public boolean shutdown(VmId vmid, Duration limit, boolean force, boolean ignoreLock, Progress progress)
+  public boolean shutdown(
+      VmId vmid, Duration limit, boolean force, boolean ignoreLock, Progress progress)
       throws IOException, InterruptedException {
     ContainerCgroup cgroup = processes.cgroup(vmid);
     String run;
@@ -115,7 +120,8 @@ public record ContainerStop(
         nextRequest = System.nanoTime() + REPEAT.toNanos();
       } else if (System.nanoTime() - end >= 0) {
         return Optional.of(
-            "CT %s did not shut down within %d s%s".formatted(vmid, limit.toSeconds(), refusal.orElse("")));
+            "CT %s did not shut down within %d s%s"
+                .formatted(vmid, limit.toSeconds(), refusal.orElse("")));
       }
       Thread.sleep(POLL);
     }
@@ -127,7 +133,9 @@ public record ContainerStop(
     String lxc = processes.paths().lxc().toString();
     try {
       Program.Result result =
-          Program.run(List.of("lxc-stop", "-P", lxc, "-n", vmid.toString(), "--nokill", "--nowait"), REQUEST_LIMIT);
+          Program.run(
+              List.of("lxc-stop", "-P", lxc, "-n", vmid.toString(), "--nokill", "--nowait"),
+              REQUEST_LIMIT);
       return result.exitCode() == 0
           ? Optional.empty()
           : Optional.of(" (LXC's monitor did not take the request)");

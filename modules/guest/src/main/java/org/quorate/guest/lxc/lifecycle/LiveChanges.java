@@ -36,11 +36,14 @@ public record LiveChanges(ContainerStore store, ContainerProcesses processes, La
     ContainerCgroup cgroup = processes.cgroup(vmid);
     long used = cgroup.counters().memoryBytes();
     if (used > config.memoryBytes()) { // cgroup v2 would kill processes until they fit
-      throw new IOException("CT %s uses %d MiB of memory, more than the new limit".formatted(vmid, used >> 20));
+      throw new IOException(
+          "CT %s uses %d MiB of memory, more than the new limit".formatted(vmid, used >> 20));
     }
     SequencedMap<String, String> limits = Limits.of(config, LxcHost.read(processes.cgroups()));
     String total = limits.get(Limits.MEMORY_AND_SWAP);
-    if (total != null && Long.parseLong(total) > Long.parseLong(cgroup.read(Limits.MEMORY_AND_SWAP).orElse("0"))) {
+    if (total != null
+        && Long.parseLong(total)
+            > Long.parseLong(cgroup.read(Limits.MEMORY_AND_SWAP).orElse("0"))) {
       limits.putFirst(Limits.MEMORY_AND_SWAP, total);
     }
     for (Map.Entry<String, String> limit : limits.entrySet()) {
@@ -58,7 +61,10 @@ public record LiveChanges(ContainerStore store, ContainerProcesses processes, La
   /** A raw line overrides the option, as it does at a start. */
   private static boolean isRaw(ContainerConfig config, String file) {
     return config.rawLines().stream()
-        .anyMatch(line -> line.key().equals("lxc.cgroup2." + file) || line.key().equals("lxc.cgroup." + file));
+        .anyMatch(
+            line ->
+                line.key().equals("lxc.cgroup2." + file)
+                    || line.key().equals("lxc.cgroup." + file));
   }
 
   /**
@@ -66,7 +72,8 @@ public record LiveChanges(ContainerStore store, ContainerProcesses processes, La
    *
    * @return why the change has to wait for the next start; empty if it was made
    */
-  public Optional<String> connect(VmId vmid, ContainerConfig config, Optional<ContainerNet> old, ContainerNet now)
+  public Optional<String> connect(
+      VmId vmid, ContainerConfig config, Optional<ContainerNet> old, ContainerNet now)
       throws IOException, InterruptedException {
     ContainerNetwork network = launcher.network();
     Optional<String> refusal = network.refusal(vmid, now);
@@ -87,7 +94,8 @@ public record LiveChanges(ContainerStore store, ContainerProcesses processes, La
     return Optional.empty();
   }
 
-  private void replace(VmId vmid, Optional<ContainerNet> old, ContainerNet now) throws IOException, InterruptedException {
+  private void replace(VmId vmid, Optional<ContainerNet> old, ContainerNet now)
+      throws IOException, InterruptedException {
     ContainerNetwork network = launcher.network();
     long init = processes.initPid(vmid);
     network.remove(processes.files(vmid), now);
@@ -104,17 +112,29 @@ public record LiveChanges(ContainerStore store, ContainerProcesses processes, La
 
   /** The properties of the container's end. */
   private static List<Object> inside(ContainerNet net) {
-    return List.of(net.name(), net.mac(), net.mtu(), net.hostManaged(), net.ip(), net.ip6(), net.gateway(), net.gateway6());
+    return List.of(
+        net.name(),
+        net.mac(),
+        net.mtu(),
+        net.hostManaged(),
+        net.ip(),
+        net.ip6(),
+        net.gateway(),
+        net.gateway6());
   }
 
   /** Removes an interface. */
-  public void disconnect(VmId vmid, ContainerConfig config, ContainerNet old) throws IOException, InterruptedException {
+  public void disconnect(VmId vmid, ContainerConfig config, ContainerNet old)
+      throws IOException, InterruptedException {
     launcher.network().remove(processes.files(vmid), old);
     remember(vmid, config);
   }
 
-  private void remember(VmId vmid, ContainerConfig config) throws IOException, InterruptedException {
-    var unused = launcher.writeConfig(processes.files(vmid), config, launcher.cpuSets().choose(vmid, config));
+  private void remember(VmId vmid, ContainerConfig config)
+      throws IOException, InterruptedException {
+    var unused =
+        launcher.writeConfig(
+            processes.files(vmid), config, launcher.cpuSets().choose(vmid, config));
   }
 
   @Override
@@ -124,7 +144,10 @@ public record LiveChanges(ContainerStore store, ContainerProcesses processes, La
 
   @Override
   public List<Net> ports(VmId vmid) throws IOException {
-    return store.readOnAnyNode(vmid).stream().flatMap(config -> config.nets().stream()).map(ContainerNet::port).toList();
+    return store.readOnAnyNode(vmid).stream()
+        .flatMap(config -> config.nets().stream())
+        .map(ContainerNet::port)
+        .toList();
   }
 
   @Override

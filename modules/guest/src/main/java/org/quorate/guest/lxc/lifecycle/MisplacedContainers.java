@@ -15,7 +15,8 @@ import org.quorate.model.VmId;
  * Finds containers that run here although their configuration is not on this node, as after the
  * file was moved by hand. Another node may run them too.
  */
-public record MisplacedContainers(ContainerStore store, ContainerProcesses processes, Ownership ownership) {
+public record MisplacedContainers(
+    ContainerStore store, ContainerProcesses processes, Ownership ownership) {
   /** Each with the node that has its configuration; empty where none has. */
   public SortedMap<VmId, Optional<NodeName>> find() throws IOException {
     SortedMap<VmId, Optional<NodeName>> found = new TreeMap<>();

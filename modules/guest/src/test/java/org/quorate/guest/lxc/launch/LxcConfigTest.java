@@ -20,9 +20,12 @@ class LxcConfigTest {
 
   private static LxcConfig.Result of(LxcHost host, ContainerConfig config) {
     return LxcConfig.of(
-        new LaunchFiles(new ContainerPaths(Path.of("/var/lib/lxc"), Path.of("/run/quorate/lxc")), new VmId(100)),
+        new LaunchFiles(
+            new ContainerPaths(Path.of("/var/lib/lxc"), Path.of("/run/quorate/lxc")),
+            new VmId(100)),
         config,
-        new LxcConfig.Resources(host, CpuSets.parse("2-3"), Map.of("dev0", "c 10:200"), Map.of("vmbr0", 9000)));
+        new LxcConfig.Resources(
+            host, CpuSets.parse("2-3"), Map.of("dev0", "c 10:200"), Map.of("vmbr0", 9000)));
   }
 
   private static LxcConfig.Result of(LxcHost host, String... lines) {
@@ -58,7 +61,8 @@ class LxcConfigTest {
             "lxc.ephemeral: 1",
             "lxc.cgroup.dir.container: elsewhere");
     assertThat(result.text().lines())
-        .containsSubsequence("lxc.apparmor.profile = generated", "lxc.apparmor.profile = unconfined")
+        .containsSubsequence(
+            "lxc.apparmor.profile = generated", "lxc.apparmor.profile = unconfined")
         .contains("lxc.cgroup2.devices.allow = c 10:200 rwm");
     assertThat(result.text()).doesNotContain("swappiness", "kmsg", "ephemeral", "elsewhere");
     assertThat(result.warnings()).hasSize(4).allMatch(warning -> warning.contains("has no effect"));
@@ -67,7 +71,8 @@ class LxcConfigTest {
   @Test
   void aDeviceRuleOfAnUnprivilegedContainerDeniesNothingElse() {
     assertThat(of(V2, "unprivileged: 1", "dev0: /dev/net/tun,deny-write=1").text().lines())
-        .containsSubsequence("lxc.cgroup2.devices.allow = a", "lxc.cgroup2.devices.deny = c 10:200 w");
+        .containsSubsequence(
+            "lxc.cgroup2.devices.allow = a", "lxc.cgroup2.devices.deny = c 10:200 w");
     assertThat(of(V2, "dev0: /dev/net/tun,deny-write=1").text().lines())
         .contains("lxc.cgroup2.devices.allow = c 10:200 r")
         .doesNotContain("lxc.cgroup2.devices.allow = a");
@@ -77,7 +82,8 @@ class LxcConfigTest {
   void noHookRunsOnTheHostWithTheContainersVariables() {
     String variable = "lxc.environment.runtime: LD_PRELOAD=/x";
     assertThat(of(V2, variable, "lxc.include: /etc/more.conf").text().lines())
-        .containsSubsequence("lxc.environment = LD_PRELOAD=/x", "lxc.include = /etc/more.conf", "lxc.hook.mount =");
+        .containsSubsequence(
+            "lxc.environment = LD_PRELOAD=/x", "lxc.include = /etc/more.conf", "lxc.hook.mount =");
     assertThatThrownBy(() -> of(V2, variable, "lxc.hook.autodev: /bin/true"))
         .hasMessageContaining("env cannot be combined with 'lxc.hook.autodev'");
   }
@@ -86,7 +92,8 @@ class LxcConfigTest {
   void noTextOfAUserAddsALine(@ForAll String text) {
     long usual = of(V2, "hostname: a", "lxc.environment.runtime: A=b").text().lines().count();
     try {
-      ContainerConfig config = ContainerConfig.empty().with("hostname", text).withEnvironment(List.of("A=" + text));
+      ContainerConfig config =
+          ContainerConfig.empty().with("hostname", text).withEnvironment(List.of("A=" + text));
       assertThat(of(V2, config).text().lines()).hasSize((int) usual);
     } catch (InvalidInput refused) {
       assertThat(refused).message().isNotEmpty();
@@ -95,7 +102,9 @@ class LxcConfigTest {
 
   @Test
   void aContainerGetsTheCpusThatTheFewestOthersHave() {
-    assertThat(CpuSets.leastUsed(2, CpuSets.parse("0-3"), List.of(CpuSets.parse("0,1"), CpuSets.parse("0,3"))))
+    assertThat(
+            CpuSets.leastUsed(
+                2, CpuSets.parse("0-3"), List.of(CpuSets.parse("0,1"), CpuSets.parse("0,3"))))
         .containsExactly(1, 2);
   }
 }
