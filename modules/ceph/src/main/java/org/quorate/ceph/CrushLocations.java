@@ -1,11 +1,11 @@
 package org.quorate.ceph;
 
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import org.quorate.model.Progress;
 import org.quorate.model.config.Sites;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.tree.Mount;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -23,11 +23,9 @@ final class CrushLocations {
 
   /** The nodes of each site. */
   Sites sites() throws IOException {
-    try {
-      return Sites.parse(ReadLimit.DEFAULT.readString(place.etcPve().resolve(Sites.PATH)));
-    } catch (NoSuchFileException none) {
-      return Sites.NONE;
-    }
+    return Mount.read(place.etcPve().resolve(Sites.PATH), ReadLimit.DEFAULT::readString)
+        .map(Sites::parse)
+        .orElse(Sites.NONE);
   }
 
   /** This node's site; empty if none is configured. */

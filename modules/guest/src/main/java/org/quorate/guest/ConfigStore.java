@@ -5,13 +5,10 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -21,7 +18,6 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
@@ -30,6 +26,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.model.tree.Mount;
 
 /**
  * The configuration files of one type of guest, {@code nodes/NODE/TYPE/ID.conf}. The directory a
@@ -84,15 +81,35 @@ public class ConfigStore<C extends GuestConfig> {
 
   /** The guest's configuration when it is that node's, else empty. */
   public Optional<C> read(NodeName owner, VmId vmid) throws IOException {
-    Path file = file(owner, vmid);
+    return Mount.read(
+        file(owner, vmid),
+        file -> {
+          if (Files.size(file) > MAX_BYTES) {
+            throw new IOException(
+                "configuration of " + type.label(vmid) + " is larger than the limit of 1 MiB");
+          }
+          return parser.apply(ReadLimit.DEFAULT.readBytes(file));
+        });
+  }
+
+  /**
+   * As {@link #read(VmId)}, but also empty while /etc/pve is not mounted. Only for stopping a
+   * guest, which must work then too.
+   */
+  public Optional<C> readToStop(VmId vmid) throws IOException {
     try {
-      if (Files.size(file) > MAX_BYTES) {
-        throw new IOException(
-            "configuration of " + type.label(vmid) + " is larger than the limit of 1 MiB");
-      }
-      return Optional.of(parser.apply(ReadLimit.DEFAULT.readBytes(file)));
-    } catch (NoSuchFileException absent) {
+      return read(vmid);
+    } catch (Mount.Missing unknown) {
       return Optional.empty();
+    }
+  }
+
+  /** As {@link #local}, for the same purpose as {@link #readToStop}. */
+  public SortedSet<VmId> localToStop() throws IOException {
+    try {
+      return local();
+    } catch (Mount.Missing unknown) {
+      return new TreeSet<>();
     }
   }
 
@@ -114,7 +131,7 @@ public class ConfigStore<C extends GuestConfig> {
    */
   public SortedMap<VmId, NodeName> everywhere() throws IOException {
     SortedMap<VmId, NodeName> guests = new TreeMap<>();
-    for (Path directory : list(nodes)) {
+    for (Path directory : Mount.list(nodes)) {
       NodeName owner = NodeName.of(String.valueOf(directory.getFileName())).orElse(null);
       if (owner != null) {
         for (String ofType : GuestType.directories()) {
@@ -231,21 +248,13 @@ public class ConfigStore<C extends GuestConfig> {
 
   private static SortedSet<VmId> ids(Path directory) throws IOException {
     SortedSet<VmId> ids = new TreeSet<>();
-    for (Path file : list(directory)) {
+    for (Path file : Mount.list(directory)) {
       Matcher m = FILE.matcher(String.valueOf(file.getFileName()));
       if (m.matches()) {
         ids.add(VmId.parse(m.group(1)));
       }
     }
     return ids;
-  }
-
-  private static List<Path> list(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.toList();
-    } catch (NoSuchFileException | NotDirectoryException absent) {
-      return List.of();
-    }
   }
 
   /** The guest's configuration; refused when the guest is unknown or another node's. */

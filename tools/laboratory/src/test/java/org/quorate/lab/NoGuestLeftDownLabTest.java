@@ -58,6 +58,25 @@ class NoGuestLeftDownLabTest {
   }
 
   @Test
+  void withoutTheClusterFileSystemGuestsCanBeStoppedAndTheirDisksAreNotFreed() {
+    LAB.discardAfterScenario();
+    bash(
+        NODE3,
+        """
+        for id in 346 347 348; do qm create $id --memory 32 --virtio0 local:0.01; qm start $id; done
+        systemctl stop quorate-clusterfs
+        qm stop 346
+        qm shutdown 347 --timeout 1 --forceStop 1
+        pvesh create /nodes/node3/stopall --timeout 1
+        """);
+    assertThat(LAB.shell.command(NODE3, "pgrep", "qemu").run().out()).isEmpty();
+
+    assertThat(bash(NODE3, "! pvesm free local:346/vm-346-disk-0.raw 2>&1"))
+        .contains("/etc/pve is not mounted");
+    assertThat(bash(NODE3, "ls /var/lib/vz/images/346")).contains("vm-346-disk-0");
+  }
+
+  @Test
   void aMemberWithAFullRootDiskLosesItsGuestAndGetsGuestsAgainWhenItHasRoom() {
     LAB.discardAfterScenario();
     bash(

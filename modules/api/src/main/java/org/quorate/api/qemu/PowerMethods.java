@@ -19,6 +19,7 @@ import org.quorate.guest.lifecycle.StartOverrides;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.Mount;
 import org.quorate.operations.tasks.TaskBody;
 
 /**
@@ -200,7 +201,7 @@ final class PowerMethods {
     if (!fromHa) {
       guests.misplaced().requireHere(vmid);
     }
-    return forHa(vmid, fromHa)
+    return isStoppedByHa(vmid, fromHa)
         ? requestStop(call, 0)
         : task(call, "qmstop", log -> guests.driver().stop(vmid, ignoreLock, patience(call), log));
   }
@@ -213,7 +214,7 @@ final class PowerMethods {
     if (!fromHa) {
       guests.misplaced().requireHere(vmid);
     }
-    return forHa(vmid, fromHa)
+    return isStoppedByHa(vmid, fromHa)
         ? requestStop(call, (int) timeout(call).toSeconds())
         : task(
             call,
@@ -248,6 +249,15 @@ final class PowerMethods {
 
   private static Optional<Duration> patience(Call call) {
     return Optional.of(Duration.ofSeconds(call.integer(TIMEOUT, 0))).filter(Duration::isPositive);
+  }
+
+  /** Without /etc/pve the HA manager cannot be asked, and the guest is stopped directly. */
+  private boolean isStoppedByHa(VmId vmid, boolean fromHa) throws IOException {
+    try {
+      return forHa(vmid, fromHa);
+    } catch (Mount.Missing unknown) {
+      return false;
+    }
   }
 
   private boolean forHa(VmId vmid, boolean fromHa) throws IOException {

@@ -37,7 +37,8 @@ public final class PostStopHooks {
       return;
     }
     running.remove(vmid);
-    Optional<VmConfig> config = store.read(vmid); // absent if the guest migrated to another node
+    Optional<VmConfig> config =
+        store.readToStop(vmid); // absent if the guest migrated to another node
     if (config.isPresent()) {
       new HookScript(storages).tell(vmid, config.get(), HookScript.Phase.POST_STOP, progress);
     }

@@ -3,7 +3,6 @@ package org.quorate.guest.files;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -13,7 +12,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -27,6 +25,7 @@ import org.quorate.model.replication.ReplicaCatalogText;
 import org.quorate.model.replication.ReplicaLookup;
 import org.quorate.model.replication.ReplicaTimes;
 import org.quorate.model.replication.ReplicationJob;
+import org.quorate.model.tree.Mount;
 
 /**
  * The {@link ReplicaCatalog} files in /etc/pve. {@code ConfigStore} passes every change of a
@@ -196,11 +195,7 @@ public final class ReplicaCatalogs {
   }
 
   static Optional<String> text(Path file) throws IOException {
-    try {
-      return Optional.of(FileText.of(ReadLimit.DEFAULT.readBytes(file)).text());
-    } catch (NoSuchFileException absent) {
-      return Optional.empty();
-    }
+    return Mount.read(file, found -> FileText.of(ReadLimit.DEFAULT.readBytes(found)).text());
   }
 
   /** Replaces a file in /etc/pve atomically. */
@@ -215,14 +210,10 @@ public final class ReplicaCatalogs {
 
   /** The guest ids among the names in a directory that may be absent. */
   static List<VmId> ids(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .map(file -> String.valueOf(file.getFileName()))
-          .filter(name -> name.matches("[1-9][0-9]{2,8}"))
-          .map(VmId::parse)
-          .toList();
-    } catch (NoSuchFileException absent) {
-      return List.of();
-    }
+    return Mount.list(directory).stream()
+        .map(file -> String.valueOf(file.getFileName()))
+        .filter(name -> name.matches("[1-9][0-9]{2,8}"))
+        .map(VmId::parse)
+        .toList();
   }
 }

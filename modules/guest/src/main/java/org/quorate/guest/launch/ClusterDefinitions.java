@@ -2,7 +2,6 @@ package org.quorate.guest.launch;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -18,6 +17,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.MappingFile;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.tree.Mount;
 
 /** Resolves the cluster-wide names in guests' options for a node. */
 public final class ClusterDefinitions {
@@ -43,11 +43,8 @@ public final class ClusterDefinitions {
   }
 
   private String text(String file) throws IOException {
-    try {
-      return ReadLimit.DEFAULT.readString(settings.nodes().resolveSibling(file));
-    } catch (NoSuchFileException none) {
-      return "";
-    }
+    return Mount.read(settings.nodes().resolveSibling(file), ReadLimit.DEFAULT::readString)
+        .orElse("");
   }
 
   /** A guest's options, resolved for this node. */

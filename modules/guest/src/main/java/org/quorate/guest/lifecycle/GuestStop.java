@@ -126,7 +126,7 @@ public final class GuestStop {
 
   /** Runs the pre-stop hook; a guest whose configuration has moved to another node has none. */
   private void sayBefore(VmId vmid, Progress progress) throws IOException, InterruptedException {
-    Optional<VmConfig> config = store.read(vmid);
+    Optional<VmConfig> config = store.readToStop(vmid);
     if (config.isPresent()) {
       new HookScript(storages).tell(vmid, config.get(), HookScript.Phase.PRE_STOP, progress);
     }

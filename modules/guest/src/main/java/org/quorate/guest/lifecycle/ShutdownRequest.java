@@ -40,7 +40,7 @@ record ShutdownRequest(
    * @throws IOException if QEMU does not take commands
    */
   Optional<String> send() throws IOException, InterruptedException {
-    Optional<VmConfig> config = store.read(vmid);
+    Optional<VmConfig> config = store.readToStop(vmid);
     boolean agent;
     try (QmpClient qmp = processes.qmp(vmid)) {
       String state = PauseTracker.state(qmp);

@@ -39,7 +39,7 @@ public final class MisplacedGuests {
     SortedMap<VmId, Optional<NodeName>> found = new TreeMap<>();
     SortedSet<VmId> started = new TreeSet<>(processes.started());
     if (!started.isEmpty()) {
-      started.removeAll(store.local());
+      started.removeAll(store.localToStop());
     }
     for (VmId vmid : started) {
       if (runsWithoutFile(vmid) && isElsewhere(vmid)) {
@@ -51,7 +51,7 @@ public final class MisplacedGuests {
 
   /** Whether the guest runs here without a local configuration; a migrating guest is exempt. */
   public boolean runsWithoutFile(VmId vmid) throws IOException {
-    return store.read(vmid).isEmpty()
+    return store.readToStop(vmid).isEmpty()
         && !migrationRecords.has(vmid)
         && processes.find(vmid).isPresent();
   }
@@ -61,7 +61,7 @@ public final class MisplacedGuests {
    * restarts, hence the check after the read.
    */
   public boolean isElsewhere(VmId vmid) throws IOException {
-    return store.read(vmid).isEmpty() && ownership.isPresent() && store.read(vmid).isEmpty();
+    return store.readToStop(vmid).isEmpty() && ownership.isPresent() && store.read(vmid).isEmpty();
   }
 
   /**

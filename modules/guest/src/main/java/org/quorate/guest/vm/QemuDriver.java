@@ -50,7 +50,7 @@ public final class QemuDriver implements GuestDriver {
   @Override
   public SortedSet<VmId> runningHere() throws IOException {
     SortedSet<VmId> known = new TreeSet<>(wiring.runtime.processes.started());
-    known.addAll(wiring.runtime.store.local());
+    known.addAll(wiring.runtime.store.localToStop());
     SortedSet<VmId> running =
         new TreeSet<>(QemuProcess.findAll(wiring.runtime.runFiles, known).keySet());
     running.removeAll(wiring.runtime.migrationRecords.allIncoming().keySet());

@@ -46,6 +46,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.Mount;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -194,6 +195,11 @@ final class LrmRounds implements Rounds.Round {
             "results",
             "cannot read the results of earlier HA jobs from this node's lrm_status: "
                 + broken.getMessage());
+      } catch (Mount.Missing unknown) {
+        if (shutdown == null) {
+          throw unknown;
+        }
+        // The daemon must be able to exit; its successor reads the results.
       }
       memory = memory.takingOver(jobs.takeOver(), told);
       tookOver = true;

@@ -2,7 +2,12 @@ package org.quorate.model.tree;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Whether the cluster file system is mounted. While it is not, {@code /etc/pve} is an empty
@@ -12,6 +17,21 @@ public final class Mount {
   /** A virtual file that the cluster file system always has. */
   private static final String MARKER = ".version";
 
+  /** The cluster file system is not mounted, so it is unknown whether a file exists. */
+  public static final class Missing extends IOException {
+    private static final long serialVersionUID = 1;
+
+    Missing(Path root) {
+      super(root + " is not mounted: see 'systemctl status quorate-clusterfs'");
+    }
+  }
+
+  /** Reads a file or directory, and throws {@link NoSuchFileException} if there is none. */
+  @FunctionalInterface
+  public interface Reader<T> {
+    T read(Path path) throws IOException;
+  }
+
   private Mount() {}
 
   /** Whether the cluster file system is mounted at this directory. */
@@ -20,18 +40,59 @@ public final class Mount {
   }
 
   /**
-   * Call after a file or directory was not found, before treating it as absent. Paths outside
-   * {@code /etc/pve}, such as a copy of it, need no mount.
+   * Reads something that may be absent. Paths outside {@code /etc/pve}, such as a copy of it, need
+   * no mount.
    *
-   * @throws IOException if the path is in {@code /etc/pve} and that is not mounted
+   * @throws Missing if the path is in {@code /etc/pve} and that is not mounted
    */
-  public static void confirmAbsent(Path path) throws IOException {
+  public static <T> Optional<T> read(Path path, Reader<T> reader) throws IOException {
+    return read(Tree.ETC_PVE, path, reader);
+  }
+
+  static <T> Optional<T> read(Path root, Path path, Reader<T> reader) throws IOException {
+    Optional<T> found = attempt(path, reader);
+    if (found.isEmpty() && path.startsWith(root)) {
+      // The file system may have been mounted just after the first attempt.
+      confirmAbsent(root, path);
+      found = attempt(path, reader);
+      if (found.isEmpty()) {
+        confirmAbsent(root, path);
+      }
+    }
+    return found;
+  }
+
+  /** The sorted entries of a directory that may be absent; see {@link #read}. */
+  public static List<Path> list(Path directory) throws IOException {
+    return read(directory, Mount::entries).orElse(List.of());
+  }
+
+  static List<Path> entries(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.sorted().toList();
+    }
+  }
+
+  private static <T> Optional<T> attempt(Path path, Reader<T> reader) throws IOException {
+    try {
+      return Optional.of(reader.read(path));
+    } catch (NoSuchFileException | NotDirectoryException absent) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * For callers that cannot use {@link #read}: call before treating a file as absent.
+   *
+   * @throws Missing if the path is in {@code /etc/pve} and that is not mounted
+   */
+  public static void confirmAbsent(Path path) throws Missing {
     confirmAbsent(Tree.ETC_PVE, path);
   }
 
-  static void confirmAbsent(Path root, Path path) throws IOException {
+  static void confirmAbsent(Path root, Path path) throws Missing {
     if (path.startsWith(root) && !isAt(root)) {
-      throw new IOException(root + " is not mounted: see 'systemctl status quorate-clusterfs'");
+      throw new Missing(root);
     }
   }
 }

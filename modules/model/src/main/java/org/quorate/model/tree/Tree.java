@@ -4,17 +4,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -75,12 +71,14 @@ public final class Tree implements AutoCloseable {
   }
 
   private Optional<FileText> present(String path) throws IOException {
-    try (SeekableByteChannel file = Files.newByteChannel(root.resolve(path))) {
-      return Optional.of(FileText.of(bytes(path, file)));
-    } catch (NoSuchFileException none) {
-      confirmAbsent();
-      return Optional.empty();
-    }
+    return Mount.read(
+        mountPoint,
+        root.resolve(path),
+        found -> {
+          try (SeekableByteChannel file = Files.newByteChannel(found)) {
+            return FileText.of(bytes(path, file));
+          }
+        });
   }
 
   /**
@@ -104,35 +102,20 @@ public final class Tree implements AutoCloseable {
   }
 
   public boolean exists(String path) throws IOException {
-    return limit.call("checking " + path, () -> found(Files.exists(root.resolve(path))));
-  }
-
-  private boolean found(boolean present) throws IOException {
-    if (!present) {
-      confirmAbsent();
-    }
-    return present;
-  }
-
-  private void confirmAbsent() throws IOException {
-    Mount.confirmAbsent(mountPoint, root);
+    return limit.call(
+        "checking " + path,
+        () -> Mount.read(mountPoint, root.resolve(path), Files::getLastModifiedTime).isPresent());
   }
 
   /** Names in a directory, ascending; empty when there is no such directory. */
   public List<String> list(String path) throws IOException {
     return limit.call(
         "listing " + path,
-        () -> {
-          List<String> names = new ArrayList<>();
-          try (DirectoryStream<Path> entries = Files.newDirectoryStream(root.resolve(path))) {
-            entries.forEach(entry -> names.add(String.valueOf(entry.getFileName())));
-          } catch (NoSuchFileException | NotDirectoryException none) {
-            confirmAbsent();
-            return List.of();
-          }
-          names.sort(null);
-          return names;
-        });
+        () ->
+            Mount.read(mountPoint, root.resolve(path), Mount::entries).orElse(List.of()).stream()
+                .map(entry -> String.valueOf(entry.getFileName()))
+                .sorted()
+                .toList());
   }
 
   /**
@@ -189,7 +172,15 @@ public final class Tree implements AutoCloseable {
 
   /** Removes a file or an empty directory, if it is there. */
   public void remove(String path) throws IOException {
-    limit.call("removing " + path, () -> found(Files.deleteIfExists(root.resolve(path))));
+    limit.call(
+        "removing " + path,
+        () -> {
+          boolean removed = Files.deleteIfExists(root.resolve(path));
+          if (!removed) {
+            Mount.confirmAbsent(mountPoint, root);
+          }
+          return removed;
+        });
   }
 
   public void touch(String path, Instant time) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,23 @@ class TreeTest {
       assertThat(tree.exists("ha/resources.cfg")).isFalse();
       assertThat(tree.list("nodes")).isEmpty();
     }
+  }
+
+  @Test
+  void aFileSystemThatIsMountedDuringAReadIsReadAgain() throws IOException {
+    Optional<String> text =
+        Mount.read(
+            root,
+            root.resolve("storage.cfg"),
+            file -> {
+              try {
+                return Files.readString(file);
+              } finally {
+                Files.writeString(root.resolve(".version"), "{}\n");
+                Files.writeString(file, "dir: local\n");
+              }
+            });
+    assertThat(text).contains("dir: local\n");
   }
 
   @Test

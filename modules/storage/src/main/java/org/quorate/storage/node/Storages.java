@@ -3,7 +3,6 @@ package org.quorate.storage.node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +16,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.tree.Mount;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
@@ -80,17 +80,17 @@ public final class Storages {
 
   /** The current content of storage.cfg. */
   public StorageConfig config() throws IOException {
-    try {
-      ByteBuffer bytes = ByteBuffer.wrap(ReadLimit.DEFAULT.readBytes(storageCfg));
-      Parsed last = parsed;
-      if (last == null || !last.bytes().equals(bytes)) {
-        last = new Parsed(bytes, StorageConfig.parse(FileText.of(bytes.array())));
-        parsed = last;
-      }
-      return last.config();
-    } catch (NoSuchFileException absent) {
+    Optional<byte[]> text = Mount.read(storageCfg, ReadLimit.DEFAULT::readBytes);
+    if (text.isEmpty()) {
       return StorageConfig.absent();
     }
+    ByteBuffer bytes = ByteBuffer.wrap(text.get());
+    Parsed last = parsed;
+    if (last == null || !last.bytes().equals(bytes)) {
+      last = new Parsed(bytes, StorageConfig.parse(FileText.of(bytes.array())));
+      parsed = last;
+    }
+    return last.config();
   }
 
   /** Allocates an empty disk for the guest under its next free name. */

@@ -1,9 +1,7 @@
 package org.quorate.storage.usage;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,6 +20,7 @@ import org.quorate.model.config.FileText;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.OptionLine;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.tree.Mount;
 
 /**
  * Reads the volumes and paths that the cluster's VMs and containers name. It is more lenient than
@@ -95,10 +94,10 @@ final class GuestReferences {
 
   private static List<GuestFile> files(Path nodes) throws IOException {
     List<GuestFile> files = new ArrayList<>();
-    for (Path directory : list(nodes)) {
+    for (Path directory : Mount.list(nodes)) {
       Optional<NodeName> node = NodeName.of(String.valueOf(directory.getFileName()));
       for (String kind : node.isPresent() ? GuestType.directories() : List.<String>of()) {
-        for (Path file : list(directory.resolve(kind))) {
+        for (Path file : Mount.list(directory.resolve(kind))) {
           Matcher name = FILE.matcher(String.valueOf(file.getFileName()));
           if (name.matches()) {
             files.add(new GuestFile(VmId.parse(name.group(1)), node.orElseThrow(), file));
@@ -107,14 +106,6 @@ final class GuestReferences {
       }
     }
     return files;
-  }
-
-  private static List<Path> list(Path directory) throws IOException {
-    try (Stream<Path> entries = Files.list(directory)) {
-      return entries.sorted().toList();
-    } catch (NoSuchFileException | NotDirectoryException absent) {
-      return List.of();
-    }
   }
 
   private static List<Reference> parse(GuestFile file, String text) {
