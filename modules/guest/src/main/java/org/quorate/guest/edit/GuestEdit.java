@@ -86,12 +86,20 @@ public final class GuestEdit {
     for (Drive drive : Drive.in(values)) {
       check(vmid, drive);
     }
-    values.forEach(
-        (key, value) -> {
-          if (key.startsWith("unused")) {
-            GuestDisks.volumeOf(value).ifPresent(VolumeId::requireDrive);
-          }
-        });
+    for (Map.Entry<String, String> option : values.entrySet()) {
+      String key = option.getKey();
+      Optional<VolumeId> volume =
+          key.startsWith("unused") || key.equals("vmstate")
+              ? GuestDisks.volumeOf(option.getValue())
+              : Optional.empty();
+      if (key.startsWith("unused")) {
+        volume.ifPresent(VolumeId::requireDrive);
+      }
+      if (volume.flatMap(VolumeId::origin).isPresent()
+          && !isNamed(store.read(vmid), volume.get())) {
+        storages.requireRealBase(volume.get());
+      }
+    }
     return values;
   }
 
@@ -126,6 +134,9 @@ public final class GuestEdit {
                 + ": volume '"
                 + volume.get()
                 + "' does not exist: use STORAGE:SIZE to allocate a new disk");
+      }
+      if (!known) {
+        storages.requireRealBase(volume.get());
       }
     }
     Optional<VmId> other = sharedDiskCheck.otherThanOfNew(vmid, drive);

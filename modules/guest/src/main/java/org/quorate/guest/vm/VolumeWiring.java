@@ -36,7 +36,7 @@ public final class VolumeWiring {
 
   VolumeWiring(RuntimeWiring runtime) {
     cdImages = new CdImages(runtime.store, runtime.storages, runtime.processes);
-    guestDisks = new GuestDisks(runtime.store, runtime.storages);
+    guestDisks = new GuestDisks(runtime.storages);
     diskCopy = new DiskCopy(runtime.settings, runtime.storages, runtime.activeVolumes, guestDisks);
     efiImport = new EfiImport(runtime.settings, diskCopy);
     importSources =
@@ -68,7 +68,6 @@ public final class VolumeWiring {
             runtime.storages,
             runtime.allocationLocks,
             runtime.journal,
-            guestDisks,
             strandedDisks);
     diskMoveFactory =
         new DiskMove.Factory(runtime.store, runtime.storages, runtime.processes, guestDisks);

@@ -7,16 +7,16 @@ import org.quorate.operations.journal.OperationKind;
 import org.quorate.storage.VolumeId;
 
 /**
- * The journal record of {@link NewDisks}: the volumes that an operation has allocated or is about
- * to free, and that no configuration may name.
+ * The journal record of {@link RecordedVolumes}: the volumes that an operation has allocated or is
+ * about to free, and that no configuration may name.
  *
  * @param newGuest whether the guest itself is being created, not only its disks
  * @param vmid the guest that gets the disks
  * @param taskGuest the guest that the operation's task is about: a clone's source
  */
 public record Allocation(boolean newGuest, VmId vmid, VmId taskGuest, List<VolumeId> disks) {
-  private static final String DISKS = "disks";
-  private static final String GUEST = "guest";
+  public static final String DISKS = "disks";
+  public static final String GUEST = "guest";
   private static final String TASK_GUEST = "task-vmid";
 
   /** The subject is {@code VMID.UNIQUE}. The phase says what a rollback removes. */
@@ -36,7 +36,12 @@ public record Allocation(boolean newGuest, VmId vmid, VmId taskGuest, List<Volum
   }
 
   public Operation toOperation(String subject) {
-    return KIND.of(subject)
+    return toOperation(KIND, subject);
+  }
+
+  /** The record under a kind that has the phases of {@link #KIND}. */
+  public Operation toOperation(OperationKind kind, String subject) {
+    return kind.of(subject)
         .inPhase(newGuest ? GUEST : DISKS)
         .with("vmid", vmid)
         .with(TASK_GUEST, taskGuest)

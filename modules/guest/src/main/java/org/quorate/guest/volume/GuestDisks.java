@@ -11,7 +11,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -27,15 +26,13 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.node.Storages;
 
-/** Finds, allocates and frees the volumes that a guest's configuration references. */
+/** Finds and allocates the volumes that a guest's configuration references. */
 public final class GuestDisks {
   private static final int MAX_UNUSED = 256;
 
-  private final VmConfigStore store;
   private final Storages storages;
 
-  public GuestDisks(VmConfigStore store, Storages storages) {
-    this.store = store;
+  public GuestDisks(Storages storages) {
     this.storages = storages;
   }
 
@@ -193,30 +190,6 @@ public final class GuestDisks {
 
   private boolean isStorageKnown(VolumeId volume) throws IOException {
     return storages.config().storage(volume.storage()).isPresent();
-  }
-
-  /**
-   * Frees volumes that the already written configuration no longer references. One that cannot be
-   * freed is added to it again.
-   */
-  void free(VmId vmid, Collection<VolumeId> volumes, Progress progress) throws IOException {
-    for (VolumeId volume : volumes) {
-      try {
-        progress.line(
-            DetachedVolumeRemoval.free(storages, volume)
-                ? "freed '" + volume + "'"
-                : "'"
-                    + volume
-                    + "' is being zeroed in the background; its space is released afterwards");
-      } catch (InvalidInput unusable) {
-        progress.warn("cannot free '" + volume + "': " + unusable.getMessage());
-      } catch (IOException resists) {
-        store.write(vmid, withUnused(store.require(vmid), volume));
-        throw new IOException(
-            "'" + volume + "' could not be freed and is kept as unused: " + resists.getMessage(),
-            resists);
-      }
-    }
   }
 
   public static VolumeId volume(VmConfig config, String key) {

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.quorate.guest.GuestConfig;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.Refused;
@@ -18,10 +19,12 @@ public final class Protection {
   /**
    * @param action completes "set its option 'protection' to 0 to …"
    */
-  public static void requireOff(VmId vmid, VmConfig config, String action) {
-    if (config.isProtected()) {
+  public static void requireOff(VmId vmid, GuestConfig config, String action) {
+    if (Flag.guards(config.get("protection"))) {
       throw new Refused(
-          "VM " + vmid + " is protected: set its option 'protection' to 0 to " + action);
+          config.type().label(vmid)
+              + " is protected: set its option 'protection' to 0 to "
+              + action);
     }
   }
 

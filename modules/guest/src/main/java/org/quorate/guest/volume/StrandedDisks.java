@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.vmfiles.GuestSettings;
-import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
@@ -19,12 +19,12 @@ import org.quorate.storage.node.Storages;
 public final class StrandedDisks {
 
   private final GuestSettings settings;
-  private final VmConfigStore store;
+  private final ConfigStore<?> store;
   private final Storages storages;
   private final Predicate<VmId> hasReplica;
 
   public StrandedDisks(
-      GuestSettings settings, VmConfigStore store, Storages storages, Predicate<VmId> hasReplica) {
+      GuestSettings settings, ConfigStore<?> store, Storages storages, Predicate<VmId> hasReplica) {
     this.settings = settings;
     this.store = store;
     this.storages = storages;

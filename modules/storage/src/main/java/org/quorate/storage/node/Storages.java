@@ -382,6 +382,24 @@ public final class Storages {
     guard().requireNoBaseOfStorage(volume);
   }
 
+  /**
+   * Checks that a base prefix names the volume's real base. A configuration with the prefix counts
+   * as a user of that base, and keeps its template from being removed.
+   *
+   * @throws InvalidInput if the volume is no linked clone of that base
+   */
+  public void requireRealBase(VolumeId volume) throws IOException {
+    Optional<VolumeId> base = volume.origin();
+    if (base.isPresent()
+        && storage(volume.storage()).clones(base.get()).stream()
+            .map(Volume::id)
+            .noneMatch(volume::isSameAs)) {
+      throw new InvalidInput(
+          "volume '%s' is not a linked clone of '%s': use the ID that 'pvesm list %s' shows"
+              .formatted(volume.own(), base.get(), volume.storage()));
+    }
+  }
+
   /** Which guest uses which volume, according to the current guest configurations. */
   public VolumeUsage usage() throws IOException {
     return usage(guest -> true);

@@ -1,0 +1,315 @@
+package org.quorate.guest.volume;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestConfig;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.NoQuorumException;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.RunningOperation;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The disks that an operation allocates, and the new guest that they may be for. Each is recorded
+ * before it is written to, so that recovery can remove what a dead daemon has left. Finish with
+ * {@link #keep} or {@link #undo} on the same thread; after a plain close, recovery decides.
+ *
+ * @param <C> the configuration of the type of guest
+ */
+public abstract class RecordedVolumes<C extends GuestConfig> implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(RecordedVolumes.class);
+
+  private final GuestSettings settings;
+  private final ConfigStore<C> store;
+  private final Storages storages;
+  private final GuestLocks allocationLocks;
+  private final Journal journal;
+  private final StrandedDisks strandedDisks;
+  private final boolean whole;
+  private final VmId vmid;
+
+  /** The record without disks. */
+  private final Operation operation;
+
+  private final List<VolumeId> disks = new ArrayList<>();
+  private final List<VolumeId> replaced = new ArrayList<>();
+
+  /** Marks the operation as running; null before the first record and after the end. */
+  private GuestLocks.@Nullable Held held;
+
+  /** Null until the record is first written, and after the end. */
+  private @Nullable RunningOperation running;
+
+  /**
+   * Set while a configuration may reference them, which prevents {@link #undo} from freeing them.
+   */
+  private boolean mayBeNamed;
+
+  /** What all operations on one type of guest share. */
+  public record Context<C extends GuestConfig>(
+      OperationKind kind,
+      GuestSettings settings,
+      ConfigStore<C> store,
+      Storages storages,
+      GuestLocks allocationLocks,
+      Journal journal,
+      StrandedDisks strandedDisks) {}
+
+  /**
+   * @param whole whether the guest itself is being created
+   * @param subject the guest that the task is about
+   */
+  protected RecordedVolumes(Context<C> context, boolean whole, VmId vmid, VmId subject) {
+    this.settings = context.settings;
+    this.store = context.store;
+    this.storages = context.storages;
+    this.allocationLocks = context.allocationLocks;
+    this.journal = context.journal;
+    this.strandedDisks = context.strandedDisks;
+    this.whole = whole;
+    this.vmid = vmid;
+    this.operation =
+        new Allocation(whole, vmid, subject, List.of())
+            .toOperation(context.kind, vmid + "." + UUID.randomUUID());
+  }
+
+  /** Refuses to free volumes that the guest's protection covers. */
+  protected abstract void requireRemovable(VmId guest, C config, Collection<VolumeId> volumes);
+
+  /** The configuration with a volume as {@code unusedN}. */
+  protected abstract C withUnused(C config, VolumeId volume);
+
+  /** Ends this node's use of a volume that is about to be freed. */
+  protected abstract void detach(VmId guest, VolumeId volume) throws IOException;
+
+  /**
+   * Reserves the ID of a new guest.
+   *
+   * @param locked a configuration that has only a lock
+   * @throws FileAlreadyExistsException if a guest has the ID
+   */
+  protected final void reserve(C locked) throws IOException, InterruptedException {
+    boolean taken = false;
+    try {
+      note();
+      store.create(vmid, locked);
+      taken = true;
+    } catch (FileAlreadyExistsException | NoQuorumException refused) {
+      keep();
+      throw refused;
+    } finally {
+      if (!taken) { // the file may exist regardless, so the record stays
+        close();
+      }
+    }
+  }
+
+  /**
+   * Writes a configuration that no longer references some volumes, and frees them, even if the
+   * daemon dies in between.
+   */
+  protected final void drop(C config, Collection<VolumeId> volumes, Progress progress)
+      throws IOException, InterruptedException {
+    replace(volumes);
+    store.write(vmid, config);
+    keepAndFree(progress);
+  }
+
+  private void note() throws IOException, InterruptedException {
+    if (held == null) {
+      held = allocationLocks.take(vmid, settings.lockWait());
+    }
+    if (held == null) {
+      throw new Refused(label() + " is still being created: try again when that has finished");
+    }
+    List<VolumeId> all = new ArrayList<>(disks);
+    all.addAll(replaced);
+    if (running == null) {
+      running = journal.begin(operation.withAllocated(all));
+    } else {
+      running.update(current -> current.withAllocated(all));
+    }
+  }
+
+  public void add(VolumeId made) throws IOException, InterruptedException {
+    disks.add(made);
+    note();
+  }
+
+  /**
+   * Records disks to free as soon as no configuration references them. Every operation that frees a
+   * disk of a remaining guest calls this first.
+   *
+   * @throws Refused if the guest is protected
+   */
+  public void replace(Collection<VolumeId> old) throws IOException, InterruptedException {
+    if (!old.isEmpty()) {
+      store.read(vmid).ifPresent(config -> requireRemovable(vmid, config, old));
+      strandedDisks.release(vmid, old);
+      replaced.addAll(old);
+      note();
+    }
+  }
+
+  /**
+   * Keeps the new disks, which the configuration now references, and frees those that they replace.
+   */
+  public void keepAndFree(Progress progress) throws IOException {
+    try {
+      // A new disk takes the name of a replaced one that was missing from its storage.
+      List<VolumeId> old =
+          replaced.stream().filter(one -> disks.stream().noneMatch(one::isSameAs)).toList();
+      free(old, progress);
+    } finally { // one that cannot be freed is referenced again
+      keep();
+    }
+  }
+
+  /**
+   * Frees volumes that the already written configuration no longer references. One that cannot be
+   * freed is added to it again.
+   */
+  private void free(Collection<VolumeId> volumes, Progress progress) throws IOException {
+    for (VolumeId volume : volumes) {
+      try {
+        detach(vmid, volume);
+        progress.line(
+            DetachedVolumeRemoval.free(storages, volume)
+                ? "freed '" + volume + "'"
+                : "'"
+                    + volume
+                    + "' is being zeroed in the background; its space is released afterwards");
+      } catch (InvalidInput unusable) {
+        progress.warn("cannot free '" + volume + "': " + unusable.getMessage());
+      } catch (IOException resists) {
+        store.write(vmid, withUnused(store.require(vmid), volume));
+        throw new IOException(
+            "'" + volume + "' could not be freed and is kept as unused: " + resists.getMessage(),
+            resists);
+      }
+    }
+  }
+
+  /** After any later failure, recovery decides which disks are freed. */
+  public void mayBeNamed() {
+    mayBeNamed = true;
+  }
+
+  /**
+   * Writes the configuration that references them. A failed write may have taken effect, so they
+   * can be rolled back only after the former configuration is written again.
+   */
+  public void name(C naming, C former) throws IOException {
+    mayBeNamed = true;
+    try {
+      store.write(vmid, naming);
+    } catch (IOException failed) {
+      if (!(failed instanceof NoQuorumException)) {
+        restore(former, failed);
+      }
+      mayBeNamed = false;
+      throw failed;
+    }
+  }
+
+  /** As {@link #name(GuestConfig, GuestConfig)}, replacing the guest's current file. */
+  public void name(C naming) throws IOException {
+    name(naming, store.require(vmid));
+  }
+
+  private void restore(C former, IOException unknown) throws IOException {
+    try {
+      store.writeWithRetry(vmid, former);
+    } catch (IOException still) { // the user has to learn that it may have taken effect
+      unknown.addSuppressed(still);
+      throw unknown;
+    }
+  }
+
+  /** Whether the content of the configuration is unknown. */
+  public boolean isInDoubt() {
+    return mayBeNamed;
+  }
+
+  /** Keeps the disks: a configuration references them, and those that they replace are freed. */
+  public void keep() {
+    try {
+      journal.remove(operation.kind(), operation.subject());
+    } catch (IOException harmless) { // referenced disks are kept
+      log.warn("{}: cannot remove the record of its new disks: {}", label(), harmless.getMessage());
+    } finally {
+      close();
+    }
+  }
+
+  /** Releases the guest. */
+  @Override
+  public void close() {
+    if (held != null) {
+      held.close();
+      held = null;
+    }
+    if (running != null) {
+      running.close();
+      running = null;
+    }
+  }
+
+  /** Ends the operation: the disks are either referenced or to be removed completely. */
+  public void end(boolean kept) throws IOException {
+    if (kept) {
+      keep();
+    } else {
+      undo();
+    }
+  }
+
+  /**
+   * Frees the disks and removes a new guest. What cannot be freed stays recorded and is retried
+   * later.
+   */
+  public void undo() throws IOException {
+    try {
+      if (mayBeNamed) {
+        return;
+      }
+      for (VolumeId disk : disks) {
+        detach(vmid, disk);
+        try {
+          storages.freeReplaced(disk, vmid);
+        } catch (InvalidInput refused) {
+          if (storages.usage().of(disk).isEmpty()) {
+            throw refused;
+          }
+          log.warn("{}: {}", label(), refused.getMessage());
+        }
+      }
+      if (whole) {
+        store.delete(vmid);
+      }
+      keep();
+    } finally {
+      close();
+    }
+  }
+
+  private String label() {
+    return store.type().label(vmid);
+  }
+}
