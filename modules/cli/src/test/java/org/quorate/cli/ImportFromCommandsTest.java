@@ -24,7 +24,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Page;
 import org.quorate.api.Verb;
-import org.quorate.api.qemu.GuestRegistrations;
+import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.tasks.TaskMethods;
 import org.quorate.guest.GuestLocks;

@@ -12,7 +12,7 @@ public sealed interface ConsoleTarget {
   record SerialPort(Path socket) implements ConsoleTarget {}
 
   /**
-   * A shell of this node.
+   * A shell of this node, or the console of a container.
    *
    * @param getty the login command, to which the terminal's name and type are appended, see
    *     agetty(8)

@@ -1,5 +1,6 @@
 package org.quorate.api.console;
 
+import org.quorate.model.GuestType;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -75,7 +76,12 @@ public final class ConsoleTickets {
    * @return the response of {@code vncproxy} and {@code termproxy}
    */
   public Map<String, Object> offer(Call call, String id, ConsoleTarget shown) {
-    ConsoleTicket console = issue(path(call, id), call.user(), shown);
+return offer(call, GuestType.VM, id, shown);
+}
+
+/** As {@link #offer(Call, String, ConsoleTarget)}, for a guest of any type. */
+public Map<String, Object> offer(Call call, GuestType guest, String id, ConsoleTarget shown) {
+ConsoleTicket console = issue(path(call, guest, id), call.user(), shown);
     String type = id.isEmpty() ? "vncshell" : "vncproxy";
     String upid;
     try {
@@ -111,13 +117,14 @@ public final class ConsoleTickets {
         may,
         call -> {
           String id = of.endsWith("{vmid}") ? call.vmid().toString() : "";
-          check(path(call, id), call.user(), call.integer("port", 0), call.string("vncticket"));
+          GuestType guest = of.contains("/lxc/") ? GuestType.CONTAINER : GuestType.VM;
+check(path(call, guest, id), call.user(), call.integer("port", 0), call.string("vncticket"));
           return Map.of("port", call.string("port"));
         });
   }
 
-  private static String path(Call call, String id) {
-    return "/nodes/" + call.node() + (id.isEmpty() ? "" : "/qemu/" + id);
+  private static String path(Call call, GuestType guest, String id) {
+    return "/nodes/" + call.node() + (id.isEmpty() ? "" : "/" + guest.apiName() + "/" + id);
   }
 
   /** Stopping the task closes the console. */
@@ -220,7 +227,7 @@ public final class ConsoleTickets {
         .map(Issued::console)
         .filter(
             console -> console.user().equals(user) && console.ticket().equals(Secret.of(ticket)))
-        .map(console -> console.path().replaceFirst(".*/qemu/", "/vms/"))
+        .map(console -> console.path().replaceFirst("^/nodes/[^/]+/(qemu|lxc)/", "/vms/"))
         .findFirst();
   }
 

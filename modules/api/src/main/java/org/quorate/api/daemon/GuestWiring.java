@@ -6,7 +6,7 @@ import java.util.List;
 import org.quorate.api.MethodSet;
 import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.qemu.ConsoleMethods;
-import org.quorate.api.qemu.GuestRegistrations;
+import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.qemu.MigrationCluster;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.cluster.status.GuestConfigs;

@@ -33,6 +33,7 @@ final class FrameSession implements CommandSession {
   private final PrintStream out;
   private final PrintStream err;
   private final FrameInput in;
+private final DataOutputStream frames;
   private volatile int columns;
 
   /**
@@ -42,6 +43,7 @@ final class FrameSession implements CommandSession {
    */
   FrameSession(Map<?, ?> command, DataOutputStream stream, Setting setting) {
     this.setting = setting;
+frames = stream;
     argv = texts(command.get("argv"));
     if (argv.isEmpty()) {
       throw new ApiException(400, "The command name is missing");
@@ -109,7 +111,12 @@ final class FrameSession implements CommandSession {
   }
 
   @Override
-  public int columns() {
+public void runAfterwards(List<String> program) throws IOException {
+FrameOutput.send(frames, Kind.RUN, String.join("\0", program).getBytes(StandardCharsets.UTF_8));
+}
+
+@Override
+public int columns() {
     return columns;
   }
 

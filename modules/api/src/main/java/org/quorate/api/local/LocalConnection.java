@@ -43,7 +43,7 @@ final class LocalConnection {
           session(frame.payload());
           return;
         }
-        case ANSWER, STDIN, STDIN_END, STDOUT, STDERR, WINDOW, EXIT ->
+        case ANSWER, STDIN, STDIN_END, STDOUT, STDERR, WINDOW, RUN, EXIT ->
             throw new IOException("a connection cannot start with a frame of type " + frame.kind());
       }
     }
@@ -92,7 +92,7 @@ final class LocalConnection {
           case STDIN -> session.input().add(frame.payload());
           case STDIN_END -> session.input().end();
           case WINDOW -> session.window(LocalCallHandler.object(frame.payload()));
-          case CALL, ANSWER, COMMAND, STDOUT, STDERR, EXIT ->
+          case CALL, ANSWER, COMMAND, STDOUT, STDERR, RUN, EXIT ->
               throw new IOException("unexpected frame " + frame.kind());
         }
       }

@@ -1,5 +1,9 @@
 package org.quorate.api.qemu;
 
+import org.quorate.api.guests.BandwidthLimit;
+import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.model.GuestType;
+import org.quorate.api.guests.PoolParameters;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -40,7 +44,7 @@ final class CloneMethods implements MethodSet {
             Verb.POST,
             QemuMethods.GUEST + "/clone",
             "Clone a VM. A template gets a linked clone by default.",
-            BandwidthLimit.declare(PoolParameters.declare(Parameters.builder()))
+            BandwidthLimit.declare(PoolParameters.declare(Parameters.builder(), "VM"))
                 .required("newid", Type.VMID, "VMID of the clone")
                 .optional(
                     "name",
@@ -95,7 +99,7 @@ final class CloneMethods implements MethodSet {
             call.user(),
             log -> {
               guests.clones().limited(bytesPerSecond).clone(vmid, request, log);
-              registrations.add(pool, log);
+              registrations.add(GuestType.VM, pool, log);
             })
         .toString();
   }

@@ -1,5 +1,7 @@
 package org.quorate.api.qemu;
 
+import org.quorate.api.guests.AllocationRights;
+import org.quorate.api.guests.GuestRegistrations;
 import static org.quorate.api.qemu.GuestRights.OPTIONS;
 import static org.quorate.api.qemu.GuestRights.VM;
 
@@ -21,20 +23,9 @@ import org.quorate.storage.VolumeId;
 
 /** The permission rules of the three ways to a new guest: create, restore and clone. */
 record CreationRights(Guests guests, GuestRegistrations registrations) {
-  private static final String ALLOCATE = "VM.Allocate";
-  private static final String BACKUP = "VM.Backup";
-  private static final String POOL = "/pool/{pool}";
-
-  private static final Permission INTO_POOL =
-      Permission.anyOn(POOL, ALLOCATE, "Pool.Allocate").ifGiven("pool");
 
   Permission create() {
-    return Permission.on(VM, ALLOCATE)
-        .or(Permission.on(POOL, ALLOCATE))
-        .or(Permission.on(VM, BACKUP))
-        .and(
-            INTO_POOL,
-            Permission.on("/", "Sys.Console").ifGiven("ha-managed"),
+    return AllocationRights.CREATE.and(
             Permission.guarded(
                 "VM.Allocate on the pool applies only to a free VMID, VM.Backup only to"
                     + " a restore over an existing guest; with `start`: VM.PowerMgmt; "
@@ -45,10 +36,7 @@ record CreationRights(Guests guests, GuestRegistrations registrations) {
   }
 
   Permission copy() {
-    return Permission.on(VM, "VM.Clone")
-        .and(
-            Permission.on("/vms/{newid}", ALLOCATE).or(Permission.on(POOL, ALLOCATE)),
-            INTO_POOL,
+    return AllocationRights.CLONE.and(
             Permission.guarded(
                 "Datastore.AllocateSpace on the target storages; "
                     + OPTIONS
@@ -56,72 +44,21 @@ record CreationRights(Guests guests, GuestRegistrations registrations) {
                 this::requireClone));
   }
 
-  /** Whether the caller may replace the guest, and not merely take its VMID while it is free. */
-  static boolean mayReplace(Call call, VmId vmid) {
-    return call.may("/vms/" + vmid, ALLOCATE, BACKUP);
-  }
+private AllocationRights allocation() {
+return new AllocationRights(guests.configs(), guests.driver(), registrations);
+}
 
   private void requireCreate(Call call) throws IOException {
     VmId vmid = call.vmid();
     boolean restores = call.optional("archive").isPresent();
-    boolean replaces =
-        restores && guests.configs().everywhere().containsKey(vmid) && mayReplace(call, vmid);
-    String path = replaces ? "/vms/" + vmid : requireAllocation(call, vmid);
-    if (replaces) {
-      requirePoolChange(call, vmid);
-    }
-    if (call.flag("start", false)) {
-      call.require(path, "VM.PowerMgmt");
-    }
+    boolean replaces = restores && allocation().replaces(call);
+String path = allocation().requireCreation(call, replaces);
     OptionRights options = new GuestRights(guests).options(call, vmid, path);
     if (restores) {
       boolean here = replaces && guests.driver().local().contains(vmid);
       requireRestore(call, options, here ? guests.config(vmid) : VmConfig.empty());
     } else {
       options.requireChange(VmConfig.empty());
-    }
-  }
-
-  /**
-   * Refuses unless the caller may create a guest with this VMID.
-   *
-   * @return the path on which the caller's privileges for the new guest count
-   */
-  private String requireAllocation(Call call, VmId vmid) throws IOException {
-    String guest = "/vms/" + vmid;
-    Optional<String> pool = call.optional("pool").filter(id -> call.may("/pool/" + id, ALLOCATE));
-    if (call.may(guest, ALLOCATE) || pool.isEmpty()) {
-      call.require(guest, ALLOCATE);
-      return guest;
-    }
-    if (guests.configs().everywhere().containsKey(vmid)) {
-      throw ApiException.denied(guest + ", " + ALLOCATE + ": VM " + vmid + " already exists");
-    }
-    if (registrations.pools().isAssigned(vmid)) {
-      throw ApiException.denied(
-          guest + ", " + ALLOCATE + ": this VMID is reserved for other users. Choose another one");
-    }
-    for (VolumeId disk : guests.driver().volumes(vmid)) {
-      if (!registrations.preallocatedDisks().isOwn(vmid, disk, call.user())) {
-        throw ApiException.denied(
-            guest
-                + ", "
-                + ALLOCATE
-                + ": storage '"
-                + disk.storage()
-                + "' has disks of this VMID that are not yours. Choose another one");
-      }
-    }
-    return "/pool/" + pool.get();
-  }
-
-  /** Restoring into another pool moves the guest, so it needs what moving it needs. */
-  private void requirePoolChange(Call call, VmId vmid) throws IOException {
-    Optional<String> wanted = call.optional("pool");
-    Optional<String> present = registrations.pools().poolOf(vmid);
-    if (wanted.isPresent() && !wanted.equals(present)) {
-      call.require("/vms/" + vmid, ALLOCATE);
-      present.ifPresent(pool -> call.require("/pool/" + pool, ALLOCATE, "Pool.Allocate"));
     }
   }
 
@@ -156,7 +93,7 @@ record CreationRights(Guests guests, GuestRegistrations registrations) {
   }
 
   private void requireClone(Call call) throws IOException {
-    var unused = requireAllocation(call, VmId.parse(call.string("newid")));
+    var unused = allocation().requireAllocation(call, VmId.parse(call.string("newid")));
     VmConfig source = guests.config(call.vmid());
     requireCopy(
         call,

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
+import org.quorate.api.guests.BandwidthLimit;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;

@@ -1,5 +1,6 @@
 package org.quorate.api.qemu;
 
+import org.quorate.api.guests.StatusRow;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -46,37 +47,10 @@ final class GuestRows {
     return row;
   }
 
-  /** The keys and units of {@code GET /nodes/{node}/qemu}: bytes, seconds, fractions. */
-  static Map<String, Object> row(GuestStatus guest) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("vmid", guest.vmid().value());
-    row.put("name", guest.name());
-    row.put("status", guest.word());
-    row.put("cpus", guest.cpus());
-    row.put("maxmem", guest.maxMemoryBytes());
-    row.put("maxdisk", guest.maxDiskBytes());
-    row.put("disk", 0);
-    GuestStatus.Run stopped =
-        new GuestStatus.Run(0, Duration.ZERO, "stopped", 0, 0, 0, 0, Optional.empty());
-    GuestStatus.Run run = guest.run().orElse(stopped);
-    row.put("uptime", run.uptime().toSeconds());
-    row.put("cpu", run.cpu());
-    row.put("mem", Math.min(run.memoryBytes(), guest.maxMemoryBytes()));
-    row.put("netin", run.netInBytes());
-    row.put("netout", run.netOutBytes());
-    // Clients expect both keys in every row.
-    row.put("diskread", run.disks().map(GuestStatus.DiskTraffic::readBytes).orElse(0L));
-    row.put("diskwrite", run.disks().map(GuestStatus.DiskTraffic::writtenBytes).orElse(0L));
-    row.put("qmpstatus", run.runState().isEmpty() ? guest.word() : run.runState());
-    guest.reason().ifPresent(reason -> row.put("status-reason", reason));
-    if (guest.run().isPresent()) {
-      row.put("pid", run.pid());
-    }
-    guest.lock().ifPresent(lock -> row.put("lock", lock));
-    guest.tags().ifPresent(tags -> row.put("tags", tags));
-    if (guest.template()) {
-      row.put("template", 1);
-    }
-    return row;
-  }
+/** The row of {@code GET /nodes/{node}/qemu}. */
+static Map<String, Object> row(GuestStatus guest) {
+Map<String, Object> row = StatusRow.of(guest);
+row.put("qmpstatus", guest.run().map(GuestStatus.Run::runState).filter(state -> !state.isEmpty()).orElse(guest.word()));
+return row;
+}
 }

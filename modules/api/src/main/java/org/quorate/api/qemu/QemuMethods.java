@@ -1,5 +1,9 @@
 package org.quorate.api.qemu;
 
+import org.quorate.api.guests.BandwidthLimit;
+import org.quorate.api.guests.FirstStart;
+import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.guests.PoolParameters;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -187,7 +191,7 @@ public final class QemuMethods implements MethodSet {
             "Create a VM.",
             GuestOptions.declare(
                     FirstStart.declare(
-                            BandwidthLimit.declare(PoolParameters.declare(Parameters.builder())))
+                            BandwidthLimit.declare(PoolParameters.declare(Parameters.builder(), "VM")), "VM")
                         .required("vmid", Type.VMID, "ID of the VM")
                         .optional("archive", Type.text(1024), "Backup to restore")
                         .optional("force", Type.BOOLEAN, "Overwrite an existing VM with this ID")
@@ -357,8 +361,8 @@ public final class QemuMethods implements MethodSet {
             call.user(),
             log -> {
               guests.creation().create(vmid, options, log);
-              registrations.add(pool, log);
-              first.begin(guests, haRules, vmid, log);
+              registrations.add(GuestType.VM, pool, log);
+              first.begin(guests.driver(), haRules, vmid, log);
             })
         .toString();
   }
@@ -467,7 +471,7 @@ public final class QemuMethods implements MethodSet {
                   .driver()
                   .destroy(
                       vmid, unreferenced, ignoreLock, () -> haRules.leave(vmid, purge, log), log);
-              registrations.remove(vmid, purge, log);
+              registrations.remove(GuestType.VM, vmid, purge, log);
             })
         .toString();
   }

@@ -1,5 +1,11 @@
 package org.quorate.api.qemu;
 
+import org.quorate.api.guests.AllocationRights;
+import org.quorate.api.guests.BandwidthLimit;
+import org.quorate.api.guests.FirstStart;
+import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.model.GuestType;
+import org.quorate.api.guests.PoolParameters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
@@ -29,7 +35,7 @@ record RestoreHandler(
     Restores.Request request =
         new Restores.Request(
             call.optional("storage").map(StorageId::new),
-            call.flag("force", false) && CreationRights.mayReplace(call, vmid),
+            call.flag("force", false) && AllocationRights.mayReplace(call, vmid),
             call.flag("unique", false));
     VmConfig saved = guests.restores().config(archive);
 
@@ -48,8 +54,8 @@ record RestoreHandler(
             call.user(),
             log -> {
               guests.restores().limited(bytesPerSecond).restore(archive, vmid, request, log);
-              registrations.add(pool, log);
-              first.begin(guests, ha, vmid, log);
+              registrations.add(GuestType.VM, pool, log);
+              first.begin(guests.driver(), ha, vmid, log);
             })
         .toString();
   }

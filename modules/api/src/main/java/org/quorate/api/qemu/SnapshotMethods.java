@@ -1,5 +1,6 @@
 package org.quorate.api.qemu;
 
+import org.quorate.api.guests.SnapshotRows;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -102,38 +103,11 @@ final class SnapshotMethods implements MethodSet {
   }
 
   private Object list(Call call) throws IOException {
-    VmConfig config = guests.config(call.vmid());
-    List<Map<String, Object>> rows = new ArrayList<>();
-    for (String name : config.snapshots()) {
-      SortedMap<String, String> values = config.snapshot(name).orElseThrow();
-      Map<String, Object> row = row(name, config.snapshotDescription(name), values);
-      row.put("vmstate", values.containsKey("vmstate") ? 1 : 0);
-      String time = values.getOrDefault("snaptime", "");
-      if (time.matches("[0-9]{1,18}")) {
-        row.put("snaptime", Long.parseLong(time));
-      }
-      rows.add(row);
-    }
-    Map<String, Object> now = row("current", "You are here!", config.values());
-    now.put("running", guests.driver().running(call.vmid()) ? 1 : 0);
-    now.put("digest", config.digest());
-    rows.add(now);
-    return rows;
-  }
+VmConfig config = guests.config(call.vmid());
+return SnapshotRows.of(config, config::snapshotDescription, guests.driver().running(call.vmid()));
+}
 
-  private static Map<String, Object> row(
-      String name, String description, SortedMap<String, String> values) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("name", name);
-    row.put("description", description);
-    String parent = values.get("parent");
-    if (parent != null) {
-      row.put("parent", parent);
-    }
-    return row;
-  }
-
-  private Object config(Call call) throws IOException {
+private Object config(Call call) throws IOException {
     VmConfig config = guests.config(call.vmid());
     String name = call.path("snapname");
     return GuestOptions.json(

@@ -35,7 +35,7 @@ import org.quorate.api.host.network.NetworkMethods;
 import org.quorate.api.metrics.MetricMethods;
 import org.quorate.api.options.OptionMethods;
 import org.quorate.api.overview.NoticeMethods;
-import org.quorate.api.qemu.GuestRegistrations;
+import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.ceph.CephFile;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.AnyCalls;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;

@@ -31,7 +31,7 @@ import org.quorate.api.access.AccessApi;
 import org.quorate.api.access.TestAccess;
 import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.pools.PoolMethods;
-import org.quorate.api.qemu.GuestRegistrations;
+import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.guest.backup.job.BackupRunner;

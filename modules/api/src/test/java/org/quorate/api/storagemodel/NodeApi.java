@@ -12,7 +12,7 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.NotManaged;
 import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.ha.HaInsightMethods;
-import org.quorate.api.qemu.GuestRegistrations;
+import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.qemu.MigrationCluster;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.replication.ManualScheduler;

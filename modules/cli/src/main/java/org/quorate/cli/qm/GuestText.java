@@ -1,5 +1,6 @@
 package org.quorate.cli.qm;
 
+import org.quorate.cli.guests.ConfigText;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +17,7 @@ import picocli.CommandLine.ParseResult;
 
 /** Guests as text, in the columns and lines that scripts parse. */
 final class GuestText {
-  private static final String VERBOSE = "--verbose";
+  
   private static final String REASON = "status-reason";
   private static final double MIB = 1 << 20;
   private static final double GIB = 1 << 30;
@@ -52,64 +53,10 @@ final class GuestText {
         String.format(Locale.ROOT, "%10s %-20s %-10s %-10s %12s %-10s%s%n", (Object[]) cells));
   }
 
-  static int config(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    if (answer instanceof Map<?, ?> config) {
-      Map<String, String> sorted = new TreeMap<>();
-      config.forEach((key, value) -> sorted.put(text(key), text(value)));
-      sorted.remove("digest");
-      // One line per key, for scripts: line breaks in a description are encoded.
-      sorted.forEach(
-          (key, value) -> session.out().println(key + ": " + value.replace("\n", "%0A")));
-    }
-    return 0;
-  }
-
-  /**
-   * One line for each current, pending and deleted value: {@code cur}, {@code new}, {@code del}.
-   */
-  static int pending(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    if (answer instanceof List<?> rows) {
-      for (Object one : rows) {
-        Map<?, ?> row = (Map<?, ?>) one;
-        String key = text(row.get("key"));
-        value(session, "cur", key, row.get("value"));
-        value(session, "new", key, row.get("pending"));
-        if (row.get("delete") != null) {
-          session.out().println("del " + key);
-        }
-      }
-    }
-    return 0;
-  }
-
-  private static void value(
-      CommandSession session, String word, String key, @Nullable Object value) {
-    if (value != null) {
-      session.out().println(word + " " + key + ": " + text(value).replace("\n", "%0A"));
-    }
-  }
-
-  /** For the command {@code status}, if it is there. */
-  static void offerVerbose(CommandSpec qm) {
-    CommandLine command = qm.subcommands().get("status");
-    if (command != null) {
-      command
-          .getCommandSpec()
-          .addOption(
-              OptionSpec.builder(VERBOSE, "-verbose")
-                  .type(String.class)
-                  .arity("0..1")
-                  .fallbackValue("1")
-                  .paramLabel("<0|1>")
-                  .description("Show all status fields.")
-                  .build());
-    }
-  }
-
   static int status(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof Map<?, ?> status) {
-      if (Flag.parse(parsed.matchedOptionValue(VERBOSE, "0")).orElse(false)) {
-        values(session, "", status);
+      if (ConfigText.isVerbose(parsed)) {
+ConfigText.fields(session, status);
         return 0;
       }
       session.out().println("status: " + status(status));
@@ -127,21 +74,6 @@ final class GuestText {
       }
     }
     return 0;
-  }
-
-  /** One value per line, sorted by name, with nested values indented. */
-  private static void values(CommandSession session, String indent, Map<?, ?> values) {
-    SortedMap<String, Object> sorted = new TreeMap<>();
-    values.forEach((key, value) -> sorted.put(text(key), value == null ? "" : value));
-    sorted.forEach(
-        (key, value) -> {
-          if (value instanceof Map<?, ?> parts) {
-            session.out().println(indent + key + ":");
-            values(session, indent + "\t", parts);
-          } else {
-            session.out().println(indent + key + ": " + text(value).replace("\n", "%0A"));
-          }
-        });
   }
 
   /**

@@ -1,5 +1,8 @@
 package org.quorate.cli.qm;
 
+import org.quorate.cli.guests.ConfigText;
+import org.quorate.model.GuestType;
+import org.quorate.cli.guests.SnapshotCommands;
 import java.util.List;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
@@ -37,10 +40,10 @@ public final class Qm implements Program {
             .example("qm set 100 --memory 4096 --delete description"),
         ApiCommand.of("config", Verb.GET, GUEST + "/config")
             .arguments("vmid")
-            .show(GuestText::config),
+            .show(ConfigText::config),
         ApiCommand.of("pending", Verb.GET, GUEST + "/pending")
             .arguments("vmid")
-            .show(GuestText::pending),
+            .show(ConfigText::pending),
         ApiCommand.of("list", Verb.GET, GUESTS).show(GuestText::list),
         ApiCommand.of("status", Verb.GET, GUEST + "/status/current")
             .arguments("vmid")
@@ -103,12 +106,12 @@ public final class Qm implements Program {
             .example("qm destroy 100 --purge"));
     ShellQuoting.offerPretty(qm);
     InteractiveMonitor.offer(qm, session, arguments);
-    GuestText.offerVerbose(qm);
+    ConfigText.offerVerbose(qm);
     if (!arguments.isEmpty() && qm.subcommands().containsKey(arguments.getFirst())) {
       return qm;
     }
     DiskCommands.add(qm, session, arguments);
-    SnapshotCommands.add(qm, session, arguments);
+    SnapshotCommands.add(qm, GuestType.VM, session, arguments);
     CommandSpec cloudInit =
         Commands.group(
             "cloudinit", "Manage the cloud-init data of a VM.", "qm cloudinit dump 100 user");
@@ -122,7 +125,7 @@ public final class Qm implements Program {
             .example("qm cloudinit dump 100 user"),
         ApiCommand.of("pending", Verb.GET, GUEST + "/cloudinit")
             .arguments("vmid")
-            .show(GuestText::pending),
+            .show(ConfigText::pending),
         ApiCommand.of("update", Verb.PUT, GUEST + "/cloudinit").arguments("vmid"));
     qm.addSubcommand("cloudinit", cloudInit);
     ConsoleCommands.add(qm, session);

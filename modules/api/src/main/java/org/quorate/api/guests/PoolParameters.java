@@ -1,4 +1,4 @@
-package org.quorate.api.qemu;
+package org.quorate.api.guests;
 
 import java.io.IOException;
 import java.time.Instant;
@@ -14,13 +14,14 @@ import org.quorate.model.VmId;
 import org.quorate.storage.BackupName;
 
 /** The option {@code pool}: a new guest belongs to it from the start. */
-final class PoolParameters {
+public final class PoolParameters {
   private static final String POOL = "pool";
 
   private PoolParameters() {}
 
-  static Parameters.Builder declare(Parameters.Builder to) {
-    return to.optional(POOL, Type.text(1, 128), "Pool to add the VM to");
+  /** @param noun what the description calls the guest */
+public static Parameters.Builder declare(Parameters.Builder to, String noun) {
+    return to.optional(POOL, Type.text(1, 128), "Pool to add the " + noun + " to");
   }
 
   /**
@@ -28,14 +29,14 @@ final class PoolParameters {
    *
    * @param isNew false if the guest replaces another
    */
-  static PoolPlacement read(Call call, GuestPools pools, VmId vmid, boolean isNew)
+  public static PoolPlacement read(Call call, GuestPools pools, VmId vmid, boolean isNew)
       throws IOException {
     Optional<String> name = call.optional(POOL);
     if (name.isPresent() && !pools.exists(name.get())) {
       throw ApiException.parameter(POOL, "no such pool '" + Quoted.of(name.get()) + "'");
     }
     Optional<VmId> restored =
-        call.optional("archive").flatMap(BackupName::parse).map(BackupName::vmid);
+        call.optional("archive").or(() -> call.optional("ostemplate")).flatMap(BackupName::parse).map(BackupName::vmid);
     return PoolPlacement.of(vmid, name, isNew, restored, Instant.now());
   }
 }

@@ -1,4 +1,4 @@
-package org.quorate.api.qemu;
+package org.quorate.api.guests;
 
 import java.io.IOException;
 import java.util.Collection;
@@ -14,11 +14,11 @@ import org.quorate.model.StorageId;
  *
  * @param datacenter the text of datacenter.cfg
  */
-record BandwidthLimit(Guests guests, Supplier<String> datacenter) {
+public record BandwidthLimit(Guests guests, Supplier<String> datacenter) {
   private static final String LIMIT = "bwlimit";
   private static final long KIB = 1024;
 
-  static Parameters.Builder declare(Parameters.Builder to) {
+  public static Parameters.Builder declare(Parameters.Builder to) {
     return to.optional(
         LIMIT,
         Type.integer(0, Integer.MAX_VALUE),
@@ -30,7 +30,7 @@ record BandwidthLimit(Guests guests, Supplier<String> datacenter) {
    * @param work {@code clone}, {@code move} or {@code restore}
    * @return bytes a second; 0 for no limit
    */
-  long of(Call call, String work, Collection<StorageId> storages) throws IOException {
+  public long of(Call call, String work, Collection<StorageId> storages) throws IOException {
     long usual = guests.disks().copyLimit(work, storages, datacenter.get());
     if (call.optional(LIMIT).isEmpty()) {
       return usual;

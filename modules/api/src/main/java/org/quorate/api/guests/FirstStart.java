@@ -1,5 +1,6 @@
-package org.quorate.api.qemu;
+package org.quorate.api.guests;
 
+import org.quorate.guest.GuestDriver;
 import java.io.IOException;
 import org.quorate.api.Call;
 import org.quorate.api.Parameters;
@@ -16,24 +17,25 @@ import org.quorate.model.VmId;
  * @param start whether to start it immediately
  * @param managed whether to add it to HA
  */
-record FirstStart(boolean start, boolean managed) {
+public record FirstStart(boolean start, boolean managed) {
   private static final String MANAGED = "ha-managed";
 
-  static Parameters.Builder declare(Parameters.Builder to) {
-    return to.optional("start", Type.BOOLEAN, "Start the VM after it is created")
-        .optional(MANAGED, Type.BOOLEAN, "Add the VM as an HA resource after it is created");
+  /** @param noun what the descriptions call the guest */
+public static Parameters.Builder declare(Parameters.Builder to, String noun) {
+    return to.optional("start", Type.BOOLEAN, "Start the " + noun + " after it is created")
+        .optional(MANAGED, Type.BOOLEAN, "Add the " + noun + "  as an HA resource after it is created");
   }
 
-  static FirstStart of(Call call) {
+  public static FirstStart of(Call call) {
     return new FirstStart(call.flag("start", false), call.flag(MANAGED, false));
   }
 
-  void begin(Guests guests, HaGuestRules ha, VmId vmid, Progress log)
+  public void begin(GuestDriver driver, HaGuestRules ha, VmId vmid, Progress log)
       throws IOException, InterruptedException {
     if (managed) {
       ha.manage(vmid, start, log);
     } else if (start) {
-      guests.driver().start(vmid, StartOptions.DEFAULT, log);
+      driver.start(vmid, StartOptions.DEFAULT, log);
     }
   }
 }

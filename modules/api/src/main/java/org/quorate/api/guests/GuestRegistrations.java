@@ -1,4 +1,4 @@
-package org.quorate.api.qemu;
+package org.quorate.api.guests;
 
 import java.io.IOException;
 import org.quorate.access.pool.GuestPools;
@@ -12,9 +12,9 @@ import org.quorate.model.tree.GuestEntries;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.usage.PreallocatedDisks;
 
-/** Tells the modules {@code access}, {@code storage} and {@code guest} of a new or destroyed VM. */
+/** Tells the modules {@code access}, {@code storage} and {@code guest} of a new or destroyed guest. */
 public record GuestRegistrations(Tree tree, FileLock lock) {
-  GuestPools pools() {
+  public GuestPools pools() {
     return new GuestPools(tree, lock);
   }
 
@@ -22,15 +22,15 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
     return new PreallocatedDisks(tree, lock);
   }
 
-  void add(PoolPlacement placement, Progress log) throws IOException {
-    pools().add(GuestType.VM, placement, log);
+  public void add(GuestType type, PoolPlacement placement, Progress log) throws IOException {
+    pools().add(type, placement, log);
     if (placement.isNew()) {
       preallocatedDisks().forget(placement.vmid());
     }
   }
 
-  void remove(VmId vmid, boolean purge, Progress log) throws InterruptedException {
-    GuestEntries guest = new GuestEntries(tree, lock, GuestType.VM, vmid, log);
+  public void remove(GuestType type, VmId vmid, boolean purge, Progress log) throws InterruptedException {
+    GuestEntries guest = new GuestEntries(tree, lock, type, vmid, log);
     GuestPools.forget(guest);
     DestroyedGuests.forget(guest, purge);
   }

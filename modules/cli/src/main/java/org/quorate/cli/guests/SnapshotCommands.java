@@ -1,5 +1,6 @@
-package org.quorate.cli.qm;
+package org.quorate.cli.guests;
 
+import org.quorate.model.GuestType;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -15,32 +16,32 @@ import org.quorate.cli.schema.Commands;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code qm snapshot}, {@code rollback}, {@code delsnapshot}, {@code listsnapshot}. */
-final class SnapshotCommands {
-  private static final String SNAPSHOTS = "/nodes/{node}/qemu/{vmid}/snapshot";
-  private static final String SNAPSHOT = SNAPSHOTS + "/{snapname}";
+/** {@code snapshot}, {@code rollback}, {@code delsnapshot}, {@code listsnapshot}. */
+public final class SnapshotCommands {
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
 
   private SnapshotCommands() {}
 
-  static void add(CommandSpec qm, CommandSession session, List<String> arguments) {
+  public static void add(CommandSpec program, GuestType type, CommandSession session, List<String> arguments) {
+String snapshots = "/nodes/{node}/" + type.apiName() + "/{vmid}/snapshot";
+String snapshot = snapshots + "/{snapname}";
     Commands.add(
-        qm,
+        program,
         session,
         arguments,
-        ApiCommand.of("snapshot", Verb.POST, SNAPSHOTS)
+        ApiCommand.of("snapshot", Verb.POST, snapshots)
             .arguments("vmid", "snapname")
-            .example("qm snapshot 100 before-upgrade --description 'Debian 12'"),
-        ApiCommand.of("rollback", Verb.POST, SNAPSHOT + "/rollback")
+            .example(program.name() + " snapshot 100 before-upgrade --description 'Debian 12'"),
+        ApiCommand.of("rollback", Verb.POST, snapshot + "/rollback")
             .arguments("vmid", "snapname")
-            .example("qm rollback 100 before-upgrade --start"),
-        ApiCommand.of("delsnapshot", Verb.DELETE, SNAPSHOT)
+            .example(program.name() + " rollback 100 before-upgrade --start"),
+        ApiCommand.of("delsnapshot", Verb.DELETE, snapshot)
             .arguments("vmid", "snapname")
-            .example("qm delsnapshot 100 before-upgrade"),
-        ApiCommand.of("listsnapshot", Verb.GET, SNAPSHOTS)
+            .example(program.name() + " delsnapshot 100 before-upgrade"),
+        ApiCommand.of("listsnapshot", Verb.GET, snapshots)
             .arguments("vmid")
             .show(SnapshotCommands::tree)
-            .example("qm listsnapshot 100"));
+            .example(program.name() + " listsnapshot 100"));
   }
 
   /** Prints each snapshot below its parent. */

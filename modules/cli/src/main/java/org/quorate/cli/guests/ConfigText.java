@@ -1,0 +1,102 @@
+package org.quorate.cli.guests;
+
+import org.quorate.api.local.CommandSession;
+import picocli.CommandLine.Model.CommandSpec;
+import org.quorate.model.config.Flag;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import picocli.CommandLine;
+/** A guest's configuration and status fields, in the lines that scripts parse. */
+public final class ConfigText {
+private static final String VERBOSE = "--verbose";
+
+private ConfigText() {}
+
+  public static int config(CommandSession session, @Nullable Object answer, ParseResult parsed) {
+    if (answer instanceof Map<?, ?> config) {
+      Map<String, String> sorted = new TreeMap<>();
+      config.forEach((key, value) -> sorted.put(text(key), text(value)));
+      sorted.remove("digest");
+      // One line per key, for scripts: line breaks in a description are encoded.
+      sorted.forEach(
+          (key, value) -> session.out().println(key + ": " + value.replace("\n", "%0A")));
+    }
+    return 0;
+  }
+
+  /**
+   * One line for each current, pending and deleted value: {@code cur}, {@code new}, {@code del}.
+   */
+  public static int pending(CommandSession session, @Nullable Object answer, ParseResult parsed) {
+    if (answer instanceof List<?> rows) {
+      for (Object one : rows) {
+        Map<?, ?> row = (Map<?, ?>) one;
+        String key = text(row.get("key"));
+        value(session, "cur", key, row.get("value"));
+        value(session, "new", key, row.get("pending"));
+        if (row.get("delete") != null) {
+          session.out().println("del " + key);
+        }
+      }
+    }
+    return 0;
+  }
+
+  private static void value(
+      CommandSession session, String word, String key, @Nullable Object value) {
+    if (value != null) {
+      session.out().println(word + " " + key + ": " + text(value).replace("\n", "%0A"));
+    }
+  }
+
+  /** For the command {@code status}, if it is there. */
+  public static void offerVerbose(CommandSpec program) {
+    CommandLine command = program.subcommands().get("status");
+    if (command != null) {
+      command
+          .getCommandSpec()
+          .addOption(
+              OptionSpec.builder(VERBOSE, "-verbose")
+                  .type(String.class)
+                  .arity("0..1")
+                  .fallbackValue("1")
+                  .paramLabel("<0|1>")
+                  .description("Show all status fields.")
+                  .build());
+    }
+  }
+
+  /** One value per line, sorted by name, with nested values indented. */
+  private static void values(CommandSession session, String indent, Map<?, ?> values) {
+    SortedMap<String, Object> sorted = new TreeMap<>();
+    values.forEach((key, value) -> sorted.put(text(key), value == null ? "" : value));
+    sorted.forEach(
+        (key, value) -> {
+          if (value instanceof Map<?, ?> parts) {
+            session.out().println(indent + key + ":");
+            values(session, indent + "\t", parts);
+          } else {
+            session.out().println(indent + key + ": " + text(value).replace("\n", "%0A"));
+          }
+        });
+  }
+
+/** Whether the option of {@link #offerVerbose} is on. */
+public static boolean isVerbose(ParseResult parsed) {
+return Flag.parse(parsed.matchedOptionValue(VERBOSE, "0")).orElse(false);
+}
+
+/** Prints every field of a status. */
+public static void fields(CommandSession session, Map<?, ?> status) {
+values(session, "", status);
+}
+
+private static String text(@Nullable Object value) {
+return value == null ? "" : value.toString();
+}
+}
