@@ -94,9 +94,8 @@ class CodingRulesTest {
           Map.entry("IpmiSession", "ipmitool stays logged in between commands"),
           Map.entry(
               "StreamProcess", "a container's archive streams through tar and a decompressor"),
-          Map.entry("TerminalMode", "stty needs the caller's terminal"),
           Map.entry("Foreground", "the program needs the caller's terminal"),
-Map.entry("TerminalMode", "stty needs the caller's terminal"),
+          Map.entry("TerminalMode", "stty needs the caller's terminal"),
           Map.entry("MountGuard", "the guard outlives the daemon"),
           Map.entry("Offline", "the child uses the caller's terminal"),
           Map.entry("PseudoTerminal", "a getty lives as long as its session"),

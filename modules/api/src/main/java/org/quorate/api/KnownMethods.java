@@ -22,10 +22,14 @@ public final class KnownMethods {
               "backup-server",
               "Quorate does not support Proxmox Backup Server; it writes full backups to storages"),
           Map.entry("firewall", "Quorate has no firewall; use the host's, such as nftables"),
-          
           Map.entry(
               "other-clusters",
-              "Quorate migrates guests only within a cluster; use backup and restore between clusters"),
+              "Quorate migrates VMs only within a cluster; use backup and restore between clusters"),
+          Map.entry(
+              "lxc-other-clusters",
+              "Quorate migrates containers only within a cluster; use backup and restore between clusters"),
+          Map.entry(
+              "lxc-screens", "a container's console is not available over VNC; use termproxy"),
           Map.entry(
               "pictures",
               "Quorate does not render graph images; use 'rrddata' for the metrics, or the web"

@@ -264,25 +264,28 @@ public class ConfigStore<C extends GuestConfig> {
       return config.get();
     }
     NodeName owner = everywhere().get(vmid);
-if (owner != null) {
-refuseOtherType(owner, vmid);
-}
-throw new Refused(
+    if (owner != null) {
+      refuseOtherType(owner, vmid);
+    }
+    throw new Refused(
         owner == null
             ? type.label(vmid) + " does not exist"
             : type.label(vmid) + " is on node '" + owner + "', not on '" + node + "'");
   }
 
   private void refuseOtherType(NodeName owner, VmId vmid) {
-for (GuestType other : GuestType.values()) {
-Path file = nodes.resolve(owner.value()).resolve(other.directory()).resolve(vmid + ".conf");
-if (other != type && Files.exists(file)) {
-throw new Refused("%s does not exist: the ID belongs to %s on node '%s'. See '%s'".formatted(type.label(vmid), other.label(vmid), owner, other.command("config", vmid)));
-}
-}
-}
+    for (GuestType other : GuestType.values()) {
+      Path file = nodes.resolve(owner.value()).resolve(other.directory()).resolve(vmid + ".conf");
+      if (other != type && Files.exists(file)) {
+        throw new Refused(
+            "%s does not exist: the ID belongs to %s on node '%s'. See '%s'"
+                .formatted(
+                    type.label(vmid), other.label(vmid), owner, other.command("config", vmid)));
+      }
+    }
+  }
 
-/** The configuration of a guest of this or another node; empty when none has it. */
+  /** The configuration of a guest of this or another node; empty when none has it. */
   public Optional<C> readOnAnyNode(VmId vmid) throws IOException {
     Optional<C> here = read(vmid);
     NodeName owner = here.isPresent() ? null : everywhere().get(vmid);

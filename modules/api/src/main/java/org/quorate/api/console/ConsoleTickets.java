@@ -1,6 +1,5 @@
 package org.quorate.api.console;
 
-import org.quorate.model.GuestType;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -23,6 +22,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
@@ -76,12 +76,12 @@ public final class ConsoleTickets {
    * @return the response of {@code vncproxy} and {@code termproxy}
    */
   public Map<String, Object> offer(Call call, String id, ConsoleTarget shown) {
-return offer(call, GuestType.VM, id, shown);
-}
+    return offer(call, GuestType.VM, id, shown);
+  }
 
-/** As {@link #offer(Call, String, ConsoleTarget)}, for a guest of any type. */
-public Map<String, Object> offer(Call call, GuestType guest, String id, ConsoleTarget shown) {
-ConsoleTicket console = issue(path(call, guest, id), call.user(), shown);
+  /** As {@link #offer(Call, String, ConsoleTarget)}, for a guest of any type. */
+  public Map<String, Object> offer(Call call, GuestType guest, String id, ConsoleTarget shown) {
+    ConsoleTicket console = issue(path(call, guest, id), call.user(), shown);
     String type = id.isEmpty() ? "vncshell" : "vncproxy";
     String upid;
     try {
@@ -118,7 +118,11 @@ ConsoleTicket console = issue(path(call, guest, id), call.user(), shown);
         call -> {
           String id = of.endsWith("{vmid}") ? call.vmid().toString() : "";
           GuestType guest = of.contains("/lxc/") ? GuestType.CONTAINER : GuestType.VM;
-check(path(call, guest, id), call.user(), call.integer("port", 0), call.string("vncticket"));
+          check(
+              path(call, guest, id),
+              call.user(),
+              call.integer("port", 0),
+              call.string("vncticket"));
           return Map.of("port", call.string("port"));
         });
   }

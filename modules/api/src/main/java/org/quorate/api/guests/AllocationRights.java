@@ -1,16 +1,18 @@
 package org.quorate.api.guests;
 
-import org.quorate.api.ApiException;
-import org.quorate.api.Call;
-import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestDriver;
 import java.io.IOException;
 import java.util.Optional;
+import org.quorate.api.ApiException;
+import org.quorate.api.Call;
 import org.quorate.api.Permission;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestDriver;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+
 /** Decides who may take a VMID for a new guest, or replace the guest that has it. */
-public record AllocationRights(ConfigStore<?> configs, GuestDriver driver, GuestRegistrations registrations) {
+public record AllocationRights(
+    ConfigStore<?> configs, GuestDriver driver, GuestRegistrations registrations) {
   private static final String ALLOCATE = "VM.Allocate";
   private static final String BACKUP = "VM.Backup";
   private static final String GUEST = "/vms/{vmid}";
@@ -21,14 +23,15 @@ public record AllocationRights(ConfigStore<?> configs, GuestDriver driver, Guest
   /** What a creation or restore needs before its guard, which calls {@link #requireCreation}. */
   public static final Permission CREATE =
       Permission.on(GUEST, ALLOCATE)
-        .or(Permission.on(POOL, ALLOCATE))
-        .or(Permission.on(GUEST, BACKUP))
-        .and(INTO_POOL, Permission.on("/", "Sys.Console").ifGiven("ha-managed"));
+          .or(Permission.on(POOL, ALLOCATE))
+          .or(Permission.on(GUEST, BACKUP))
+          .and(INTO_POOL, Permission.on("/", "Sys.Console").ifGiven("ha-managed"));
 
   /** What a clone needs before its guard, which calls {@link #requireAllocation}. */
   public static final Permission CLONE =
       Permission.on(GUEST, "VM.Clone")
-        .and(Permission.on("/vms/{newid}", ALLOCATE).or(Permission.on(POOL, ALLOCATE)), INTO_POOL);
+          .and(
+              Permission.on("/vms/{newid}", ALLOCATE).or(Permission.on(POOL, ALLOCATE)), INTO_POOL);
 
   /** Whether a restore by this caller would replace an existing guest. */
   public boolean replaces(Call call) throws IOException {
@@ -70,7 +73,8 @@ public record AllocationRights(ConfigStore<?> configs, GuestDriver driver, Guest
       return guest;
     }
     if (configs.everywhere().containsKey(vmid)) {
-      throw ApiException.denied(guest + ", " + ALLOCATE + ": " + driver.type().label(vmid) + " already exists");
+      throw ApiException.denied(
+          guest + ", " + ALLOCATE + ": " + driver.type().label(vmid) + " already exists");
     }
     if (registrations.pools().isAssigned(vmid)) {
       throw ApiException.denied(

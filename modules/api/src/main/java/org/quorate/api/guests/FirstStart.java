@@ -1,12 +1,11 @@
 package org.quorate.api.guests;
 
-import org.quorate.guest.GuestDriver;
 import java.io.IOException;
 import org.quorate.api.Call;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
+import org.quorate.guest.GuestDriver;
 import org.quorate.guest.StartOptions;
-import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -20,10 +19,13 @@ import org.quorate.model.VmId;
 public record FirstStart(boolean start, boolean managed) {
   private static final String MANAGED = "ha-managed";
 
-  /** @param noun what the descriptions call the guest */
-public static Parameters.Builder declare(Parameters.Builder to, String noun) {
+  /**
+   * @param noun what the descriptions call the guest
+   */
+  public static Parameters.Builder declare(Parameters.Builder to, String noun) {
     return to.optional("start", Type.BOOLEAN, "Start the " + noun + " after it is created")
-        .optional(MANAGED, Type.BOOLEAN, "Add the " + noun + "  as an HA resource after it is created");
+        .optional(
+            MANAGED, Type.BOOLEAN, "Add the " + noun + "  as an HA resource after it is created");
   }
 
   public static FirstStart of(Call call) {

@@ -12,7 +12,9 @@ import org.quorate.model.tree.GuestEntries;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.usage.PreallocatedDisks;
 
-/** Tells the modules {@code access}, {@code storage} and {@code guest} of a new or destroyed guest. */
+/**
+ * Tells the modules {@code access}, {@code storage} and {@code guest} of a new or destroyed guest.
+ */
 public record GuestRegistrations(Tree tree, FileLock lock) {
   public GuestPools pools() {
     return new GuestPools(tree, lock);
@@ -29,7 +31,8 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
     }
   }
 
-  public void remove(GuestType type, VmId vmid, boolean purge, Progress log) throws InterruptedException {
+  public void remove(GuestType type, VmId vmid, boolean purge, Progress log)
+      throws InterruptedException {
     GuestEntries guest = new GuestEntries(tree, lock, type, vmid, log);
     GuestPools.forget(guest);
     DestroyedGuests.forget(guest, purge);

@@ -19,8 +19,10 @@ public final class PoolParameters {
 
   private PoolParameters() {}
 
-  /** @param noun what the description calls the guest */
-public static Parameters.Builder declare(Parameters.Builder to, String noun) {
+  /**
+   * @param noun what the description calls the guest
+   */
+  public static Parameters.Builder declare(Parameters.Builder to, String noun) {
     return to.optional(POOL, Type.text(1, 128), "Pool to add the " + noun + " to");
   }
 
@@ -36,7 +38,10 @@ public static Parameters.Builder declare(Parameters.Builder to, String noun) {
       throw ApiException.parameter(POOL, "no such pool '" + Quoted.of(name.get()) + "'");
     }
     Optional<VmId> restored =
-        call.optional("archive").or(() -> call.optional("ostemplate")).flatMap(BackupName::parse).map(BackupName::vmid);
+        call.optional("archive")
+            .or(() -> call.optional("ostemplate"))
+            .flatMap(BackupName::parse)
+            .map(BackupName::vmid);
     return PoolPlacement.of(vmid, name, isNew, restored, Instant.now());
   }
 }

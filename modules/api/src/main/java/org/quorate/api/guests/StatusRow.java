@@ -1,13 +1,14 @@
 package org.quorate.api.guests;
 
 import java.time.Duration;
-import org.quorate.guest.GuestStatus;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.guest.GuestStatus;
+
 /** The status fields of any guest, in the shape that clients of Proxmox VE read. */
 public final class StatusRow {
-private StatusRow() {}
+  private StatusRow() {}
 
   /** The keys and units of the guest lists: bytes, seconds, fractions. */
   public static Map<String, Object> of(GuestStatus guest) {

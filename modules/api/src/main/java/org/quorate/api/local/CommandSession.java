@@ -35,13 +35,15 @@ public interface CommandSession {
   String secret(String prompt) throws IOException;
 
   /**
- * Has the caller's process run a program when the command has succeeded. The program gets the caller's terminal, standard streams and environment, outlives the daemon, and supplies the exit code.
- */
-default void runAfterwards(List<String> program) throws IOException {
-throw new IOException("cannot run '" + program.getFirst() + "': this session has no terminal");
-}
+   * Has the caller's process run a program when the command has succeeded. The program gets the
+   * caller's terminal, standard streams and environment, outlives the daemon, and supplies the exit
+   * code.
+   */
+  default void runAfterwards(List<String> program) throws IOException {
+    throw new IOException("cannot run '" + program.getFirst() + "': this session has no terminal");
+  }
 
-/** Width in characters, as of now: it follows the window. */
+  /** Width in characters, as of now: it follows the window. */
   int columns();
 
   /** Whether standard output is a terminal. */

@@ -33,7 +33,7 @@ final class FrameSession implements CommandSession {
   private final PrintStream out;
   private final PrintStream err;
   private final FrameInput in;
-private final DataOutputStream frames;
+  private final DataOutputStream frames;
   private volatile int columns;
 
   /**
@@ -43,7 +43,7 @@ private final DataOutputStream frames;
    */
   FrameSession(Map<?, ?> command, DataOutputStream stream, Setting setting) {
     this.setting = setting;
-frames = stream;
+    frames = stream;
     argv = texts(command.get("argv"));
     if (argv.isEmpty()) {
       throw new ApiException(400, "The command name is missing");
@@ -111,12 +111,12 @@ frames = stream;
   }
 
   @Override
-public void runAfterwards(List<String> program) throws IOException {
-FrameOutput.send(frames, Kind.RUN, String.join("\0", program).getBytes(StandardCharsets.UTF_8));
-}
+  public void runAfterwards(List<String> program) throws IOException {
+    FrameOutput.send(frames, Kind.RUN, String.join("\0", program).getBytes(StandardCharsets.UTF_8));
+  }
 
-@Override
-public int columns() {
+  @Override
+  public int columns() {
     return columns;
   }
 

@@ -50,11 +50,12 @@ public final class RrdMethods implements MethodSet {
             Permission.on("/vms/{vmid}", "VM.Audit"),
             call -> guests.everywhere(call.vmid(), frame(call), peaks(call))),
         method(
-"/nodes/{node}/lxc/{vmid}",
-"Get a container's metrics history across all nodes.",
-Permission.on("/vms/{vmid}", "VM.Audit"),
-call -> guests.everywhere(call.vmid(), frame(call), peaks(call))),
-method("/nodes/{node}/qemu/{vmid}/quorate",
+            "/nodes/{node}/lxc/{vmid}",
+            "Get a container's metrics history across all nodes.",
+            Permission.on("/vms/{vmid}", "VM.Audit"),
+            call -> guests.everywhere(call.vmid(), frame(call), peaks(call))),
+        method(
+            "/nodes/{node}/qemu/{vmid}/quorate",
             "Get a guest's metrics history on one node; used between nodes.",
             Permission.nodesOnly(),
             call -> guests.here(call.vmid(), frame(call), peaks(call))),

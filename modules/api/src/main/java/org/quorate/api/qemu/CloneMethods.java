@@ -1,9 +1,5 @@
 package org.quorate.api.qemu;
 
-import org.quorate.api.guests.BandwidthLimit;
-import org.quorate.api.guests.GuestRegistrations;
-import org.quorate.model.GuestType;
-import org.quorate.api.guests.PoolParameters;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -16,8 +12,12 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.BandwidthLimit;
+import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.guests.PoolParameters;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.vm.Guests;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;

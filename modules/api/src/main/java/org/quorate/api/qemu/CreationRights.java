@@ -1,9 +1,6 @@
 package org.quorate.api.qemu;
 
-import org.quorate.api.guests.AllocationRights;
-import org.quorate.api.guests.GuestRegistrations;
 import static org.quorate.api.qemu.GuestRights.OPTIONS;
-import static org.quorate.api.qemu.GuestRights.VM;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +10,8 @@ import java.util.SortedMap;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
+import org.quorate.api.guests.AllocationRights;
+import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
@@ -26,33 +25,33 @@ record CreationRights(Guests guests, GuestRegistrations registrations) {
 
   Permission create() {
     return AllocationRights.CREATE.and(
-            Permission.guarded(
-                "VM.Allocate on the pool applies only to a free VMID, VM.Backup only to"
-                    + " a restore over an existing guest; with `start`: VM.PowerMgmt; "
-                    + OPTIONS
-                    + "; with `archive`: [access to the backup](../guide/access.md#volumes), and"
-                    + " Datastore.AllocateSpace on the target storages",
-                this::requireCreate));
+        Permission.guarded(
+            "VM.Allocate on the pool applies only to a free VMID, VM.Backup only to"
+                + " a restore over an existing guest; with `start`: VM.PowerMgmt; "
+                + OPTIONS
+                + "; with `archive`: [access to the backup](../guide/access.md#volumes), and"
+                + " Datastore.AllocateSpace on the target storages",
+            this::requireCreate));
   }
 
   Permission copy() {
     return AllocationRights.CLONE.and(
-            Permission.guarded(
-                "Datastore.AllocateSpace on the target storages; "
-                    + OPTIONS
-                    + ", for the clone's network devices and host resources",
-                this::requireClone));
+        Permission.guarded(
+            "Datastore.AllocateSpace on the target storages; "
+                + OPTIONS
+                + ", for the clone's network devices and host resources",
+            this::requireClone));
   }
 
-private AllocationRights allocation() {
-return new AllocationRights(guests.configs(), guests.driver(), registrations);
-}
+  private AllocationRights allocation() {
+    return new AllocationRights(guests.configs(), guests.driver(), registrations);
+  }
 
   private void requireCreate(Call call) throws IOException {
     VmId vmid = call.vmid();
     boolean restores = call.optional("archive").isPresent();
     boolean replaces = restores && allocation().replaces(call);
-String path = allocation().requireCreation(call, replaces);
+    String path = allocation().requireCreation(call, replaces);
     OptionRights options = new GuestRights(guests).options(call, vmid, path);
     if (restores) {
       boolean here = replaces && guests.driver().local().contains(vmid);

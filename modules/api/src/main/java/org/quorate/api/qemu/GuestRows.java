@@ -1,10 +1,9 @@
 package org.quorate.api.qemu;
 
-import org.quorate.api.guests.StatusRow;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.api.guests.StatusRow;
 import org.quorate.guest.GuestStatus;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -47,10 +46,16 @@ final class GuestRows {
     return row;
   }
 
-/** The row of {@code GET /nodes/{node}/qemu}. */
-static Map<String, Object> row(GuestStatus guest) {
-Map<String, Object> row = StatusRow.of(guest);
-row.put("qmpstatus", guest.run().map(GuestStatus.Run::runState).filter(state -> !state.isEmpty()).orElse(guest.word()));
-return row;
-}
+  /** The row of {@code GET /nodes/{node}/qemu}. */
+  static Map<String, Object> row(GuestStatus guest) {
+    Map<String, Object> row = StatusRow.of(guest);
+    row.put(
+        "qmpstatus",
+        guest
+            .run()
+            .map(GuestStatus.Run::runState)
+            .filter(state -> !state.isEmpty())
+            .orElse(guest.word()));
+    return row;
+  }
 }

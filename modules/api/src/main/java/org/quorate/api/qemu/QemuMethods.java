@@ -1,9 +1,5 @@
 package org.quorate.api.qemu;
 
-import org.quorate.api.guests.BandwidthLimit;
-import org.quorate.api.guests.FirstStart;
-import org.quorate.api.guests.GuestRegistrations;
-import org.quorate.api.guests.PoolParameters;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,6 +23,10 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.BandwidthLimit;
+import org.quorate.api.guests.FirstStart;
+import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.guests.PoolParameters;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.config.Drive;
@@ -191,7 +191,9 @@ public final class QemuMethods implements MethodSet {
             "Create a VM.",
             GuestOptions.declare(
                     FirstStart.declare(
-                            BandwidthLimit.declare(PoolParameters.declare(Parameters.builder(), "VM")), "VM")
+                            BandwidthLimit.declare(
+                                PoolParameters.declare(Parameters.builder(), "VM")),
+                            "VM")
                         .required("vmid", Type.VMID, "ID of the VM")
                         .optional("archive", Type.text(1024), "Backup to restore")
                         .optional("force", Type.BOOLEAN, "Overwrite an existing VM with this ID")

@@ -1,21 +1,21 @@
 package org.quorate.api.qemu;
 
-import org.quorate.api.guests.AllocationRights;
-import org.quorate.api.guests.BandwidthLimit;
-import org.quorate.api.guests.FirstStart;
-import org.quorate.api.guests.GuestRegistrations;
-import org.quorate.model.GuestType;
-import org.quorate.api.guests.PoolParameters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 import org.quorate.access.pool.PoolPlacement;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
+import org.quorate.api.guests.AllocationRights;
+import org.quorate.api.guests.BandwidthLimit;
+import org.quorate.api.guests.FirstStart;
+import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.guests.PoolParameters;
 import org.quorate.guest.backup.Restores;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
+import org.quorate.model.GuestType;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;

@@ -1,12 +1,8 @@
 package org.quorate.api.qemu;
 
-import org.quorate.api.guests.SnapshotRows;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -16,6 +12,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.SnapshotRows;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
@@ -103,11 +100,12 @@ final class SnapshotMethods implements MethodSet {
   }
 
   private Object list(Call call) throws IOException {
-VmConfig config = guests.config(call.vmid());
-return SnapshotRows.of(config, config::snapshotDescription, guests.driver().running(call.vmid()));
-}
+    VmConfig config = guests.config(call.vmid());
+    return SnapshotRows.of(
+        config, config::snapshotDescription, guests.driver().running(call.vmid()));
+  }
 
-private Object config(Call call) throws IOException {
+  private Object config(Call call) throws IOException {
     VmConfig config = guests.config(call.vmid());
     String name = call.path("snapname");
     return GuestOptions.json(

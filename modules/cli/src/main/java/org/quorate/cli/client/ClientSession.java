@@ -42,7 +42,7 @@ final class ClientSession {
   int run(List<String> argv) throws IOException {
     send(Kind.COMMAND, CommandText.of(argv));
     LocalFrame frame;
-String program = "";
+    String program = "";
     while ((frame = LocalFrame.read(in)) != null) {
       switch (frame.kind()) {
         case STDOUT -> {
@@ -55,10 +55,12 @@ String program = "";
         }
         case STDIN -> input(new String(frame.payload(), StandardCharsets.UTF_8));
         case RUN -> program = new String(frame.payload(), StandardCharsets.UTF_8);
-case EXIT -> {
-keys.close();
-int code = CommandText.exitCode(frame.payload());
-return code == 0 && !program.isEmpty() ? Foreground.run(argv.getFirst(), List.of(program.split("\0", -1))) : code;
+        case EXIT -> {
+          keys.close();
+          int code = CommandText.exitCode(frame.payload());
+          return code == 0 && !program.isEmpty()
+              ? Foreground.run(argv.getFirst(), List.of(program.split("\0", -1)))
+              : code;
         }
         case CALL, ANSWER, COMMAND, STDIN_END, WINDOW -> {}
       }

@@ -1,21 +1,22 @@
 package org.quorate.cli.guests;
 
-import org.quorate.api.local.CommandSession;
-import picocli.CommandLine.Model.CommandSpec;
-import org.quorate.model.config.Flag;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParseResult;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.local.CommandSession;
+import org.quorate.model.config.Flag;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
 /** A guest's configuration and status fields, in the lines that scripts parse. */
 public final class ConfigText {
-private static final String VERBOSE = "--verbose";
+  private static final String VERBOSE = "--verbose";
 
-private ConfigText() {}
+  private ConfigText() {}
 
   public static int config(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof Map<?, ?> config) {
@@ -86,17 +87,17 @@ private ConfigText() {}
         });
   }
 
-/** Whether the option of {@link #offerVerbose} is on. */
-public static boolean isVerbose(ParseResult parsed) {
-return Flag.parse(parsed.matchedOptionValue(VERBOSE, "0")).orElse(false);
-}
+  /** Whether the option of {@link #offerVerbose} is on. */
+  public static boolean isVerbose(ParseResult parsed) {
+    return Flag.parse(parsed.matchedOptionValue(VERBOSE, "0")).orElse(false);
+  }
 
-/** Prints every field of a status. */
-public static void fields(CommandSession session, Map<?, ?> status) {
-values(session, "", status);
-}
+  /** Prints every field of a status. */
+  public static void fields(CommandSession session, Map<?, ?> status) {
+    values(session, "", status);
+  }
 
-private static String text(@Nullable Object value) {
-return value == null ? "" : value.toString();
-}
+  private static String text(@Nullable Object value) {
+    return value == null ? "" : value.toString();
+  }
 }

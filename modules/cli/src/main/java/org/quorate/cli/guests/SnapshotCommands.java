@@ -1,6 +1,5 @@
 package org.quorate.cli.guests;
 
-import org.quorate.model.GuestType;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -13,6 +12,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
+import org.quorate.model.GuestType;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -22,9 +22,10 @@ public final class SnapshotCommands {
 
   private SnapshotCommands() {}
 
-  public static void add(CommandSpec program, GuestType type, CommandSession session, List<String> arguments) {
-String snapshots = "/nodes/{node}/" + type.apiName() + "/{vmid}/snapshot";
-String snapshot = snapshots + "/{snapname}";
+  public static void add(
+      CommandSpec program, GuestType type, CommandSession session, List<String> arguments) {
+    String snapshots = "/nodes/{node}/" + type.apiName() + "/{vmid}/snapshot";
+    String snapshot = snapshots + "/{snapname}";
     Commands.add(
         program,
         session,

@@ -1,50 +1,72 @@
 package org.quorate.cli.pct;
 
-import org.quorate.cli.schema.ApiCommand;
+import java.nio.file.Path;
+import java.util.List;
+import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
-import picocli.CommandLine.Model.CommandSpec;
+import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.model.InvalidInput;
-import java.util.List;
-import java.nio.file.Path;
 import org.quorate.model.Quoted;
-import org.quorate.api.Verb;
+import picocli.CommandLine.Model.CommandSpec;
+
 /** The subcommands of {@code pct} for a container's volumes and files. */
 final class VolumeCommands {
-private static final String OWN = Pct.CONTAINER + "/quorate/";
+  private static final String OWN = Pct.CONTAINER + "/quorate/";
 
-private VolumeCommands() {}
+  private VolumeCommands() {}
 
-static void add(CommandSpec pct, CommandSession session, List<String> arguments) {
-Commands.add(pct, session, arguments,
-ApiCommand.of("resize", Verb.PUT, Pct.CONTAINER + "/resize").arguments("vmid", "disk", "size").example("pct resize 200 rootfs +4G"),
-move("move-volume"), move("move_volume"),
-own("fsck").example("pct fsck 200 --device mp0 --force"),
-own("fstrim").example("pct fstrim 200"),
-own("mount").example("pct mount 200"),
-own("unmount").example("pct unmount 200"),
-ApiCommand.of("df", Verb.GET, OWN + "df").arguments("vmid").show(ContainerText::df).example("pct df 200"),
-ApiCommand.of("rescan", Verb.POST, "/nodes/{node}/quorate/container-rescan").example("pct rescan --vmid 200 --dryrun"),
-own("push").arguments("file", "destination").converted("file", VolumeCommands::hostFile).example("pct push 200 app.conf /etc/app.conf --user www-data --perms 0640"),
-own("pull").arguments("path", "destination").converted("destination", VolumeCommands::hostFile).example("pct pull 200 /var/log/syslog syslog"));
-}
+  static void add(CommandSpec pct, CommandSession session, List<String> arguments) {
+    Commands.add(
+        pct,
+        session,
+        arguments,
+        ApiCommand.of("resize", Verb.PUT, Pct.CONTAINER + "/resize")
+            .arguments("vmid", "disk", "size")
+            .example("pct resize 200 rootfs +4G"),
+        move("move-volume"),
+        move("move_volume"),
+        own("fsck").example("pct fsck 200 --device mp0 --force"),
+        own("fstrim").example("pct fstrim 200"),
+        own("mount").example("pct mount 200"),
+        own("unmount").example("pct unmount 200"),
+        ApiCommand.of("df", Verb.GET, OWN + "df")
+            .arguments("vmid")
+            .show(ContainerText::df)
+            .example("pct df 200"),
+        ApiCommand.of("rescan", Verb.POST, "/nodes/{node}/quorate/container-rescan")
+            .example("pct rescan --vmid 200 --dryrun"),
+        own("push")
+            .arguments("file", "destination")
+            .converted("file", VolumeCommands::hostFile)
+            .example("pct push 200 app.conf /etc/app.conf --user www-data --perms 0640"),
+        own("pull")
+            .arguments("path", "destination")
+            .converted("destination", VolumeCommands::hostFile)
+            .example("pct pull 200 /var/log/syslog syslog"));
+  }
 
-private static ApiCommand own(String name) {
-return ApiCommand.of(name, Verb.POST, OWN + name).arguments("vmid");
-}
+  private static ApiCommand own(String name) {
+    return ApiCommand.of(name, Verb.POST, OWN + name).arguments("vmid");
+  }
 
-private static ApiCommand move(String name) {
-return ApiCommand.of(name, Verb.POST, Pct.CONTAINER + "/move_volume").arguments("vmid", "volume", "storage").eitherWay("storage")
-.example("pct " + name + " 200 rootfs other --delete 1")
-.example("pct " + name + " 200 mp0 --target-vmid 201 --target-volume mp1");
-}
+  private static ApiCommand move(String name) {
+    return ApiCommand.of(name, Verb.POST, Pct.CONTAINER + "/move_volume")
+        .arguments("vmid", "volume", "storage")
+        .eitherWay("storage")
+        .example("pct " + name + " 200 rootfs other --delete 1")
+        .example("pct " + name + " 200 mp0 --target-vmid 201 --target-volume mp1");
+  }
 
-/** The absolute path. The daemon opens it, so /dev/stdin and the like would be the daemon's. */
-private static String hostFile(CommandSession session, String typed) {
-Path file = session.cwd().resolve(typed).normalize();
-if (file.startsWith("/proc") || file.toString().matches("/dev/(std(in|out|err)|tty|fd/.*)")) {
-throw new InvalidInput("cannot copy from or to '" + Quoted.of(typed) + "': give a regular file, or pipe the data through 'pct exec'");
-}
-return file.toString();
-}
+  /** The absolute path. The daemon opens it, so /dev/stdin and the like would be the daemon's. */
+  private static String hostFile(CommandSession session, String typed) {
+    Path file = session.cwd().resolve(typed).normalize();
+    if (file.startsWith("/proc") || file.toString().matches("/dev/(std(in|out|err)|tty|fd/.*)")) {
+      throw new InvalidInput(
+          "cannot copy from or to '"
+              + Quoted.of(typed)
+              + "': give a regular file, or pipe the data through 'pct exec'");
+    }
+    return file.toString();
+  }
 }

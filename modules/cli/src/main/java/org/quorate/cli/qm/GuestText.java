@@ -1,23 +1,17 @@
 package org.quorate.cli.qm;
 
-import org.quorate.cli.guests.ConfigText;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.CommandSession;
-import org.quorate.model.config.Flag;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
+import org.quorate.cli.guests.ConfigText;
 import picocli.CommandLine.ParseResult;
 
 /** Guests as text, in the columns and lines that scripts parse. */
 final class GuestText {
-  
+
   private static final String REASON = "status-reason";
   private static final double MIB = 1 << 20;
   private static final double GIB = 1 << 30;
@@ -56,7 +50,7 @@ final class GuestText {
   static int status(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer instanceof Map<?, ?> status) {
       if (ConfigText.isVerbose(parsed)) {
-ConfigText.fields(session, status);
+        ConfigText.fields(session, status);
         return 0;
       }
       session.out().println("status: " + status(status));

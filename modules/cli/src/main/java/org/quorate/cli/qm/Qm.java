@@ -1,15 +1,15 @@
 package org.quorate.cli.qm;
 
-import org.quorate.cli.guests.ConfigText;
-import org.quorate.model.GuestType;
-import org.quorate.cli.guests.SnapshotCommands;
 import java.util.List;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
+import org.quorate.cli.guests.ConfigText;
+import org.quorate.cli.guests.SnapshotCommands;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.KeyFile;
 import org.quorate.cli.schema.Program;
+import org.quorate.model.GuestType;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code qm}: the virtual machines of this node. */

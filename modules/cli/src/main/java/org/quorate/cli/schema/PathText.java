@@ -3,12 +3,12 @@ package org.quorate.cli.schema;
 import java.nio.charset.StandardCharsets;
 
 /** Percent-encodes a value as a path segment (RFC 3986, section 2.1). */
-final class PathText {
+public final class PathText {
   private static final String UNRESERVED = "-._~:@!$&'()*+,=";
 
   private PathText() {}
 
-  static String encode(String value) {
+  public static String encode(String value) {
     StringBuilder out = new StringBuilder();
     for (byte b : value.getBytes(StandardCharsets.UTF_8)) {
       char c = (char) (b & 0xff);

@@ -36,10 +36,11 @@ public record LocalFrame(Kind kind, byte[] payload) {
     /** JSON {@code {"columns","rows"}}. */
     WINDOW('W'),
     /**
- * From the daemon: the arguments of a program, separated by NUL. If the command succeeds, the client then runs it with its own standard streams and exits with its exit code.
- */
-RUN('U'),
-/** JSON {@code {"code":0}}; the last frame of a CLI session. */
+     * From the daemon: the arguments of a program, separated by NUL. If the command succeeds, the
+     * client then runs it with its own standard streams and exits with its exit code.
+     */
+    RUN('U'),
+    /** JSON {@code {"code":0}}; the last frame of a CLI session. */
     EXIT('X');
 
     private final byte letter;
