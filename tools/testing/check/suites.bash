@@ -62,7 +62,13 @@ suite_guests() {
 
 suite_containers() {
   prepare lab containers
-  stage "tests tagged containers" tagged_tests containers -Djvm="$PWD/tools/laboratory/src/test/own-host/bin/java"
+  stage "a Debian template" bin/container-template debian # the tests' own hosts have no network to the outside
+  QUORATE_OWN_CGROUPS=1 stage "tests tagged containers" tagged_tests containers -Djvm="$PWD/tools/laboratory/src/test/own-host/bin/java"
+}
+
+suite_container_failover() {
+  prepare lab containers
+  tagged container-failover
 }
 
 suite_migration() {

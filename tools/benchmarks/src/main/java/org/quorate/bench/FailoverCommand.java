@@ -19,6 +19,7 @@ import picocli.CommandLine.Option;
       "  ./bench failover --fault power-bmc-only",
       "  ./bench failover --runs 20 --token 500",
       "  ./bench failover --without-devices",
+      "  ./bench failover --containers",
       "  ./bench failover --runs 1 --timeline   show the events of one failover"
     })
 final class FailoverCommand extends BenchCommand {
@@ -54,9 +55,16 @@ final class FailoverCommand extends BenchCommand {
       description = "Use no fence devices: failover waits for the failed node's lease to expire.")
   boolean withoutDevices;
 
+  @Option(
+      names = "--containers",
+      description =
+          "Fail over a container, and compare its start with bare lxc-start and 'pct list' with"
+              + " 'qm list'.")
+  boolean containers;
+
   @Override
   public Integer call() throws Exception {
-    Setting setting = new Setting(token, !withoutDevices, scenario);
+    Setting setting = new Setting(token, !withoutDevices, scenario, containers);
     new FailoverBench(LabPaths.fromProperties().home(), Math.max(1, runs), timeline, setting, out)
         .run();
     return 0;

@@ -56,6 +56,9 @@ public final class TestLab
   /** Set by {@link #formedFromScratch}, before the lab starts. */
   private boolean fromScratch;
 
+  /** Set by {@link #withContainers}, before the lab starts. */
+  private boolean containers;
+
   /** Whether the next scenario gets a fresh cluster; reset when it got one. */
   private boolean discarded;
 
@@ -83,6 +86,12 @@ public final class TestLab
     return this;
   }
 
+  /** Gives the nodes what LXC needs. */
+  public TestLab withContainers() {
+    containers = true;
+    return this;
+  }
+
   /** Forms the cluster and uses it as it is: for a lab that runs alone, this saves one boot. */
   TestLab formedFromScratch() {
     fromScratch = true;
@@ -99,6 +108,9 @@ public final class TestLab
     assertThat(paths.product().resolve("classpath"))
         .as("the product, built by 'mvn package'")
         .exists();
+    if (containers) {
+      paths.enableContainers();
+    }
     if (Boolean.getBoolean(AGAIN)) {
       var unused = new BringUp(paths, progress).up(Optional.of(plan.size()), false, false);
     } else if (fromScratch) {

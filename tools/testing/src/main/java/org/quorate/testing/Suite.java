@@ -38,6 +38,9 @@ public final class Suite {
   /** Containers in real LXC on one host, and their volumes. */
   public static final String CONTAINERS = "containers";
 
+  /** Repeated failovers of a container in a lab. */
+  public static final String CONTAINER_FAILOVER = "container-failover";
+
   /** Live migration in a lab, under faults. */
   public static final String MIGRATION = "migration";
 

@@ -2,6 +2,7 @@ package org.quorate.bench.failover;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,6 +58,11 @@ public final class FailoverBench {
     say("%s", Machine.here().before(Machine.load()));
     List<Phases> all = new ArrayList<>();
     try {
+      if (setting.containers()) {
+        paths.enableContainers();
+      } else {
+        Files.deleteIfExists(paths.containersMarker());
+      }
       LabPlan plan = new BringUp(paths, new Progress(out)).up(Optional.of(NODES), true);
       if (setting.tokenMs() > 0) {
         setToken(plan, setting.tokenMs());
@@ -66,7 +72,11 @@ public final class FailoverBench {
       } else if (setting.scenario() == Scenario.POWER_BMC_ONLY) {
         new FenceDevices(plan, paths).removePdus();
       }
-      measure(plan, all);
+      if (setting.containers()) {
+        new ContainerRuns(plan, paths, out).measure(runs, setting.scenario());
+      } else {
+        measure(plan, all);
+      }
     } finally {
       var unused = new Removal(paths).down();
       if (!all.isEmpty()) {

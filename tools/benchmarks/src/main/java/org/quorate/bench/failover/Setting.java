@@ -5,8 +5,9 @@ package org.quorate.bench.failover;
  *
  * @param tokenMs Corosync's token timeout, without a coefficient; 0 for a new cluster's default
  * @param fenceDevices without them, failover waits for the lost node's lease to expire
+ * @param containers whether the guest is a container
  */
-public record Setting(int tokenMs, boolean fenceDevices, Scenario scenario) {
+public record Setting(int tokenMs, boolean fenceDevices, Scenario scenario, boolean containers) {
   private boolean byLease() {
     return !fenceDevices || scenario == Scenario.POWER_BMC_ONLY;
   }

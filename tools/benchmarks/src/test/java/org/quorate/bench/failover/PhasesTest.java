@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PhasesTest {
-  private static final Setting USUAL = new Setting(0, true, Scenario.CRASH);
+  private static final Setting USUAL = new Setting(0, true, Scenario.CRASH, false);
 
   private static Phases ofSeconds(double membership, double proof, double start, double boot) {
     return new Phases(

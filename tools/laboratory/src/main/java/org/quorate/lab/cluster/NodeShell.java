@@ -36,7 +36,7 @@ public final class NodeShell {
                         "%s is off: start it with './lab power %s on'."
                             .formatted(node.name(), node.name())));
     List<String> argv = new ArrayList<>(List.of("nsenter", "-t", Long.toString(first.pid())));
-    argv.addAll(List.of("--mount", "--uts", "--ipc", "--net", "--pid", "--"));
+    argv.addAll(List.of("--mount", "--uts", "--ipc", "--net", "--pid", "--cgroup", "--"));
     argv.addAll(List.of("env", "-i", "-C", "/root", "HOME=/root", "LANG=C.UTF-8", "PATH=" + PATH));
     argv.add("TERM=" + System.getenv().getOrDefault("TERM", "dumb"));
     argv.add("JAVA_HOME=" + System.getProperty("java.home"));

@@ -1,5 +1,6 @@
 package org.quorate.lab.command;
 
+import java.nio.file.Files;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.lab.plan.LabNode;
@@ -36,10 +37,21 @@ final class UpCommand extends LabCommand {
       description = "Leave the nodes standalone, as after installation.")
   boolean apart;
 
+  @Option(
+      names = "--containers",
+      description =
+          "Let the nodes run LXC containers from their next boot on; needs cgroup v1 on this host.")
+  boolean containers;
+
   @Override
   public Integer call() throws Exception {
     long startNs = System.nanoTime();
     Progress progress = progress();
+    if (containers) {
+      paths.enableContainers();
+    } else if (fresh) {
+      Files.deleteIfExists(paths.containersMarker());
+    }
     LabPlan plan = new BringUp(paths, progress).up(Optional.ofNullable(nodes), fresh, !apart);
     progress.say("The lab is up after %.1f s.".formatted((System.nanoTime() - startNs) / 1e9));
     showConsoles(plan, paths, progress);

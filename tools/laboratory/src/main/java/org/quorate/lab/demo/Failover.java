@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.quorate.lab.cluster.Formation;
+import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
 import org.quorate.lab.process.Waiting;
+import org.quorate.lab.report.LabFailure;
 import org.quorate.lab.report.Progress;
 import org.quorate.lab.supervisor.Request.Operation;
 import org.quorate.lab.supervisor.SupervisorClient;
@@ -40,9 +42,22 @@ public final class Failover {
   public Recovery of(HostFault fault, LabNode victim, HeartbeatGuest guest, String boot)
       throws IOException {
     List<LabNode> survivors = plan.nodes().stream().filter(node -> !node.equals(victim)).toList();
-    long cutMs = supervisor.power(fault.operation, victim).atMs();
+    long cutMs = inject(fault, victim);
     return new Watch(paths, victim, survivors, HeartbeatGuest.VMID, guest.disk(), cutMs, boot)
         .untilAlive(RECOVERY_LIMIT);
+  }
+
+  /** Injects the fault and returns its time, in milliseconds since 1970. */
+  public long inject(HostFault fault, LabNode victim) {
+    return supervisor.power(fault.operation, victim).atMs();
+  }
+
+  /** When a node that has not rejoined yet was proven off, according to a survivor. */
+  public long provenMs(LabNode victim, LabNode survivor, long faultMs) {
+    String ledger = "/etc/pve/ha/ledger/" + victim.name() + ".json";
+    return LedgerText.proof(new NodeShell(paths).command(survivor, "cat", ledger).check(), faultMs)
+        .orElseThrow(() -> new LabFailure(ledger + " has no proof."))
+        .atMs();
   }
 
   /** Restores the node's power and waits until all nodes see it and its daemons respond. */

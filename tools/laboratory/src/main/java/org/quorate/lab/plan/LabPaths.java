@@ -1,5 +1,7 @@
 package org.quorate.lab.plan;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -62,6 +64,17 @@ public record LabPaths(Path home, Path state) {
   /** The password of the BMCs' user admin. */
   public Path bmcPasswordFile() {
     return state.resolve("bmc-password");
+  }
+
+  /** Present if the nodes can run containers from their next boot on. */
+  public Path containersMarker() {
+    return state.resolve("containers");
+  }
+
+  /** Lets the nodes run containers from their next boot on. */
+  public void enableContainers() throws IOException {
+    Files.createDirectories(state);
+    Files.writeString(containersMarker(), "");
   }
 
   /** The cut links, one per line. */

@@ -196,6 +196,11 @@ public final class PowerSwitch {
     // Ports first: otherwise the dying node's kernel sends "port unreachable" to its peers, which a
     // dead machine does not.
     cables.portsDown(node);
+    try {
+      LoopVolumes.cut(first.get().pid());
+    } catch (IOException exited) {
+      // A node that has just shut down has no volumes left.
+    }
     first.get().kill();
     new Waiting(node.name() + " to exit", "/proc/" + first.get().pid(), END_LIMIT)
         .until(() -> !first.get().alive());
@@ -242,6 +247,8 @@ public final class PowerSwitch {
         paths.product().toString(),
         "LAB_SHARED",
         paths.shared().toString(),
+        "LAB_CONTAINERS",
+        Files.exists(paths.containersMarker()) ? "1" : "",
         "LAB_JDK",
         jdk.toString());
   }

@@ -122,7 +122,7 @@ public final class BringUp {
 
   private void disks(LabPlan plan) throws IOException {
     Files.createDirectories(paths.nodePrograms());
-    for (String program : List.of("boot", "init", "keep", "systemctl")) {
+    for (String program : List.of("boot", "cgroups", "init", "keep", "systemctl")) {
       Programs.extract("node/" + program, paths.nodePrograms().resolve(program));
     }
     String hash = Secrets.shadowHash(Secrets.password(paths.passwordFile()));

@@ -54,6 +54,7 @@ public final class Removal {
       }
     }
     found |= killAll();
+    removeCgroups();
     if (Requirements.otherLab(paths)
         .isEmpty()) { // otherwise the namespaces belong to the other lab
       found |= !Namespaces.existing().isEmpty();
@@ -64,6 +65,24 @@ public final class Removal {
       Files.deleteIfExists(file);
     }
     return found;
+  }
+
+  /** Nodes that run containers list their cgroups in a file. */
+  private void removeCgroups() throws IOException {
+    if (!Files.isDirectory(paths.nodes())) {
+      return;
+    }
+    try (var nodes = Files.newDirectoryStream(paths.nodes())) {
+      for (Path node : nodes) {
+        Path list = node.resolve("cgroups");
+        if (Files.exists(list)) {
+          for (String group : Files.readAllLines(list)) {
+            var unused = Command.of("find", group, "-depth", "-type", "d", "-delete").run();
+          }
+          Files.delete(list);
+        }
+      }
+    }
   }
 
   private boolean killAll() {
