@@ -63,6 +63,7 @@ class NoGuestLeftDownLabTest {
     bash(
         NODE3,
         """
+        pvesm set local --content images
         for id in 346 347 348; do qm create $id --memory 32 --virtio0 local:0.01; qm start $id; done
         systemctl stop quorate-clusterfs
         qm stop 346
