@@ -8,7 +8,8 @@ readonly scripts=$root/dist/src/test/clients
 readonly libraries=${XDG_CACHE_HOME:-$HOME/.cache}/quorate/clients
 independent+=(jq_reads_what_pvesh_writes proxmoxer_leads_a_guest_through_its_life ansible_plays_the_life_of_a_guest
   ansible_creates_starts_lists_and_removes_a_guest fence_pve_switches_a_guest proxmox_api_pauses_a_guest_and_opens_its_screen
-  iobroker_switches_a_guest_and_reads_its_node centreon_watches_node_storage_and_guest packer_builds_a_template)
+  iobroker_switches_a_guest_and_reads_its_node centreon_watches_node_storage_and_guest packer_builds_a_template
+  proxmoxer_manages_a_container ansible_manages_a_container)
 
 # Of Ansible's collections one is enough: Debian's package has a hundred, and compiles them for a minute.
 community_general() {
@@ -60,7 +61,7 @@ client() { # command: with nothing of this machine's settings; none starts befor
   ip netns exec "$(space "$served")" env -i HOME="$work" LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin:/sbin:/bin \
     REQUESTS_CA_BUNDLE="$work/ca.pem" PERL_LWP_SSL_CA_FILE="$work/ca.pem" NODE_EXTRA_CA_CERTS="$work/ca.pem" \
     NODE_PATH="$libraries/node_modules" ANSIBLE_COLLECTIONS_PATH="$libraries/ansible" \
-    API_SYSTEM="$work/system.iso" \
+    API_SYSTEM="$work/system.iso" API_TEMPLATE="$work/busybox.tar.zst" \
     API_HOST="10.89.0.$served" API_PORT="$port" API_NODE="node$served" API_GUEST="$watched" \
     API_USER="$robot" API_PASSWORD="$password" API_TOKEN="$robot!ci" API_SECRET="$secret" "$@"
 }
@@ -83,6 +84,22 @@ ansible_plays_the_life_of_a_guest() {
   client ansible-playbook -i localhost, -c local "$scripts/guest-with-ansible.yml" "$@"
 }
 ansible_creates_starts_lists_and_removes_a_guest() { ansible_plays_the_life_of_a_guest --skip-tags thorough; }
+
+# The host is a container itself, and gets the loop devices and the writable /sys of a real one.
+# shellcheck disable=SC2016
+host_can_run_containers() {
+  "$root/bin/install-packages" containers
+  cp "$("$root/bin/container-template" busybox)" "$work/busybox.tar.zst"
+  on "$served" bash -ec 'mknod /dev/loop-control c 10 237
+    for number in {0..63}; do mknod "/dev/loop$number" b 7 "$number"; done
+    ip link set vmbr0 up
+    for type in proc sysfs; do mount -m -t "$type" "$type" "/run/unmasked/$type"; done
+    findmnt -rno TARGET -t cgroup,cgroup2 | xargs -n 1 mount -o remount,bind,rw'
+}
+
+proxmoxer_manages_a_container() { client /usr/bin/python3 "$scripts/container-with-proxmoxer.py"; }
+
+ansible_manages_a_container() { client ansible-playbook -i localhost, -c local "$scripts/container-with-ansible.yml"; }
 
 jq_reads_what_pvesh_writes() {
   on "$served" pvesh get "/nodes/node$served/status" --output-format json |

@@ -48,7 +48,7 @@
           <Hardware {guest} config={config.data} />
         {:else}<Section title={t('Hardware')}><Awaited of={config} rows={8} /></Section>{/if}
       {:else}
-        <p class="empty">{t('Quorate does not run containers.')}</p>
+        <p class="empty">{t('The console cannot change containers. Use the command pct.')}</p>
       {/if}
     </div>
     <div class="stack">
