@@ -53,6 +53,7 @@ final class LocalGuests {
   private boolean hasDirectory() {
     try {
       guests.configs().makeDirectory();
+      guests.containers().configs().makeDirectory();
       return true;
     } catch (IOException later) {
       LOG.debug(

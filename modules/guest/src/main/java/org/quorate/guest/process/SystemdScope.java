@@ -17,6 +17,7 @@ public final class SystemdScope {
   private static final Logger LOG = LoggerFactory.getLogger(SystemdScope.class);
 
   private static final Path SYSTEMD = Path.of("/run/systemd/system");
+  private static final Path SYSTEM_BUS = Path.of("/run/dbus/system_bus_socket");
 
   /** Stops after the daemons, which shut the guests down in order, and before the scopes. */
   private static final String STOPS_FIRST = "quorate-guest-scopes.target";
@@ -55,10 +56,29 @@ public final class SystemdScope {
         "--unit=ct-" + vmid + "-" + Long.toString(now, Character.MAX_RADIX),
         "--description=CT " + vmid,
         "--property=Before=" + STOPS_FIRST,
+        // At host shutdown, lxc.service stops every container that it finds, in no order.
+        "--property=After=lxc.service lxcfs.service",
         "--property=Delegate=yes",
         "--property=TasksMax=infinity",
         "--property=SuccessExitStatus=SIGKILL",
         "--");
+  }
+
+  /**
+   * The command that runs {@code argv} without the daemon's seccomp filters, which forbid 32-bit
+   * programs, and waits for it. It is {@code argv} itself on a host without systemd or D-Bus.
+   *
+   * @param terminal whether the caller gives it a terminal instead of pipes
+   */
+  public static List<String> unfiltered(List<String> argv, boolean terminal) {
+    if (!isPossible() || !Files.exists(SYSTEM_BUS)) {
+      return argv;
+    }
+    List<String> command =
+        new ArrayList<>(List.of("systemd-run", "--quiet", "--collect", "--wait"));
+    command.addAll(List.of(terminal ? "--pty" : "--pipe", "--"));
+    argv.forEach(word -> command.add(word.replace("$", "$$"))); // systemd expands variables
+    return command;
   }
 
   /**

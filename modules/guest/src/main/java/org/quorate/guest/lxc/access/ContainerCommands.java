@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
+import org.quorate.guest.process.SystemdScope;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -81,6 +82,16 @@ public record ContainerCommands(ContainerStore store, ContainerProcesses process
       argv.addAll(List.of("-e", escape.get()));
     }
     return List.copyOf(argv);
+  }
+
+  /**
+   * As {@link #console}, on a terminal of the daemon, whose restrictions a shell must not inherit.
+   */
+  public List<String> consoleOfDaemon(VmId vmid) throws IOException {
+    List<String> argv = console(vmid, Optional.empty());
+    return store.require(vmid).consoleMode().equals("shell")
+        ? SystemdScope.unfiltered(argv, true)
+        : argv;
   }
 
   private List<String> lxc(String program, VmId vmid) {

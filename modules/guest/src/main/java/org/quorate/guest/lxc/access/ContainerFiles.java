@@ -128,14 +128,8 @@ public record ContainerFiles(ContainerCommands commands) {
     List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", script, "sh"));
     command.addAll(List.of(arguments));
     List<String> attach = commands.exec(vmid, command, false);
-    if (!SystemdScope.isPossible() || commands.store().require(vmid).arch().endsWith("64")) {
-      return attach;
-    }
-    // The daemon's seccomp filters forbid 32-bit programs. systemd expands variables.
-    List<String> service =
-        new ArrayList<>(List.of("systemd-run", "--quiet", "--collect", "--pipe", "--"));
-    attach.forEach(word -> service.add(word.replace("$", "$$")));
-    return service;
+    boolean native64 = commands.store().require(vmid).arch().endsWith("64");
+    return native64 ? attach : SystemdScope.unfiltered(attach, false);
   }
 
   /** The script is constant; all data is in its arguments. */

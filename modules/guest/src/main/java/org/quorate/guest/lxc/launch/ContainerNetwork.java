@@ -18,6 +18,7 @@ import org.quorate.guest.network.Veths;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
+import org.quorate.model.container.ContainerCgroup;
 import org.quorate.model.process.Program;
 
 /**
@@ -89,17 +90,7 @@ public record ContainerNetwork(Taps taps) {
     return taps.refusal(port(vmid, net, bridges));
   }
 
-  /** What the host lacks to manage the interface's addresses; empty if nothing. */
-  public static Optional<String> missingSoftware(ContainerNet net) throws IOException {
-    return usesDhcp(net) && !LxcHost.hasStaticBusybox()
-        ? Optional.of(
-            net.key()
-                + ": ip=dhcp with host-managed=1 needs a DHCP client on this node: run 'apt"
-                + " install busybox-static'")
-        : Optional.empty();
-  }
-
-  private static boolean usesDhcp(ContainerNet net) {
+  static boolean usesDhcp(ContainerNet net) {
     return net.hostManaged() && net.ip().filter("dhcp"::equals).isPresent();
   }
 
@@ -159,7 +150,10 @@ public record ContainerNetwork(Taps taps) {
     Path root = files.special("dhcp");
     if (!Files.isDirectory(root)) {
       Files.createDirectories(root.resolve("dev"));
-      Files.copy(LxcHost.BUSYBOX, root.resolve("busybox"), StandardCopyOption.REPLACE_EXISTING);
+      Files.copy(
+          Path.of("/", HostSupport.BUSYBOX),
+          root.resolve("busybox"),
+          StandardCopyOption.REPLACE_EXISTING);
       LaunchFiles.write(root.resolve("event"), DHCP_EVENT);
       LaunchFiles.write(root.resolve("dev/null"), ""); // busybox opens it at its start
       Files.setPosixFilePermissions(
@@ -215,13 +209,21 @@ public record ContainerNetwork(Taps taps) {
 
   /** Removes an interface of a running container; a missing one is no error. */
   public void remove(LaunchFiles files, ContainerNet net) throws IOException, InterruptedException {
-    String client = Shell.quoted(files.run(net.key() + ".dhcp"));
-    run(
-        net,
-        List.of(
-            "sh", "-c", "[ ! -e %1$s ] || { kill -9 $(cat %1$s); rm %1$s; }".formatted(client)));
+    Path client = files.run(net.key() + ".dhcp");
+    if (Files.exists(client)) {
+      run(net, List.of("sh", "-c", "client=$0\n" + endDhcpClient(files), client.toString()));
+    }
     Files.deleteIfExists(inside(files, net));
     taps.detach(Veths.name(files.vmid(), net.index()));
+  }
+
+  /**
+   * The shell command that ends the DHCP client whose pid file is {@code $client}. If the client
+   * has died, its pid may belong to any process, hence the check of the cgroup.
+   */
+  static String endDhcpClient(LaunchFiles files) {
+    return "pid=$(cat \"$client\"); ! grep -qs /%s/ /proc/$pid/cgroup || kill -9 $pid; rm \"$client\""
+        .formatted(ContainerCgroup.of(files.vmid()).monitorName());
   }
 
   private static void run(ContainerNet net, List<String> argv)

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.quorate.guest.lxc.config.ContainerConfig;
@@ -21,10 +22,26 @@ import org.quorate.model.io.ReadLimit;
 /**
  * Assigns the host's CPUs to containers with the option {@code cores}: each gets those that the
  * fewest other containers have.
- *
- * @param cgroups normally {@link ContainerCgroup#ROOT}
  */
-public record CpuSets(Path cgroups) {
+public final class CpuSets {
+  private final Path cgroups;
+
+  /**
+   * The CPUs of containers that are being started; set by {@link #reserve}, until {@link #release}.
+   */
+  private final Map<VmId, SortedSet<Integer>> reserved = new ConcurrentHashMap<>();
+
+  /**
+   * @param cgroups normally {@link ContainerCgroup#ROOT}
+   */
+  public CpuSets(Path cgroups) {
+    this.cgroups = cgroups;
+  }
+
+  Path cgroups() {
+    return cgroups;
+  }
+
   /** The CPUs that containers may use; empty if the host has no cpuset controller. */
   public SortedSet<Integer> available() throws IOException {
     Path file =
@@ -56,11 +73,27 @@ public record CpuSets(Path cgroups) {
       return available;
     }
     SortedMap<VmId, SortedSet<Integer>> others = assigned();
+    others.putAll(reserved);
     SortedSet<Integer> own = others.remove(vmid);
     return own != null && own.size() == cores ? own : leastUsed(cores, available, others.values());
   }
 
-  static SortedSet<Integer> leastUsed(
+  /**
+   * As {@link #choose}, for a container that has no cgroup yet. Until {@link #release}, the CPUs
+   * count as its own, so that containers that start together do not all get the same ones.
+   */
+  synchronized SortedSet<Integer> reserve(VmId vmid, ContainerConfig config) throws IOException {
+    SortedSet<Integer> cpus = choose(vmid, config);
+    reserved.put(vmid, cpus);
+    return cpus;
+  }
+
+  /** Ends the reservation of a start, whether that has succeeded or failed. */
+  public void release(VmId vmid) {
+    reserved.remove(vmid);
+  }
+
+  private static SortedSet<Integer> leastUsed(
       int count, SortedSet<Integer> available, Collection<SortedSet<Integer>> others) {
     Map<Integer, Integer> users = new HashMap<>();
     others.forEach(cpus -> cpus.forEach(cpu -> users.merge(cpu, 1, Integer::sum)));

@@ -81,9 +81,16 @@ public record LaunchFiles(ContainerPaths paths, VmId vmid) {
     write(log(), "");
   }
 
+  /**
+   * Makes LXC fail if it is still to be started, as by a start that was cancelled or by a reboot.
+   */
+  public void revoke() throws IOException {
+    Files.deleteIfExists(paths.lxcConfig(vmid));
+  }
+
   /** Removes everything but the log. */
   public void remove() throws IOException {
-    Files.deleteIfExists(paths.lxcConfig(vmid));
+    revoke();
     for (Path directory : List.of(special(""), run(""))) {
       if (Files.isDirectory(directory)) {
         try (Stream<Path> all = Files.walk(directory)) {

@@ -46,7 +46,7 @@ public record Launcher(ContainerNetwork network, CpuSets cpuSets) {
   private static final int FLAGS = 6;
 
   /**
-   * Writes everything that a start needs.
+   * Writes everything that a start needs, and reserves its CPUs: see {@link CpuSets#reserve}.
    *
    * @return the settings that have no effect
    */
@@ -76,7 +76,7 @@ public record Launcher(ContainerNetwork network, CpuSets cpuSets) {
         files.run(STOP_HOOK),
         directory + "[ \"$LXC_TARGET\" != reboot ] || { : >reboot; exit 1; }\n");
     LaunchFiles.write(files.run("launch"), script(files, config, debug));
-    return writeConfig(files, config, cpuSets.choose(files.vmid(), config));
+    return writeConfig(files, config, cpuSets.reserve(files.vmid(), config));
   }
 
   /** Writes LXC's configuration, which takes effect at the next start or reboot. */
@@ -108,7 +108,7 @@ public record Launcher(ContainerNetwork network, CpuSets cpuSets) {
 
   private static String script(LaunchFiles files, ContainerConfig config, boolean debug) {
     List<String> start = new ArrayList<>(List.of("setpriv", "--pdeathsig", "KILL", "--"));
-    start.addAll(List.of(LxcHost.LXC_START.toString(), "-F", "-P", files.paths().lxc().toString()));
+    start.addAll(List.of("/" + HostSupport.LXC_START, "-F", "-P", files.paths().lxc().toString()));
     start.addAll(List.of("-n", files.vmid().toString(), "-o", files.log().toString()));
     start.addAll(List.of("-l", debug ? "DEBUG" : "ERROR"));
     config
@@ -128,7 +128,7 @@ public record Launcher(ContainerNetwork network, CpuSets cpuSets) {
         while :; do
           (cd / && exec %4$s) 2>/dev/null
           for client in *.dhcp; do
-            [ ! -e "$client" ] || { kill -9 $(cat "$client"); rm "$client"; }
+            [ ! -e "$client" ] || { %8$s; }
           done
           [ -e reboot ] || break
           rm reboot
@@ -150,7 +150,8 @@ public record Launcher(ContainerNetwork network, CpuSets cpuSets) {
             Shell.command(start),
             ContainerCgroup.ROOT,
             cgroup.name(),
-            cgroup.monitorName() + "/" + MONITOR_CGROUP);
+            cgroup.monitorName() + "/" + MONITOR_CGROUP,
+            ContainerNetwork.endDhcpClient(files));
   }
 
   /**

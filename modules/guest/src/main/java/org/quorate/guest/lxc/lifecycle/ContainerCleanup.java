@@ -88,6 +88,8 @@ public record ContainerCleanup(
    */
   void end(VmId vmid, Progress progress) throws IOException, InterruptedException {
     ContainerCgroup cgroup = processes.cgroup(vmid);
+    // First: a launcher that has not joined the cgroup yet is invisible below.
+    processes.files(vmid).revoke();
     if (!cgroup.isEmpty()) {
       cgroup.killProcesses();
       if (!cgroup.awaitEmpty(MONITOR_LIMIT) && !cgroup.kill(KILL_LIMIT)) {

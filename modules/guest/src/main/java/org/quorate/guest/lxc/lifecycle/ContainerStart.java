@@ -3,6 +3,7 @@ package org.quorate.guest.lxc.lifecycle;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.guest.BootQueue;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
@@ -17,6 +18,7 @@ import org.quorate.guest.lxc.launch.LaunchFiles;
 import org.quorate.guest.lxc.launch.Launcher;
 import org.quorate.guest.lxc.launch.LxcLog;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -98,12 +100,12 @@ public record ContainerStart(
     } catch (IOException no) {
       throw new Refused(ownership.notStarted(vmid) + ": " + no.getMessage(), no);
     }
-    List<StartObstacle> obstacles = check.ofHost(vmid, config);
+    List<StartObstacle> obstacles = check.beforeMount(vmid, config);
     if (!obstacles.isEmpty()) {
       throw new Refused(ownership.notStarted(vmid) + ": " + StartObstacle.text(obstacles));
     }
     boolean running =
-        run(vmid, config, options.recovered(), debug || config.isOn("debug"), progress);
+        run(vmid, config, options.fencedNode(), debug || config.isOn("debug"), progress);
     bootQueue.settle(vmid);
     cleanup.hooks().tell(vmid, config, HookScript.Phase.POST_START, progress);
     if (running) {
@@ -116,7 +118,11 @@ public record ContainerStart(
 
   /** Returns false if init was executed and has exited already. */
   private boolean run(
-      VmId vmid, ContainerConfig config, boolean recovered, boolean debug, Progress progress)
+      VmId vmid,
+      ContainerConfig config,
+      Optional<NodeName> fenced,
+      boolean debug,
+      Progress progress)
       throws IOException, InterruptedException {
     LaunchFiles files = processes.files(vmid);
     boolean started = false;
@@ -125,7 +131,7 @@ public record ContainerStart(
       // Logged as plain lines: clients treat a task that ends with warnings as failed.
       launcher.prepare(files, config, debug).forEach(warning -> progress.line("WARN: " + warning));
       requireOurs(vmid); // a mount writes to the volume
-      cleanup.mounts().mount(vmid, config, recovered, progress);
+      cleanup.mounts().mount(vmid, config, fenced, progress);
       requireOurs(vmid); // and it may have waited for the multi-mount protection
       boolean running;
       try {
@@ -140,6 +146,7 @@ public record ContainerStart(
       started = true;
       return running;
     } finally {
+      launcher.cpuSets().release(vmid);
       if (!started) {
         undo(vmid, progress);
       }

@@ -21,6 +21,7 @@ import org.quorate.guest.lxc.config.ContainerNet;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.launch.ContainerNetwork;
+import org.quorate.guest.lxc.launch.HostSupport;
 import org.quorate.guest.lxc.launch.LxcHost;
 import org.quorate.guest.lxc.launch.RawLines;
 import org.quorate.guest.vmfiles.GuestSettings;
@@ -122,24 +123,33 @@ public final class ContainerStartCheck {
     return needed;
   }
 
+  /**
+   * For a start that is under way. The volumes are probed only to complete the list: otherwise
+   * their mount reports what is wrong, and a start should not wait for a probe.
+   */
+  List<StartObstacle> beforeMount(VmId vmid, ContainerConfig config)
+      throws IOException, InterruptedException {
+    List<StartObstacle> found = new ArrayList<>(ofHost(vmid, config));
+    if (!found.isEmpty()) {
+      found.addAll(0, StartCheck.volumeObstacles(settings, storages, vmid, volumes(config)));
+    }
+    return found.stream().distinct().toList();
+  }
+
   /** Everything but the volumes, from fresh answers. */
-  List<StartObstacle> ofHost(VmId vmid, ContainerConfig config)
+  private List<StartObstacle> ofHost(VmId vmid, ContainerConfig config)
       throws IOException, InterruptedException {
     return host(vmid, config, true);
   }
 
   private List<StartObstacle> host(VmId vmid, ContainerConfig config, boolean fresh)
       throws IOException, InterruptedException {
-    List<StartObstacle> found = new ArrayList<>();
-    LxcHost.missingSoftware()
-        .ifPresent(why -> found.add(new StartObstacle(Kind.MACHINE, "lxc", why)));
+    List<StartObstacle> found = new ArrayList<>(HostSupport.THIS_HOST.obstacles(config));
     for (ContainerNet net : config.nets()) {
       network
           .refusal(vmid, net)
           .ifPresent(
               why -> found.add(new StartObstacle(Kind.BRIDGE, net.bridge().orElse(""), why)));
-      ContainerNetwork.missingSoftware(net)
-          .ifPresent(why -> found.add(new StartObstacle(Kind.MACHINE, net.key(), why)));
     }
     List<Need> needs = needs(config);
     if (needs.isEmpty()) {

@@ -13,6 +13,7 @@ import org.quorate.guest.lxc.config.ContainerNet;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.launch.ContainerNetwork;
 import org.quorate.guest.lxc.launch.CpuSets;
+import org.quorate.guest.lxc.launch.HostSupport;
 import org.quorate.guest.lxc.launch.Launcher;
 import org.quorate.guest.lxc.launch.Limits;
 import org.quorate.guest.lxc.launch.LxcHost;
@@ -35,7 +36,8 @@ public record LiveChanges(ContainerStore store, ContainerProcesses processes, La
   public void limits(VmId vmid, ContainerConfig config) throws IOException, InterruptedException {
     ContainerCgroup cgroup = processes.cgroup(vmid);
     long used = cgroup.counters().memoryBytes();
-    if (used > config.memoryBytes()) { // cgroup v2 would kill processes until they fit
+    if (used > config.memoryBytes()
+        && !isRaw(config, "memory.max")) { // cgroup v2 would kill processes until they fit
       throw new IOException(
           "CT %s uses %d MiB of memory, more than the new limit".formatted(vmid, used >> 20));
     }
@@ -78,7 +80,7 @@ public record LiveChanges(ContainerStore store, ContainerProcesses processes, La
     ContainerNetwork network = launcher.network();
     Optional<String> refusal = network.refusal(vmid, now);
     if (refusal.isEmpty()) {
-      refusal = ContainerNetwork.missingSoftware(now);
+      refusal = HostSupport.THIS_HOST.dhcpClient(now);
     }
     if (refusal.isPresent()) {
       return refusal;

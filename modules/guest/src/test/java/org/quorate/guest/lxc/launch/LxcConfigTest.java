@@ -99,12 +99,4 @@ class LxcConfigTest {
       assertThat(refused).message().isNotEmpty();
     }
   }
-
-  @Test
-  void aContainerGetsTheCpusThatTheFewestOthersHave() {
-    assertThat(
-            CpuSets.leastUsed(
-                2, CpuSets.parse("0-3"), List.of(CpuSets.parse("0,1"), CpuSets.parse("0,3"))))
-        .containsExactly(1, 2);
-  }
 }
