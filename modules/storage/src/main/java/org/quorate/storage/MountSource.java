@@ -34,10 +34,13 @@ public sealed interface MountSource {
      */
     Path map(boolean writable) throws IOException;
 
-    /** Whether any client has the exclusive lock. */
-    boolean isLocked() throws IOException;
-
-    /** Blocklists the lock's owner and removes the lock. Only for an owner that is proven dead. */
-    void breakLock() throws IOException;
+    /**
+     * Blocklists the owner of the exclusive lock and removes the lock, if the owner is on that
+     * host. Only for a host that is proven to be unable to write.
+     *
+     * @param host its IP address as Ceph prints it
+     * @return whether there was such a lock
+     */
+    boolean breakLockOf(String host) throws IOException;
   }
 }

@@ -109,7 +109,14 @@ public final class GuestDisks {
   public Volume allocate(
       StorageId storage, VmId vmid, DiskFormat format, DiskSize size, Progress progress)
       throws IOException, InterruptedException {
-    Storage.Space space = space(storages.definition(storage));
+    requireSpace(storages, storage, size, progress);
+    return storages.allocate(storage, vmid, format, size);
+  }
+
+  /** The check of {@link #allocate}. */
+  public static void requireSpace(
+      Storages storages, StorageId storage, DiskSize size, Progress progress) throws IOException {
+    Storage.Space space = space(storages, storages.definition(storage));
     long free = space.available() >> 20;
     if (space.total() > 0 && free == 0) {
       throw new Refused("storage '" + storage + "' is full: free up space, or use another storage");
@@ -125,11 +132,10 @@ public final class GuestDisks {
               + size
               + ")");
     }
-    return storages.allocate(storage, vmid, format, size);
   }
 
   /** None if the value is meaningless for new disks: Ceph without a manager still creates them. */
-  private Storage.Space space(StorageDefinition storage) {
+  private static Storage.Space space(Storages storages, StorageDefinition storage) {
     try {
       return storage.offersLuns() ? Storage.Space.NONE : storages.space(storage);
     } catch (IOException unknown) {

@@ -76,7 +76,8 @@ final class Detachment {
    */
   void complete(Duration limit) throws IOException, InterruptedException {
     switch (record.kind()) {
-      case TREE, BIND -> namespace.unmount(record.mount(), true, limit);
+      case TREE -> namespace.unmount(record.mount(), true, limit);
+      case BIND -> bind(limit);
       case DIRECTORY -> directory(limit);
       case LOOP -> loop(limit);
       case DEVICE -> device(limit);
@@ -85,6 +86,16 @@ final class Detachment {
     if (record.kind() != VolumeRecord.Kind.TREE) {
       removeMountPoint();
     }
+  }
+
+  private void bind(Duration limit) throws IOException, InterruptedException {
+    if (record.writable() && namespace.isMounted(record.mount())) {
+      try (PathHandle root =
+          PathHandle.open(namespace.reach(record.mount()), PathHandle.DIRECTORY)) {
+        root.syncFileSystem();
+      }
+    }
+    namespace.unmount(record.mount(), true, limit);
   }
 
   /** The mount stays until the proof, so that a later attempt can repeat the search. */

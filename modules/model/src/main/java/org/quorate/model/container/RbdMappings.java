@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
@@ -49,12 +50,27 @@ public final class RbdMappings {
     return devices;
   }
 
+  /** The IP address from which a device's client connects; empty if the kernel does not say. */
+  public static Optional<String> clientHost(Path device) {
+    try {
+      Path mapping = DEVICES.resolve(device.toString().replaceFirst("^/dev/rbd", ""));
+      return Optional.of(host(read(mapping, "client_addr")));
+    } catch (IOException unknown) {
+      return Optional.empty();
+    }
+  }
+
+  /** The IP address in a client's address, such as {@code v1:192.0.2.1:0/3141}. */
+  public static String host(String address) {
+    return address.replaceFirst("^(v1|v2|any):", "").replaceFirst(":[0-9]+/[0-9]+$", "");
+  }
+
   private static String read(Path mapping, String attribute) throws IOException {
     return ReadLimit.DEFAULT.readString(mapping.resolve(attribute)).strip();
   }
 
   /** Unmaps a device, which releases its lock. The kernel refuses while the device is open. */
-  static void unmap(Path device, Duration limit) throws IOException, InterruptedException {
+  public static void unmap(Path device, Duration limit) throws IOException, InterruptedException {
     Program.Result result =
         Program.of(List.of("rbd", "unmap", device.toString())).inheritOomScore().run(limit);
     if (result.exitCode() != 0) {

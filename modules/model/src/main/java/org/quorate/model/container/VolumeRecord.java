@@ -34,7 +34,7 @@ public record VolumeRecord(
   public enum Kind {
     /** The container's root, with bind mounts of the other records below it. */
     TREE,
-    /** A directory of the host, which others use too. */
+    /** A directory or device of the host, which others use too; flushed if it is writable. */
     BIND,
     /** A directory volume or a ZFS dataset. */
     DIRECTORY,

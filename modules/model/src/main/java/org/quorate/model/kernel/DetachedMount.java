@@ -66,6 +66,13 @@ public final class DetachedMount implements AutoCloseable {
     set("apply an ID map to", ID_MAP, 0, 0, userNamespace.descriptor());
   }
 
+  /** Sets the owner and permissions of its root directory, as they appear through this mount. */
+  public void setAttributes(int uid, int gid, int mode) throws KernelException {
+    try (PathHandle root = mount.below(".", PathHandle.DIRECTORY)) {
+      root.setAttributes(uid, gid, mode);
+    }
+  }
+
   /** Lets later mounts below it propagate to the namespaces that are copied from this one. */
   public void share() throws KernelException {
     set("set the propagation of", 0, 0, MS_SHARED, 0);

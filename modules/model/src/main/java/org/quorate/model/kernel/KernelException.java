@@ -11,6 +11,7 @@ public final class KernelException extends IOException {
   public static final int EEXIST = 17;
   public static final int ENOTDIR = 20;
   public static final int EINVAL = 22;
+  public static final int EROFS = 30;
   public static final int ELOOP = 40;
   public static final int EOPNOTSUPP = 95;
 
@@ -39,7 +40,7 @@ public final class KernelException extends IOException {
       case ENOTDIR -> "not a directory";
       case EINVAL -> "invalid argument";
       case 28 -> "no space left on device";
-      case 30 -> "read-only file system";
+      case EROFS -> "read-only file system";
       case ELOOP -> "the path contains a symbolic link";
       case EOPNOTSUPP -> "operation not supported";
       default -> "errno " + errno;

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.model.container.RbdMappings;
 import org.quorate.storage.MountSource;
 import tools.jackson.databind.JsonNode;
 
@@ -33,23 +34,19 @@ record KernelRbd(RbdPool pool, String location, String image, Optional<String> s
     return Path.of(device);
   }
 
-  private JsonNode locks() throws IOException {
-    return pool.json(List.of("lock", "ls"), "--image", image);
-  }
-
   @Override
-  public boolean isLocked() throws IOException {
-    return !locks().isEmpty();
-  }
-
-  @Override
-  public void breakLock() throws IOException {
-    for (JsonNode lock : locks()) {
+  public boolean breakLockOf(String host) throws IOException {
+    boolean broken = false;
+    for (JsonNode lock : pool.json(List.of("lock", "ls"), "--image", image)) {
       String id = lock.path("id").asString("");
-      if (id.startsWith("auto ")) { // the others are advisory locks of an administrator
-        // With --image, the positional arguments are the lock and its owner.
-        pool.rbd(List.of("lock", "rm"), "--image", image, id, lock.path("locker").asString(""));
+      // Locks without "auto" are advisory locks of an administrator.
+      if (id.startsWith("auto ")
+          && RbdMappings.host(lock.path("address").asString("")).equals(host)) {
+        String locker = lock.path("locker").asString("");
+        pool.rbd(List.of("lock", "rm", image, id, locker));
+        broken = true;
       }
     }
+    return broken;
   }
 }

@@ -16,8 +16,8 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ReadLimit;
-import org.quorate.storage.Content;
 import org.quorate.model.tree.Mount;
+import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
@@ -185,6 +185,11 @@ public final class Storages {
                       ? "create an LVM storage on its LUN"
                       : "this node's kernel cannot mount NFS"));
     }
+  }
+
+  /** How the nodes sign the volumes that they hold. */
+  public VolumeSignatures signatures() {
+    return new VolumeSignatures(etcPve.resolve("nodes"), node);
   }
 
   /** As {@link Storage#mountSource}. */

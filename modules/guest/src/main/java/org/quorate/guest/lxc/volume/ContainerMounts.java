@@ -1,0 +1,482 @@
+package org.quorate.guest.lxc.volume;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.config.IdMap;
+import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.guest.lxc.files.ContainerPaths;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.container.BlockDevice;
+import org.quorate.model.container.ContainerCgroup;
+import org.quorate.model.container.VolumeRecord;
+import org.quorate.model.container.VolumeRecords;
+import org.quorate.model.container.VolumeRelease;
+import org.quorate.model.kernel.KernelException;
+import org.quorate.model.kernel.PathHandle;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Mounts containers' volumes on this node, and releases them with proof. Everything is recorded in
+ * /run first, so that another daemon can release it. Mounted does not mean running. Thread-safe;
+ * call with the container's lock held, or with a lock in its configuration.
+ */
+public final class ContainerMounts {
+  private static final Logger LOG = LoggerFactory.getLogger(ContainerMounts.class);
+
+  /** An unmount writes the dirty pages first. */
+  private static final Duration RELEASE_LIMIT = Duration.ofSeconds(60);
+
+  private static final long FIFREEZE = 0xc0045877L;
+  private static final long FITHAW = 0xc0045878L;
+
+  private final ContainerPaths paths;
+  private final Storages storages;
+  private final VolumeRecords records;
+  private final Duration releaseLimit;
+
+  public ContainerMounts(ContainerPaths paths, Storages storages) {
+    this(paths, storages, RELEASE_LIMIT);
+  }
+
+  ContainerMounts(ContainerPaths paths, Storages storages, Duration releaseLimit) {
+    this.paths = paths;
+    this.storages = storages;
+    this.records = MountUse.records(paths);
+    this.releaseLimit = releaseLimit;
+  }
+
+  /**
+   * Mounts the whole tree of a stopped container at {@link ContainerPaths#rootfs}, in place of what
+   * is mounted there. A failure leaves nothing mounted.
+   *
+   * @param failedNode a node that is proven to be unable to write. Its multi-mount protection and
+   *     RBD locks are removed; those of other hosts never are.
+   */
+  public void mountRoot(
+      VmId vmid, ContainerConfig config, Optional<NodeName> failedNode, Progress progress)
+      throws IOException, InterruptedException {
+    releaseAbandoned(vmid);
+    release(vmid);
+    MountUse use = root(vmid);
+    Access access = config.isTemplate() ? Access.READ : Access.RUN;
+    try {
+      Path unused =
+          assemble(
+              new VolumeAttachment(storages, use, failedNode, _ -> {}, progress),
+              new TreeAssembly(use, config.idMap(), access, progress),
+              config.mountPoints());
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      undo(() -> release(vmid), failed);
+      throw failed;
+    }
+  }
+
+  /**
+   * Mounts some of a container's mount points as a tree of their own.
+   *
+   * @param use names the purpose, in lower-case letters, digits and hyphens; one task at a time
+   * @param mounts the root first, and each path before those below it
+   */
+  public MountedTree mount(
+      VmId vmid, String use, IdMap ids, List<MountPoint> mounts, Access access, Progress progress)
+      throws IOException, InterruptedException {
+    try {
+      return mountOnce(vmid, use, ids, mounts, access, progress);
+    } catch (IOException failed) {
+      if (!(failed.getCause() instanceof TreeAssembly.MissingDirectory)
+          || !access.equals(Access.READ)
+          || mounts.stream().flatMap(one -> one.volume().stream()).anyMatch(VolumeId::isBase)) {
+        throw failed;
+      }
+      // The container has not run since the mount point was added.
+      mountOnce(vmid, use, ids, mounts, Access.WRITE, progress).close();
+      return mountOnce(vmid, use, ids, mounts, access, progress);
+    }
+  }
+
+  /** Mounts one volume by itself, with its owners as they are stored. */
+  public MountedTree mount(VmId vmid, String use, VolumeId volume, Access access, Progress progress)
+      throws IOException, InterruptedException {
+    MountPoint alone = MountPoint.parse(MountPoint.ROOTFS, volume.toString());
+    return mount(vmid, use, IdMap.PRIVILEGED, List.of(alone), access, progress);
+  }
+
+  private MountedTree mountOnce(
+      VmId vmid, String use, IdMap ids, List<MountPoint> mounts, Access access, Progress progress)
+      throws IOException, InterruptedException {
+    Task task = begin(vmid, use);
+    try {
+      TreeAssembly assembly = new TreeAssembly(task.use, ids, access, progress);
+      return new MountedTree(assemble(task.attachment(progress), assembly, mounts), task);
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      undo(task, failed);
+      throw failed;
+    }
+  }
+
+  private static Path assemble(
+      VolumeAttachment attachment, TreeAssembly assembly, List<MountPoint> mounts)
+      throws IOException, InterruptedException {
+    MountUse use = assembly.use();
+    if (mounts.isEmpty() || !mounts.getFirst().isRoot()) {
+      throw new InvalidInput("CT " + use.vmid() + " has no root volume: set its option 'rootfs'");
+    }
+    try (PathHandle lock = use.lockRecords()) {
+      Path tree = use.tree(assembly.ids());
+      for (MountPoint mount : mounts) {
+        add(attachment, assembly, tree, mount);
+      }
+      return tree;
+    }
+  }
+
+  private static void add(
+      VolumeAttachment attachment, TreeAssembly assembly, Path tree, MountPoint mount)
+      throws IOException, InterruptedException {
+    String what =
+        "cannot mount %s of CT %s ('%s'): "
+            .formatted(mount.key(), assembly.use().vmid(), mount.source());
+    try {
+      if (mount.isRoot()) {
+        assembly.root(tree, mount, attachment.mount(mount, assembly.access()));
+        return;
+      }
+      try (PathHandle target = assembly.target(tree, mount)) {
+        assembly.bind(target, mount, attachment.mount(mount, assembly.access()));
+      }
+    } catch (IOException failed) {
+      throw new IOException(what + failed.getMessage(), failed);
+    } catch (InvalidInput invalid) {
+      throw new InvalidInput(what + invalid.getMessage());
+    }
+  }
+
+  /**
+   * Adds a mount point to a running container.
+   *
+   * @return why that has to wait for the next start; empty if it is mounted
+   */
+  public Optional<String> hotplug(
+      VmId vmid, ContainerConfig config, MountPoint mount, Progress progress)
+      throws IOException, InterruptedException {
+    MountUse use = root(vmid);
+    OptionalLong init = ContainerCgroup.of(vmid).initPid();
+    Optional<VolumeRecord> tree = use.read(MountUse.TREE);
+    if (init.isEmpty() || tree.isEmpty()) {
+      return Optional.of("the container was not started by this daemon, or is stopping");
+    }
+    if (use.read(mount.key()).isPresent()) {
+      return Optional.of(mount.key() + " is in use");
+    }
+    Optional<String> obstacle =
+        Hotplug.obstacle(init.getAsLong(), tree.get().mount(), config, mount);
+    if (obstacle.isPresent()) {
+      return obstacle;
+    }
+    try (PathHandle lock = use.lockRecords()) {
+      if (use.read(MountUse.TREE).isEmpty()) {
+        return Optional.of("the container has stopped");
+      }
+      add(
+          new VolumeAttachment(storages, use, Optional.empty(), _ -> {}, progress),
+          new TreeAssembly(use, config.idMap(), Access.RUN, progress),
+          tree.get().mount(),
+          mount);
+      return Optional.empty();
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      VolumeRecords.Name own = new VolumeRecords.Name(vmid, MountUse.ROOT, mount.key());
+      undo(() -> release(vmid, own::equals), failed);
+      throw failed;
+    }
+  }
+
+  /** Whether anything of {@link #mountRoot} is left. */
+  public boolean isMounted(VmId vmid) throws IOException {
+    return !root(vmid).names().isEmpty();
+  }
+
+  /** The record of a mount point of {@link #mountRoot}; empty if it is not mounted. */
+  public Optional<VolumeRecord> mounted(VmId vmid, String key) throws IOException {
+    return root(vmid).read(key);
+  }
+
+  /**
+   * Releases what {@link #mountRoot} and {@link #hotplug} have mounted.
+   *
+   * @throws IOException unless it is proven that this node no longer writes to the volumes
+   */
+  public void release(VmId vmid) throws IOException {
+    release(vmid, MountUse.ROOT);
+  }
+
+  /** As {@link #release(VmId)}, for the mounts of a task that a crash has interrupted. */
+  public void release(VmId vmid, String use) throws IOException {
+    release(vmid, name -> name.use().equals(use));
+  }
+
+  /** As {@link #release(VmId)}, for everything that is mounted for a stopped container. */
+  public void releaseAll(VmId vmid) throws IOException {
+    release(vmid, _ -> true);
+  }
+
+  /**
+   * Checks that nothing is mounted for a container, after releasing what dead tasks have left.
+   *
+   * @throws Refused if something is
+   */
+  public void requireReleased(VmId vmid) throws IOException {
+    releaseAbandoned(vmid);
+    if (records.hasAny(vmid)) {
+      throw new Refused(
+          "the volumes of CT %s are still mounted: stop it, wait for its tasks, or run 'pct unmount %s'"
+              .formatted(vmid, vmid));
+    }
+  }
+
+  /** The containers that have mounts of tasks, live or abandoned. */
+  public List<VmId> withTaskMounts() throws IOException {
+    List<VmId> found = new ArrayList<>();
+    for (VmId vmid : records.containers()) {
+      if (!taskUses(vmid).isEmpty()) {
+        found.add(vmid);
+      }
+    }
+    return found;
+  }
+
+  /** Releases the mounts of tasks that have ended, in this process or in another. */
+  public void releaseAbandoned(VmId vmid) throws IOException {
+    for (String use : taskUses(vmid)) {
+      try (PathHandle lock =
+          PathHandle.open(new MountUse(paths, vmid, use).directory(), PathHandle.DIRECTORY)) {
+        if (lock.tryLock()) {
+          release(vmid, use);
+        }
+      }
+    }
+  }
+
+  private List<String> taskUses(VmId vmid) throws IOException {
+    return records.names(vmid).stream()
+        .map(VolumeRecords.Name::use)
+        .filter(use -> !use.equals(MountUse.ROOT))
+        .distinct()
+        .toList();
+  }
+
+  private void release(VmId vmid, Predicate<VolumeRecords.Name> which) throws IOException {
+    List<VolumeRecords.Name> names = records.names(vmid).stream().filter(which).toList();
+    if (names.isEmpty()) {
+      return;
+    }
+    List<VolumeId> active =
+        names.stream()
+            .flatMap(name -> VolumeUsers.readable(records, name).stream())
+            .filter(record -> record.kind() == VolumeRecord.Kind.DEVICE)
+            .flatMap(record -> VolumeUsers.volume(record).stream())
+            .toList();
+    VolumeRelease.Outcome outcome =
+        Uninterruptible.get(
+            () ->
+                new VolumeRelease(records)
+                    .release(vmid, which, VolumeRelease.Mode.ORDERLY, releaseLimit));
+    if (!outcome.released()) {
+      throw new IOException("cannot release the volumes of CT " + vmid + ": " + outcome.reason());
+    }
+    active.forEach(this::deactivate);
+  }
+
+  /** A mapping of shared LVM goes stale when another node changes the volume. */
+  void deactivate(VolumeId volume) {
+    try {
+      storages.deactivate(volume);
+    } catch (IOException | InvalidInput failed) {
+      LOG.warn("'{}' remains active: {}", volume, failed.getMessage());
+    }
+  }
+
+  /**
+   * Makes the file systems of a container with frozen processes consistent for a snapshot. Call
+   * {@link #thaw} afterwards, also after a failure or a crash.
+   */
+  public void freeze(VmId vmid) throws IOException {
+    for (VolumeRecord volume : writableVolumes(root(vmid))) {
+      try (PathHandle mounted = PathHandle.open(volume.mount(), PathHandle.DIRECTORY)) {
+        if (needsFreeze(volume, mounted)) {
+          int unused = mounted.control("freeze", FIFREEZE, 0);
+        } else {
+          mounted.syncFileSystem();
+        }
+      } catch (KernelException failed) {
+        if (!failed.is(KernelException.EBUSY)) { // frozen already
+          throw failed;
+        }
+      }
+    }
+  }
+
+  /** Undoes {@link #freeze}; does nothing for what is not frozen. */
+  public void thaw(VmId vmid) throws IOException {
+    IOException first = null;
+    for (VolumeRecord volume : writableVolumes(root(vmid))) {
+      try (PathHandle mounted = PathHandle.open(volume.mount(), PathHandle.DIRECTORY)) {
+        if (needsFreeze(volume, mounted)) {
+          int unused = mounted.control("thaw", FITHAW, 0);
+        }
+      } catch (KernelException failed) {
+        if (first == null && !failed.is(KernelException.EINVAL)) {
+          first = failed;
+        }
+      }
+    }
+    if (first != null) {
+      throw first;
+    }
+  }
+
+  /**
+   * LVM freezes the file system itself, and fails if it is frozen. An unmounted path leads to the
+   * host's file system, which must never be frozen.
+   */
+  private static boolean needsFreeze(VolumeRecord volume, PathHandle mounted) throws IOException {
+    return volume.kind() != VolumeRecord.Kind.DEVICE
+        && volume
+            .device()
+            .map(BlockDevice::number)
+            .equals(Optional.of(mounted.status().fileSystem()));
+  }
+
+  private static List<VolumeRecord> writableVolumes(MountUse use) throws IOException {
+    List<VolumeRecord> volumes = new ArrayList<>();
+    for (VolumeRecords.Name name : use.names()) {
+      use.read(name.key())
+          .filter(record -> record.writable() && VolumeUsers.volume(record).isPresent())
+          .ifPresent(volumes::add);
+    }
+    return volumes;
+  }
+
+  /** Work on a volume's block device. */
+  @FunctionalInterface
+  interface DeviceWork {
+    void run(Path device) throws IOException, InterruptedException;
+  }
+
+  /** Attaches an image that is not mounted, for the duration of the work. */
+  void withDevice(VmId vmid, String use, VolumeId volume, DeviceWork work)
+      throws IOException, InterruptedException {
+    try (Task task = begin(vmid, use);
+        VolumeAttachment.Attached attached = task.attach(volume)) {
+      work.run(attached.device());
+    }
+  }
+
+  /**
+   * Refuses a volume that this node may be writing to; with {@code writing}, any that is mounted.
+   */
+  public void requireUnmounted(VolumeId volume, boolean writing) throws IOException {
+    new VolumeUsers(paths).requireFree(volume, writing, Optional.empty());
+  }
+
+  /** The record of a volume that {@link #mount(VmId, String, VolumeId, Access, Progress)} holds. */
+  VolumeRecord recordOf(VmId vmid, String use) throws IOException {
+    return new MountUse(paths, vmid, use)
+        .read(MountPoint.ROOTFS)
+        .orElseThrow(
+            () -> new IOException("the volumes of CT " + vmid + " were released meanwhile"));
+  }
+
+  private MountUse root(VmId vmid) {
+    return new MountUse(paths, vmid, MountUse.ROOT);
+  }
+
+  private Task begin(VmId vmid, String name) throws IOException {
+    if (name.equals(MountUse.ROOT)) {
+      throw new IllegalArgumentException("the use '" + name + "' is the running container's");
+    }
+    releaseAbandoned(vmid);
+    MountUse use = new MountUse(paths, vmid, name);
+    PathHandle lock = PathHandle.open(use.directory(), PathHandle.DIRECTORY);
+    try {
+      if (!lock.tryLock()) {
+        throw new Refused("another task is using the volumes of CT " + vmid + ": wait for it");
+      }
+      return new Task(use, lock);
+    } catch (IOException | Refused failed) {
+      lock.close();
+      throw failed;
+    }
+  }
+
+  private static void undo(Closeable release, Exception cause) {
+    try {
+      release.close();
+    } catch (IOException failed) {
+      LOG.warn("{}", failed.getMessage());
+      cause.addSuppressed(failed);
+    }
+  }
+
+  /** The mounts of one task, which count as abandoned once its lock is gone. */
+  private final class Task implements Closeable {
+    private final MountUse use;
+    private final PathHandle lock;
+    private final List<Closeable> afterRelease = new ArrayList<>();
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    Task(MountUse use, PathHandle lock) {
+      this.use = use;
+      this.lock = lock;
+    }
+
+    VolumeAttachment attachment(Progress progress) {
+      return new VolumeAttachment(storages, use, Optional.empty(), afterRelease::add, progress);
+    }
+
+    VolumeAttachment.Attached attach(VolumeId volume) throws IOException, InterruptedException {
+      try (PathHandle held = use.lockRecords()) {
+        return attachment(Progress.SILENT).attach(MountPoint.ROOTFS, volume, true);
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      if (closed.getAndSet(true)) {
+        return;
+      }
+      try (lock;
+          Closeable release = this::unmount) {
+        // An unmount does not report failed writes.
+        for (VolumeRecord volume : writableVolumes(use)) {
+          try (PathHandle mounted = PathHandle.open(volume.mount(), PathHandle.DIRECTORY)) {
+            mounted.syncFileSystem();
+          }
+        }
+      }
+    }
+
+    private void unmount() throws IOException {
+      release(use.vmid(), use.name());
+      for (Closeable step : afterRelease) {
+        step.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package org.quorate.guest.lxc.volume;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.KernelException;
+import org.quorate.model.kernel.PathHandle;
+
+/** Finds out whether a mount in the host's tree would appear in the running container. */
+final class Hotplug {
+  private Hotplug() {}
+
+  /** Why it would not; empty if it would. */
+  static Optional<String> obstacle(
+      long initPid, Path tree, ContainerConfig config, MountPoint mount) throws IOException {
+    for (MountPoint other : config.mountPoints()) {
+      if (!other.key().equals(mount.key()) && Path.of(other.path()).startsWith(mount.path())) {
+        return Optional.of("it would hide " + other.key());
+      }
+    }
+    Path process = Path.of("/proc", Long.toString(initPid));
+    // proc_pid_mountinfo(5): "master:N" marks a mount that receives propagation.
+    boolean receives =
+        ReadLimit.mebibytes(32)
+            .readLines(process.resolve("mountinfo"), StandardCharsets.ISO_8859_1)
+            .stream()
+            .anyMatch(line -> line.matches("(\\S+ ){4}/ \\S+ (\\S+:\\d+ )*master:.*"));
+    if (!receives) {
+      return Optional.of("the container has made its mounts private");
+    }
+    try (PathHandle outside = PathHandle.open(tree, PathHandle.DIRECTORY);
+        PathHandle inside = PathHandle.open(process.resolve("root"), PathHandle.DIRECTORY)) {
+      String path = ".";
+      for (Path part : Path.of(mount.path())) {
+        path += "/" + part;
+        Optional<PathHandle.Status> host = status(outside, path);
+        Optional<PathHandle.Status> own = status(inside, path);
+        if (own.isPresent() && host.filter(own.get()::isSameFile).isEmpty()) {
+          return Optional.of("the container has mounted something on '" + path.substring(1) + "'");
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<PathHandle.Status> status(PathHandle root, String path) {
+    try (PathHandle file = root.below(path, PathHandle.LOCATION)) {
+      return Optional.of(file.status());
+    } catch (KernelException missingOrLink) {
+      return Optional.empty();
+    }
+  }
+}
