@@ -3,11 +3,13 @@ package org.quorate.ha;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.quorate.ha.Stage.node;
 
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.crm.CrmState;
 import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.NodeState;
+import org.quorate.ha.status.RecoveryProof;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
@@ -152,5 +154,43 @@ class NodeFailureTest {
     assertThat(stage.status.node(node("node3"))).isEqualTo(NodeState.ONLINE);
     assertThat(stage.runs("vm:102", "node3")).isTrue();
     assertThat(stage.at("node3").lrm.state()).isEqualTo(LrmState.ACTIVE);
+  }
+
+  @Test
+  void theProofForAContainerNamesTheFencedNodeUntilItHasStarted() {
+    stage.service("ct:200", "node3", RequestedState.STARTED);
+    stage.rounds(5);
+    stage.startsFail.add(node("node1"));
+    stage.startsFail.add(node("node2"));
+    stage.powerOff("node3");
+    stage.provenOff.add(node("node3"));
+    stage.rounds(1);
+    RecoveryProof proof = new RecoveryProof(Optional.of(node("node3")));
+    assertThat(stage.record("ct:200").proof()).contains(proof);
+    var first = stage.record("ct:200").node();
+
+    stage.startsFail.removeIf(other -> !other.equals(first));
+    stage.secondsUntil(() -> stage.state("ct:200") == ServiceState.RELOCATE);
+    assertThat(stage.record("ct:200").proof()).as("it is tried on another node").contains(proof);
+    stage.secondsUntil(() -> stage.record("ct:200").running());
+    assertThat(stage.record("ct:200").extra()).isEmpty();
+  }
+
+  @Test
+  void aContainerRecoveredWithoutProofLosesTheProofOfAnEarlierRecovery() {
+    Stage five = new Stage("node1", "node2", "node3", "node4", "node5");
+    five.service("vm:100", "node1", RequestedState.STARTED);
+    five.service("ct:200", "node5", RequestedState.STOPPED);
+    five.rounds(5);
+    five.powerOff("node5");
+    five.provenOff.add(node("node5"));
+    five.rounds(5);
+    assertThat(five.record("ct:200").proof()).isPresent();
+    var second = five.record("ct:200").node();
+
+    five.powerOff(second.value());
+    five.secondsUntil(() -> !five.record("ct:200").node().equals(second));
+
+    assertThat(five.record("ct:200").proof()).isEmpty();
   }
 }

@@ -50,6 +50,11 @@ public enum GuestType {
     return command + " " + subcommand + " " + vmid;
   }
 
+  /** The command for an HA resource, such as {@code pct unlock 100}. */
+  public static String commandFor(String subcommand, ServiceId sid) {
+    return of(sid).orElse(VM).command + " " + subcommand + " " + sid.name();
+  }
+
   /** The HA resource ID of a guest of this type. */
   public ServiceId service(VmId vmid) {
     return new ServiceId(serviceType, vmid.toString());
@@ -73,6 +78,12 @@ public enum GuestType {
   /** The type of an HA resource; empty if the resource is not a guest. */
   public static Optional<GuestType> of(ServiceId sid) {
     return Arrays.stream(values()).filter(type -> type.matches(sid)).findFirst();
+  }
+
+  /** Whether a path relative to /etc/pve is in one of the node's directories of guests. */
+  public static boolean isConfigOf(NodeName node, String path) {
+    return Arrays.stream(values())
+        .anyMatch(type -> path.startsWith(type.configDirectory(node) + "/"));
   }
 
   /** The {@link #directory} of every type. */

@@ -364,12 +364,8 @@ class HaMethodsTest extends HaStory {
     refused(
         Verb.POST, RESOURCES, Map.of("sid", "ct:100"), "remove it with 'ha-manager remove vm:100'");
     call(Verb.DELETE, RESOURCES + "/vm:100", Map.of());
-    assertThatThrownBy(() -> call(Verb.POST, RESOURCES, Map.of("sid", "ct:100")))
-        .isInstanceOfSatisfying(
-            ApiException.class,
-            refusal ->
-                assertThat(refusal.errors().get("sid"))
-                    .contains("Quorate does not support containers"));
+    call(Verb.POST, RESOURCES, Map.of("sid", "ct:100"));
+    assertThat(Files.readString(directory.resolve("ha/resources.cfg"))).contains("ct: 100");
   }
 
   @Test

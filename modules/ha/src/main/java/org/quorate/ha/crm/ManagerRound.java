@@ -345,9 +345,7 @@ final class ManagerRound {
     ServiceRecord before = record(sid);
     ServiceRecord after =
         before.changedTo(next, uids.next()).withTarget(target).withTimeout(timeout);
-    if (before.isMarked(ServiceRecord.RECOVERED)) {
-      after = after.marked(ServiceRecord.RECOVERED);
-    }
+    after = before.proof().map(after::withProof).orElse(after);
     if (next != ServiceState.FREEZE && isGuarded(before)) {
       after = after.marked(ServiceRecord.GUARDED);
     }

@@ -9,6 +9,7 @@ import org.quorate.ha.placement.Preference;
 import org.quorate.ha.status.ExitCode;
 import org.quorate.ha.status.LrmMode;
 import org.quorate.ha.status.NodeState;
+import org.quorate.ha.status.RecoveryProof;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
@@ -371,7 +372,7 @@ final class ServiceTable {
           service
               .withFailedNodes(List.of())
               .withRunning(true)
-              .unmarked(ServiceRecord.RECOVERED)
+              .withoutProof()
               .unmarked(ServiceRecord.GUARDED));
       return Preference.NONE;
     }
@@ -481,8 +482,12 @@ final class ServiceTable {
     round.configs.put(sid, config.withHome(to));
     round.put(sid, service.withNode(to));
     round.change(sid, wanted(sid), to, null, null);
+    boolean container = GuestType.CONTAINER.matches(sid);
     if (round.isProvenOff(service.node()) || round.isUnresponsive(service.node())) {
-      round.put(sid, round.record(sid).marked(ServiceRecord.RECOVERED));
+      Optional<NodeName> fenced = container ? Optional.of(service.node()) : Optional.empty();
+      round.put(sid, round.record(sid).withProof(new RecoveryProof(fenced)));
+    } else if (container) {
+      round.put(sid, round.record(sid).withoutProof()); // that of an earlier recovery
     }
     if (round.reportsBack(to)) {
       round.put(sid, round.record(sid).marked(ServiceRecord.GUARDED));

@@ -200,7 +200,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
 
   static GuestGuard guard(HaSettings settings) {
     return new GuestGuard(
-        settings.run().resolve(Protection.GUESTS), GuestProcesses.of(settings.guestRun()));
+        settings.run().resolve(Protection.GUESTS),
+        GuestProcesses.of(settings.guestRun(), Host.of(settings).containers()));
   }
 
   void start() {

@@ -15,8 +15,10 @@ import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.files.ProfileFiles;
 import org.quorate.ha.guestcalls.ApiGuests;
+import org.quorate.ha.guestcalls.ContainerFence;
 import org.quorate.ha.guestcalls.Guests;
 import org.quorate.ha.guestcalls.LocalApi;
+import org.quorate.ha.guestcalls.LocalContainers;
 import org.quorate.ha.guestcalls.LocalStorages;
 import org.quorate.ha.guestcalls.host.GuestAgent;
 import org.quorate.ha.guestcalls.host.HostGuests;
@@ -52,6 +54,9 @@ interface Host {
   /** The adapter that starts and stops guests. */
   Guests guests(
       Tree tree, LockStore locks, NodeName self, IntSupplier id, ApiGuests.Failures failures);
+
+  /** The adapter that ends containers when the lease expires. */
+  ContainerFence containers();
 
   /** The adapter that probes guests. */
   GuestProbes probes(NodeName self);
@@ -102,6 +107,11 @@ interface Host {
     @Override
     public GuestProbes probes(NodeName self) {
       return new GuestProbes(new LocalApi(settings.apiSocket()), self);
+    }
+
+    @Override
+    public ContainerFence containers() {
+      return ContainerFence.of(LocalContainers.ofThisHost());
     }
 
     @Override
@@ -164,6 +174,11 @@ interface Host {
     @Override
     public GuestProbes probes(NodeName self) {
       return new GuestProbes(new GuestAgent(PROGRAMS, settings.run(), AGENT_MARGIN));
+    }
+
+    @Override
+    public ContainerFence containers() {
+      return new ContainerFence.Foreign(CONTAINERS);
     }
 
     /** Storage reachability is not queried on Proxmox VE. */

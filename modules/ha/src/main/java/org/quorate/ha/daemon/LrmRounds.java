@@ -32,11 +32,13 @@ import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.profile.ProfileSettings;
 import org.quorate.ha.readiness.Readiness;
+import org.quorate.ha.round.ActiveGuests;
 import org.quorate.ha.round.StatusRewriting;
 import org.quorate.ha.status.JobResult;
 import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.RecoveryProof;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
@@ -244,6 +246,9 @@ final class LrmRounds implements Rounds.Round {
     Resources resources = reader.read(HaFiles.RESOURCES, files::resources);
     Set<ServiceId> known = resources == null ? Set.of() : resources.managed().keySet();
     Set<ServiceId> running = reader.read("guests", () -> guests.running(known));
+    Set<ServiceId> active =
+        ActiveGuests.of(
+            running == null ? Set.of() : running, guests.attached(known), status, node.self());
     Set<ServiceId> locked = reader.read("guests", () -> inOtherHands(own(resources)));
     Integer workers = reader.read(HaFiles.DATACENTER, files::maxWorkers);
     orders.look(
@@ -261,7 +266,7 @@ final class LrmRounds implements Rounds.Round {
         node.synced() && reader.fresh(),
         status,
         resources == null ? null : resources.managed(),
-        running == null ? Set.of() : running,
+        active,
         List.copyOf(finished),
         shutdown,
         workers == null ? LrmReading.MAX_WORKERS_DEFAULT : workers,
@@ -330,9 +335,10 @@ final class LrmRounds implements Rounds.Round {
   }
 
   /**
-   * Whether a node that goes down still has the process of an HA guest, such as the target of a
-   * migration. The node may stay a member for long, and a free lock would let the master recover
-   * that guest. {@link NodeShutdown} releases watchdog and lock when the process has ended.
+   * Whether a node that goes down still has a process or a volume of an HA guest, such as the
+   * target of a migration. The node may stay a member for long, and a free lock would let the
+   * master recover that guest. {@link NodeShutdown} releases watchdog and lock when the process has
+   * ended.
    */
   private boolean leavesGuestsBehind(LrmReading reading) {
     ShutdownRequest request = reading.shutdown();
@@ -350,7 +356,9 @@ final class LrmRounds implements Rounds.Round {
             .collect(Collectors.toSet());
     try {
       // Order matters: a guest that arrives between the two checks is seen by the second.
-      return !guests.arriving(managed).isEmpty() || !guests.running(managed).isEmpty();
+      return !guests.arriving(managed).isEmpty()
+          || !guests.running(managed).isEmpty()
+          || !guests.attached(managed).isEmpty();
     } catch (IOException unknown) {
       return true;
     }
@@ -385,7 +393,7 @@ final class LrmRounds implements Rounds.Round {
   private void carryOut(LrmCommand command) throws IOException {
     switch (command) {
       case LrmCommand.StartGuest(var job) ->
-          jobs.start(job, isRecovered(job.service()), starts::isBlocked);
+          jobs.start(job, proof(job.service()), starts::isBlocked);
       case LrmCommand.StopGuest(var job) -> jobs.stop(job);
       case LrmCommand.StopUnhealthy(var job) -> {
         remedies.take(job.service());
@@ -402,10 +410,10 @@ final class LrmRounds implements Rounds.Round {
     }
   }
 
-  private boolean isRecovered(ServiceId sid) {
+  private Optional<RecoveryProof> proof(ServiceId sid) {
     ManagerStatus status = seen;
     ServiceRecord record = status == null ? null : status.services().get(sid);
-    return record != null && record.isMarked(ServiceRecord.RECOVERED);
+    return record == null ? Optional.empty() : record.proof();
   }
 
   /** A failed write is not fatal: the memory holds everything, and the next round writes again. */
@@ -415,7 +423,12 @@ final class LrmRounds implements Rounds.Round {
       return;
     }
     LrmStatus status =
-        promised.get().telling(orders.ready()).withoutWatchdogIf(hasNoWatchdog()).byQuorate();
+        promised
+            .get()
+            .telling(orders.ready())
+            .withoutWatchdogIf(hasNoWatchdog())
+            .byQuorate()
+            .withContainers();
     long now = node.monotonicMs().getAsLong();
     if (!rewriting.due(
         undated(status),
@@ -474,6 +487,7 @@ final class LrmRounds implements Rounds.Round {
             && reading.quorate()
             && reading.services() != null
             && reading.runningGuests().isEmpty()
+            && guests.attached(reading.services().keySet()).isEmpty()
             && memory.running().isEmpty()
             && !guests.anyStartUnderWay();
     if (idle) {
@@ -487,7 +501,7 @@ final class LrmRounds implements Rounds.Round {
       case "", HaFiles.RESOURCES, OrderFile.PATH -> true;
       case HaFiles.MANAGER_STATUS -> hasNewOrders();
       default ->
-          path.startsWith(GuestType.VM.configDirectory(node.self()) + "/")
+          GuestType.isConfigOf(node.self(), path)
               || path.endsWith("/lrm_status") && !orders.waiting().isEmpty();
     };
   }

@@ -233,7 +233,9 @@ final class NodeShutdown {
       GuestGuard.read(settings.run().resolve(Protection.GUESTS)).ifPresent(services::addAll);
     }
     try {
-      return guests.running(services);
+      Set<ServiceId> active = new HashSet<>(guests.running(services));
+      active.addAll(guests.attached(services));
+      return active;
     } catch (IOException unknown) {
       LOG.warn("cannot determine which HA guests are still running: {}", unknown.getMessage());
       return Set.of();

@@ -65,7 +65,7 @@ final class WatchdogDrill implements Rounds.Round {
       Daemon daemon) {
     this.node = node;
     this.requests = new DrillRequests(settings.run(), node.monotonicMs());
-    this.processes = GuestProcesses.of(settings.guestRun());
+    this.processes = GuestProcesses.of(settings.guestRun(), Host.of(settings).containers());
     this.guests = guests;
     this.peers = peers;
     this.endManagers = endManagers;

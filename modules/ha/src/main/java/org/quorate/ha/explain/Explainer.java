@@ -17,6 +17,7 @@ import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.Disarm;
 import org.quorate.ha.status.GuestLock;
 import org.quorate.ha.status.LrmStatus;
+import org.quorate.ha.status.RecoveryProof;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
@@ -268,8 +269,8 @@ public final class Explainer {
       waitsFor.add(
           "the operation that holds its lock ("
               + facts.lock()
-              + "); if no task is running for it, run 'qm unlock "
-              + sid.name()
+              + "); if no task is running for it, run '"
+              + GuestType.commandFor("unlock", sid)
               + "'");
     }
   }
@@ -313,7 +314,12 @@ public final class Explainer {
     if (pin().isEmpty()) {
       because.add(placed(ranking, node));
     }
-    if (record.isMarked(ServiceRecord.RECOVERED)) {
+    Optional<NodeName> fenced = record.proof().flatMap(RecoveryProof::fencedNode);
+    if (fenced.isPresent()) {
+      because.add(
+          fenced.get()
+              + " was fenced, so the start does not wait for the multi-mount protection that it left on the volumes");
+    } else if (record.proof().isPresent() && GuestType.VM.matches(sid)) {
       because.add(
           "its previous node was fenced, so disk image locks left by that node do not prevent the start");
     }

@@ -87,7 +87,8 @@ public final class HaFiles {
     return new HaFiles(tree, true);
   }
 
-  boolean isBesideProxmoxVe() {
+  /** Whether Proxmox VE's programs run the guests of this host. */
+  public boolean isBesideProxmoxVe() {
     return besideProxmoxVe;
   }
 

@@ -2,6 +2,7 @@ package org.quorate.ha.files;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -144,12 +145,12 @@ public final class ReplicaFiles {
     ReplicaLookup lookup = new ReplicaLookup(this::text);
     Map<ServiceId, Integer> maxMinutes = new HashMap<>();
     for (Section section : SectionConfig.parse(read.resources()).sections()) {
-      if (section.type().equals(GuestType.VM.serviceType())
+      if (Arrays.stream(GuestType.values())
+              .anyMatch(type -> type.serviceType().equals(section.type()))
           && section.id().matches("[1-9][0-9]{2,8}")
           && !lookup.jobs(VmId.parse(section.id())).isEmpty()) {
         String age = section.get(MAX_AGE).filter(text -> text.matches("[0-9]{1,7}")).orElse("0");
-        maxMinutes.put(
-            new ServiceId(GuestType.VM.serviceType(), section.id()), Integer.parseInt(age));
+        maxMinutes.put(new ServiceId(section.type(), section.id()), Integer.parseInt(age));
       }
     }
     Settings now = new Settings(read, lookup, StorageText.parse(read.storages()), maxMinutes);

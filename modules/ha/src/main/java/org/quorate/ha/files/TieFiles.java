@@ -14,6 +14,7 @@ import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.situation.StorageText;
 import org.quorate.ha.status.ServiceConfig;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
@@ -26,7 +27,7 @@ import org.quorate.model.replication.ReplicationJob;
  */
 public final class TieFiles {
   /** The files that concern every guest. */
-  private record Texts(String storages, String jobs) {}
+  private record Texts(String storages, String jobs, ContainerSupport containers) {}
 
   private final HaFiles files;
 
@@ -36,7 +37,7 @@ public final class TieFiles {
   /** Paths that changed since the last reading; any thread adds, the next reading takes all. */
   private final Set<String> changed = ConcurrentHashMap.newKeySet();
 
-  private Texts texts = new Texts("", "");
+  private Texts texts = new Texts("", "", ContainerSupport.UNRESTRICTED);
 
   /** The parsed content of {@link #texts}. */
   private Map<String, Situation.Storage> storages = StorageText.parse("");
@@ -71,7 +72,11 @@ public final class TieFiles {
     if (services.isEmpty()) {
       return Map.of();
     }
-    Texts now = new Texts(text("storage.cfg"), text(ReplicationJob.FILE));
+    ContainerSupport containers =
+        services.keySet().stream().anyMatch(GuestType.CONTAINER::matches)
+            ? ContainerSupport.read(files)
+            : ContainerSupport.UNRESTRICTED;
+    Texts now = new Texts(text("storage.cfg"), text(ReplicationJob.FILE), containers);
     if (!now.equals(texts)) {
       answers.clear();
       texts = now;
@@ -82,11 +87,16 @@ public final class TieFiles {
 
   /** Re-reads the ties of one guest, without counting replicas as copies of its disks. */
   HostConstraints withoutReplicas(ServiceId sid, NodeName home) throws IOException {
-    return ties(sid, home, StorageText.parse(text("storage.cfg")), false);
+    return ties(
+        sid, home, StorageText.parse(text("storage.cfg")), false, ContainerSupport.read(files));
   }
 
   private HostConstraints ties(
-      ServiceId sid, NodeName home, Map<String, Situation.Storage> known, boolean replicated)
+      ServiceId sid,
+      NodeName home,
+      Map<String, Situation.Storage> known,
+      boolean replicated,
+      ContainerSupport containers)
       throws IOException {
     String text = text(HaFiles.guestPath(sid, home));
     List<HostConstraints.Tie> all =
@@ -94,6 +104,9 @@ public final class TieFiles {
             GuestConstraints.of(GuestText.parse(sid.type(), text, home, false), known, replicated)
                 .ties());
     all.addAll(MappingConstraints.of(text, files.tree()::read));
+    if (GuestType.CONTAINER.matches(sid)) {
+      all.addAll(containers.ties());
+    }
     return new HostConstraints(home, all);
   }
 
@@ -110,7 +123,7 @@ public final class TieFiles {
       if (ties == null) {
         boolean replicated =
             !texts.jobs().isBlank() && !lookup.jobs(VmId.parse(sid.name())).isEmpty();
-        ties = ties(sid, home, storages, replicated);
+        ties = ties(sid, home, storages, replicated, texts.containers());
         answers.put(path, ties);
       }
       if (!ties.ties().isEmpty()) {

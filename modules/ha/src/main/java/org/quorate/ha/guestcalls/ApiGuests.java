@@ -16,17 +16,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.files.PublishedGuests;
+import org.quorate.ha.status.RecoveryProof;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.Upid;
+import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
+import org.quorate.model.container.VolumeRelease;
 import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
-/** Controls this node's guests through quorate-api; a guest's process shows whether it runs. */
+/**
+ * Controls this node's guests through quorate-api; a VM's process or a container's cgroup shows
+ * whether it runs.
+ */
 public final class ApiGuests implements Guests {
   private static final Logger LOG = LoggerFactory.getLogger(ApiGuests.class);
   private static final Duration POLL = Duration.ofMillis(100);
@@ -58,7 +64,8 @@ public final class ApiGuests implements Guests {
   private final String node;
   private final TaskRecord tasks;
   private final Path nodes;
-  private final Path configs;
+  private final NodeName self;
+  private final LocalContainers containers;
   private final Failures failures;
   private final Set<String> cancelled = ConcurrentHashMap.newKeySet();
 
@@ -101,9 +108,22 @@ public final class ApiGuests implements Guests {
       Path tasks,
       Failures failures,
       BiPredicate<ServiceId, NodeName> directMove) {
+    this(api, run, LocalContainers.ofThisHost(), self, nodes, tasks, failures, directMove);
+  }
+
+  ApiGuests(
+      LocalApi api,
+      Path run,
+      LocalContainers containers,
+      NodeName self,
+      Path nodes,
+      Path tasks,
+      Failures failures,
+      BiPredicate<ServiceId, NodeName> directMove) {
+    this.containers = containers;
     this.directMove = directMove;
     this.nodes = nodes;
-    this.configs = nodes.resolve(self.value()).resolve(GuestType.VM.directory());
+    this.self = self;
     this.failures = failures;
     this.api = api;
     this.processes = new RunningGuests(run, Path.of("/proc"));
@@ -114,8 +134,40 @@ public final class ApiGuests implements Guests {
   @Override
   public Set<ServiceId> running(Set<ServiceId> services) {
     Set<ServiceId> running = new HashSet<>();
-    services.stream().filter(processes::runs).forEach(running::add);
+    services.stream().filter(this::runs).forEach(running::add);
     return running;
+  }
+
+  @Override
+  public Set<ServiceId> attached(Set<ServiceId> services) {
+    Set<ServiceId> attached = new HashSet<>();
+    services.stream().filter(sid -> isContainer(sid) && mayWrite(sid)).forEach(attached::add);
+    return attached;
+  }
+
+  private static boolean isContainer(ServiceId sid) {
+    return LocalContainers.id(sid).isPresent();
+  }
+
+  private boolean runs(ServiceId sid) {
+    return isContainer(sid) ? containers.runs(VmId.parse(sid.name())) : processes.runs(sid);
+  }
+
+  private boolean mayWrite(ServiceId sid) {
+    return isContainer(sid) ? containers.mayWrite(VmId.parse(sid.name())) : processes.runs(sid);
+  }
+
+  private static GuestType type(ServiceId sid) {
+    return GuestType.of(sid).orElse(GuestType.VM);
+  }
+
+  /** The guest's REST path. */
+  private String path(ServiceId sid) {
+    return node + "/" + type(sid).apiName() + "/" + sid.name();
+  }
+
+  private Path configFile(ServiceId sid, NodeName home) {
+    return nodes.resolve(home.value()).resolve(type(sid).directory()).resolve(sid.name() + ".conf");
   }
 
   @Override
@@ -127,12 +179,12 @@ public final class ApiGuests implements Guests {
 
   @Override
   public Optional<String> obstacle(ServiceId sid) throws IOException {
-    if (!GuestType.VM.matches(sid)) {
+    if (GuestType.of(sid).isEmpty()) {
       return Optional.empty();
     }
     JsonNode check;
     try {
-      check = api.call("GET", node + "/qemu/" + sid.name() + "/start-check", Map.of());
+      check = api.call("GET", path(sid) + "/start-check", Map.of());
     } catch (LocalApi.Absent absent) {
       return Optional.of("quorate-api is not running: see 'systemctl status quorate-api'");
     }
@@ -153,18 +205,22 @@ public final class ApiGuests implements Guests {
 
   @Override
   public boolean isPaused(ServiceId sid) {
-    return PAUSED.contains(qmpStatus(sid));
+    return isContainer(sid)
+        ? containers.isFrozen(VmId.parse(sid.name()))
+        : PAUSED.contains(qmpStatus(sid));
   }
 
   @Override
   public Optional<String> haltedState(ServiceId sid) {
-    return Optional.of(qmpStatus(sid)).filter(PublishedGuests.HALTED::contains);
+    return isContainer(sid)
+        ? Optional.empty()
+        : Optional.of(qmpStatus(sid)).filter(PublishedGuests.HALTED::contains);
   }
 
   /** Empty when it is not known. */
   private String qmpStatus(ServiceId sid) {
     try {
-      return api.call("GET", node + "/qemu/" + sid.name() + "/status/current", Map.of())
+      return api.call("GET", path(sid) + "/status/current", Map.of())
           .path("qmpstatus")
           .asString("");
     } catch (IOException unknown) {
@@ -175,33 +231,62 @@ public final class ApiGuests implements Guests {
 
   @Override
   public boolean start(ServiceId sid) {
-    return start(sid, false);
+    return startWith(sid, Map.of());
   }
 
   @Override
-  public boolean start(ServiceId sid, boolean proven) {
+  public boolean start(ServiceId sid, RecoveryProof proof) {
+    if (!isContainer(sid)) {
+      return startWith(sid, Map.of("recovered", "1"));
+    }
+    // A master of an earlier version drops the name. The start then waits for the protection.
+    return startWith(
+        sid,
+        proof
+            .fencedNode()
+            .map(fenced -> Map.of("recovered", "1", "recovered-from", fenced.value()))
+            .orElse(Map.of()));
+  }
+
+  private boolean startWith(ServiceId sid, Map<String, String> parameters) {
     Duration limit = TASK_MARGIN.plus(startLimits.getOrDefault(sid, Duration.ZERO));
     var earlier = awaitEarlier(sid, START, limit);
-    if (earlier.isEmpty() || !processes.runs(sid)) {
-      var unused = task(sid, START, proven ? Map.of("recovered", "1") : Map.of(), limit);
+    if (earlier.isEmpty() || !runs(sid)) {
+      var unused = task(sid, START, parameters, limit);
     }
     startedNs.put(sid, System.nanoTime());
-    return processes.runs(sid);
+    return runs(sid);
   }
 
   @Override
   public boolean stop(ServiceId sid, @Nullable Integer timeoutSeconds) {
-    boolean force = timeoutSeconds != null && timeoutSeconds == 0;
+    boolean onlyVolumes = isContainer(sid) && !runs(sid);
+    if (onlyVolumes && isApiDown()) {
+      return release(sid);
+    }
+    boolean force = onlyVolumes || (timeoutSeconds != null && timeoutSeconds == 0);
     int seconds = timeoutSeconds == null ? GuestTimes.shutdownSeconds(config(sid)) : timeoutSeconds;
     String action = force ? STOP : SHUTDOWN;
     Duration limit = TASK_MARGIN.plusSeconds(seconds);
     var earlier = awaitEarlier(sid, action, limit);
-    if (earlier.isEmpty() || processes.runs(sid)) {
+    if (earlier.isEmpty() || mayWrite(sid)) {
       Map<String, String> parameters =
           force ? Map.of() : Map.of("timeout", Integer.toString(seconds), "forceStop", "1");
       var unused = task(sid, action, parameters, limit);
     }
-    return !processes.runs(sid);
+    return !mayWrite(sid);
+  }
+
+  /** Only while quorate-api is down, since one of its operations may be using the volumes. */
+  private boolean release(ServiceId sid) {
+    if (mayWrite(sid)) {
+      var outcome =
+          containers.release(VmId.parse(sid.name()), VolumeRelease.Mode.ORDERLY, TASK_MARGIN);
+      if (!outcome.released()) {
+        tell(sid, STOP, "its volumes are not released: " + outcome.reason());
+      }
+    }
+    return !mayWrite(sid);
   }
 
   private boolean isApiDown() {
@@ -216,7 +301,7 @@ public final class ApiGuests implements Guests {
   /** The guest's configuration; empty if it cannot be read. */
   private String config(ServiceId sid) {
     try {
-      return ReadLimit.DEFAULT.readString(configs.resolve(sid.name() + ".conf"));
+      return ReadLimit.DEFAULT.readString(configFile(sid, self));
     } catch (IOException unreadable) {
       return "";
     }
@@ -228,18 +313,35 @@ public final class ApiGuests implements Guests {
     if (earlier.isPresent()) {
       return earlier.get() || arrived(sid, target);
     }
-    if (live && processes.runs(sid)) {
+    if (isContainer(sid)) {
+      return moveContainer(sid, target);
+    }
+    if (live && runs(sid)) {
       Map<String, String> online = Map.of("target", target.value(), "online", "1");
       return task(sid, MIGRATE, online, MOVE_MAX) || arrived(sid, target);
     }
-    if (!processes.runs(sid)
-        && !processes.arrives(sid)
-        && isApiDown()
-        && directMove.test(sid, target)) {
+    if (!runs(sid) && !processes.arrives(sid) && isApiDown() && directMove.test(sid, target)) {
       return true;
     }
     Map<String, String> there = Map.of("target", target.value());
-    return (!processes.runs(sid) || stop(sid, null)) && task(sid, MIGRATE, there, MOVE_MAX);
+    return (!runs(sid) || stop(sid, null)) && task(sid, MIGRATE, there, MOVE_MAX);
+  }
+
+  /**
+   * A restart migration: quorate-api shuts the container down after its checks, and the target's
+   * LRM starts it.
+   */
+  private boolean moveContainer(ServiceId sid, NodeName target) {
+    if (!runs(sid) && mayWrite(sid) && !stop(sid, 0)) {
+      return false;
+    }
+    if (!mayWrite(sid) && isApiDown() && directMove.test(sid, target)) {
+      return true;
+    }
+    String seconds = Integer.toString(GuestTimes.shutdownSeconds(config(sid)));
+    Map<String, String> restart =
+        Map.of("target", target.value(), "restart", "1", "timeout", seconds);
+    return task(sid, MIGRATE, restart, MOVE_MAX) || arrived(sid, target);
   }
 
   /**
@@ -249,15 +351,11 @@ public final class ApiGuests implements Guests {
    * target.
    */
   private boolean arrived(ServiceId sid, NodeName target) {
-    Path there =
-        nodes
-            .resolve(target.value())
-            .resolve(GuestType.VM.directory())
-            .resolve(sid.name() + ".conf");
+    Path there = configFile(sid, target);
     long deadline = System.nanoTime() + SETTLING_MAX.toNanos();
     try {
       while (System.nanoTime() < deadline) {
-        if (Files.exists(there) && !processes.runs(sid)) {
+        if (Files.exists(there) && !mayWrite(sid)) {
           LOG.info("{}{}: the guest is on {}", sid, MIGRATE, target);
           return true;
         }
@@ -276,7 +374,7 @@ public final class ApiGuests implements Guests {
   }
 
   private boolean stays(ServiceId sid) throws IOException, InterruptedException {
-    String path = node + "/qemu/" + sid.name() + "/config";
+    String path = path(sid) + "/config";
     try {
       return !whenPresent("GET", path, Map.of()).path("lock").asString("").equals("migrate");
     } catch (LocalApi.Refused notHere) {
@@ -340,9 +438,7 @@ public final class ApiGuests implements Guests {
         limit,
         () -> {
           tasks.begun(sid, action, TaskRecord.UNKNOWN);
-          String kind = GuestType.of(sid).orElse(GuestType.VM).apiName();
-          String path = node + "/" + kind + "/" + sid.name() + action;
-          String upid = whenPresent("POST", path, parameters).asString("");
+          String upid = whenPresent("POST", path(sid) + action, parameters).asString("");
           tasks.begun(sid, action, upid);
           return upid;
         });

@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.quorate.ha.lrm.FinishedJob;
 import org.quorate.ha.lrm.Job;
+import org.quorate.ha.status.RecoveryProof;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.ServiceId;
 import org.slf4j.Logger;
@@ -62,10 +63,10 @@ public final class GuestJobs {
    * Starts the job's guest, unless the start is certain to fail. A failure does not count if an
    * obstacle appears during the start.
    *
-   * @param proven see {@link Guests#start(ServiceId, boolean)}
+   * @param proof see {@link Guests#start(ServiceId, RecoveryProof)}
    * @param blocked checks now whether something keeps a guest from starting here
    */
-  public void start(Job job, boolean proven, Predicate<ServiceId> blocked) {
+  public void start(Job job, Optional<RecoveryProof> proof, Predicate<ServiceId> blocked) {
     ServiceId sid = job.service();
     launch(
         job,
@@ -73,7 +74,7 @@ public final class GuestJobs {
           if (blocked.test(sid) || !mayStart.getAsBoolean()) {
             return FinishedJob.deferred(job);
           }
-          boolean ok = guests.start(sid, proven);
+          boolean ok = proof.isPresent() ? guests.start(sid, proof.get()) : guests.start(sid);
           return !ok && blocked.test(sid) ? FinishedJob.deferred(job) : new FinishedJob(job, ok);
         });
   }

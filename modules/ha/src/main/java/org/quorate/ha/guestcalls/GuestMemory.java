@@ -2,9 +2,12 @@ package org.quorate.ha.guestcalls;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
+import org.quorate.model.container.ContainerCgroup;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -30,6 +33,11 @@ public record GuestMemory(Path guests, Path proc) {
   public long freeingMs(Iterable<ServiceId> services) {
     long largestKib = 0;
     for (ServiceId service : services) {
+      Optional<VmId> container = LocalContainers.id(service);
+      if (container.isPresent()) {
+        largestKib = Math.max(largestKib, containerKib(container.get()));
+        continue;
+      }
       String pid = read(guests.resolve(service.name() + ".pid")).strip();
       if (pid.matches("[1-9][0-9]{0,9}")) {
         largestKib = Math.max(largestKib, kib(read(proc.resolve(pid).resolve("status")), "VmRSS"));
@@ -47,6 +55,15 @@ public record GuestMemory(Path guests, Path proc) {
     long small = Math.clamp(smallKib, 0, largestKib);
     return (small * SMALL_PAGES_MS_PER_GIB + (largestKib - small) * HUGE_PAGES_MS_PER_GIB)
         / KIB_PER_GIB;
+  }
+
+  /** All of it may belong to one process. */
+  private static long containerKib(VmId vmid) {
+    try {
+      return ContainerCgroup.of(vmid).counters().memoryBytes() / 1024;
+    } catch (IOException gone) {
+      return 0;
+    }
   }
 
   private static long kib(String text, String field) {

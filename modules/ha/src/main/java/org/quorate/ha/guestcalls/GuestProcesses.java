@@ -12,8 +12,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.quorate.model.GuestType;
 import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.process.HostProcess;
@@ -23,7 +25,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Kills guest processes directly, and proves that they have exited. A process is tracked by a
  * pidfd, which never refers to another process. It has exited when all its threads have, not when a
- * signal was sent. Works without {@code /etc/pve} and without quorate-api.
+ * signal was sent. Containers are left to a {@link ContainerFence}. Works without {@code /etc/pve}
+ * and without quorate-api.
  */
 public final class GuestProcesses implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GuestProcesses.class);
@@ -34,7 +37,7 @@ public final class GuestProcesses implements AutoCloseable {
 
   private final Path run;
   private final Path proc;
-  private final Path containers;
+  private final ContainerFence containers;
   private final SystemCalls kernel = new SystemCalls();
 
   /** Open handles of killed processes by pid; each is closed when its process is proven gone. */
@@ -43,24 +46,33 @@ public final class GuestProcesses implements AutoCloseable {
   /**
    * @param run guests' pid files
    * @param proc the procfs mount
-   * @param containers the parent of the containers' cgroups, with one directory each
    */
-  public GuestProcesses(Path run, Path proc, Path containers) {
+  public GuestProcesses(Path run, Path proc, ContainerFence containers) {
     this.run = run;
     this.proc = proc;
     this.containers = containers;
   }
 
-  public static GuestProcesses of(Path run) {
-    return new GuestProcesses(run, Path.of("/proc"), Path.of("/sys/fs/cgroup/lxc"));
+  public static GuestProcesses of(Path run, ContainerFence containers) {
+    return new GuestProcesses(run, Path.of("/proc"), containers);
   }
 
   /**
    * Kills those of these guests that run, and waits briefly.
    *
-   * @return whether it is proven that none of them runs; call again otherwise
+   * @return whether it is proven that none of them can write; call again otherwise
    */
   public synchronized boolean stop(Set<ServiceId> guests, int waitMs) {
+    Set<VmId> cts =
+        guests.stream()
+            .flatMap(guest -> LocalContainers.id(guest).stream())
+            .collect(Collectors.toSet());
+    containers.kill(cts);
+    boolean vmsEnded = stopVms(guests, waitMs);
+    return containers.prove(cts, waitMs) && vmsEnded;
+  }
+
+  private boolean stopVms(Set<ServiceId> guests, int waitMs) {
     try {
       for (long pid : running(guests)) {
         kill(pid);
@@ -71,7 +83,7 @@ public final class GuestProcesses implements AutoCloseable {
         }
       }
       forget();
-      return running(guests).isEmpty() && guests.stream().noneMatch(this::isContainer);
+      return running(guests).isEmpty();
     } catch (IOException unreadable) {
       LOG.error("cannot list the guest processes: {}", unreadable.getMessage());
       return false;
@@ -88,12 +100,7 @@ public final class GuestProcesses implements AutoCloseable {
         }
       }
     }
-    if (!Files.isDirectory(containers)) {
-      return false;
-    }
-    try (DirectoryStream<Path> groups = Files.newDirectoryStream(containers, "[1-9]*")) {
-      return groups.iterator().hasNext();
-    }
+    return containers.any();
   }
 
   private void kill(long pid) throws IOException {
@@ -167,11 +174,6 @@ public final class GuestProcesses implements AutoCloseable {
     } catch (IOException none) {
       return Optional.empty();
     }
-  }
-
-  /** Quorate does not stop containers, so a running one is never proven gone. */
-  private boolean isContainer(ServiceId guest) {
-    return GuestType.CONTAINER.matches(guest) && Files.exists(containers.resolve(guest.name()));
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.status.RecoveryProof;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -14,6 +15,14 @@ import org.quorate.model.ServiceId;
 public interface Guests {
   /** The services among these whose guest runs on this node now. */
   Set<ServiceId> running(Set<ServiceId> services) throws IOException;
+
+  /**
+   * Those of these services that this host may still write for, although they need not run:
+   * containers whose volumes are not proven released.
+   */
+  default Set<ServiceId> attached(Set<ServiceId> services) {
+    return Set.of();
+  }
 
   /** Those of these services that are migrating to this node and do not run yet. */
   default Set<ServiceId> arriving(Set<ServiceId> services) {
@@ -46,14 +55,15 @@ public interface Guests {
   /**
    * Starts a guest that was recovered from another node; true = it runs.
    *
-   * @param proven the former node is proven off, so its stale image locks are ignored
+   * @param proof the former node is proven off, so its stale image locks and multi-mount protection
+   *     are ignored
    */
-  default boolean start(ServiceId sid, boolean proven) {
+  default boolean start(ServiceId sid, RecoveryProof proof) {
     return start(sid);
   }
 
   /**
-   * Shuts the guest down, by force after the timeout; true = it does not run.
+   * Shuts the guest down, by force after the timeout; true = it can no longer write.
    *
    * @param timeoutSeconds null = {@code down} of the guest's {@code startup}, else 60 s; 0 = by
    *     force at once

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.replication.GuestReplicas;
@@ -159,11 +160,11 @@ public record ReplicatedGuest(
         .map(replica -> replica.gaps().stream().map(ReplicaState.Gap::key).toList())
         .map(
             keys ->
-                ", or, to start the guest without %s, delete %s from /etc/pve/nodes/%s/qemu-server/%s.conf"
+                ", or, to start the guest without %s, delete %s from /etc/pve/%s/%s.conf"
                     .formatted(
                         String.join(", ", keys),
                         keys.size() == 1 ? "that line" : "those lines",
-                        owner(),
+                        GuestType.of(sid).orElse(GuestType.VM).configDirectory(owner()),
                         sid.name()));
   }
 

@@ -22,7 +22,10 @@ public final class GuestConstraints {
       Situation.Storage storage = storages.get(disk.storage());
       String what = "its disk %s is on '%s'".formatted(disk.key(), disk.storage());
       boolean local = !replicated && !disk.everywhere() && (storage == null || !storage.shared());
-      if (local) {
+      if (isContainerHostPath(disk)) {
+        String mount = "its mount point %s is the host path '%s'";
+        ties.add(new HostConstraints.Tie(mount.formatted(disk.key(), disk.storage()), Set.of()));
+      } else if (local) {
         ties.add(new HostConstraints.Tie(what, Set.of()));
       } else if (storage != null && !storage.nodes().isEmpty()) {
         ties.add(new HostConstraints.Tie(what, storage.nodes()));
@@ -32,5 +35,12 @@ public final class GuestConstraints {
         .devices()
         .forEach(key -> ties.add(new HostConstraints.Tie("it uses device " + key, Set.of())));
     return new HostConstraints(guest.home(), ties);
+  }
+
+  /** A bind or device mount without {@code shared=1}; no replica contains it. */
+  private static boolean isContainerHostPath(Situation.Disk disk) {
+    return GuestText.isMountPoint(disk.key())
+        && disk.storage().startsWith("/")
+        && !disk.everywhere();
   }
 }

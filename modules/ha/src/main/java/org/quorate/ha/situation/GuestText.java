@@ -22,6 +22,7 @@ public final class GuestText {
   private static final Pattern VM_DISK =
       Pattern.compile("(ide|sata|scsi|virtio)[0-9]{1,2}|efidisk0|tpmstate0");
   private static final Pattern CONTAINER_DISK = Pattern.compile("rootfs|mp[0-9]{1,3}");
+  private static final Pattern ANY_DISK = Pattern.compile(VM_DISK + "|" + CONTAINER_DISK);
   private static final Pattern DEVICE = Pattern.compile("hostpci[0-9]{1,2}");
 
   /** The node that starts the guest writes this drive, so it needs only the storage. */
@@ -62,6 +63,11 @@ public final class GuestText {
         isVm(type) ? config.vmCores() : config.containerCores(), config.memoryBytes());
   }
 
+  /** Whether the key is a container's root or one of its mount points. */
+  static boolean isMountPoint(String key) {
+    return CONTAINER_DISK.matcher(key).matches();
+  }
+
   private static boolean isVm(String type) {
     return type.equals(GuestType.VM.serviceType());
   }
@@ -76,9 +82,9 @@ public final class GuestText {
     return GuestConfig.parse(text).flag("onboot");
   }
 
-  /** The disks of a VM, excluding CD-ROMs, since it starts and runs without them. */
-  public static List<Situation.Disk> disks(GuestConfig vm) {
-    return disks(vm.settings(), VM_DISK);
+  /** A guest's disks or mount points, excluding CD-ROMs, since it starts and runs without them. */
+  public static List<Situation.Disk> disks(GuestConfig guest) {
+    return disks(guest.settings(), ANY_DISK);
   }
 
   private static List<Situation.Disk> disks(Map<String, String> settings, Pattern keys) {

@@ -11,6 +11,8 @@ public final class GuestLock {
       Set.of(
           "backup",
           "mounted",
+          "disk",
+          "fstrim",
           "migrate",
           "clone",
           "rollback",

@@ -30,6 +30,7 @@ public record LrmStatus(
   private static final String UNGUARDED = "unguarded";
   private static final String SWITCHED_OFF = "switched_off";
   private static final String NO_WATCHDOG = "no_watchdog";
+  private static final String CONTAINERS = "containers";
 
   /** The lowest value of {@link #QUORATE} at which an LRM {@link #reportsBack}. */
   private static final int REPORTS_BACK = 2;
@@ -135,6 +136,16 @@ public record LrmStatus(
   /** Returns a copy marked as written by Quorate's LRM, regardless of the other nodes' managers. */
   public LrmStatus byQuorate() {
     return with(QUORATE, REPORTS_BACK);
+  }
+
+  /** Returns a copy that says that this version of Quorate's LRM can run containers. */
+  public LrmStatus withContainers() {
+    return with(CONTAINERS, 1);
+  }
+
+  /** Whether the LRM can run containers: all can but those of earlier versions of Quorate. */
+  public boolean runsContainers() {
+    return !isByQuorate() || extra.containsKey(CONTAINERS);
   }
 
   /** Whether Quorate's LRM wrote it. */

@@ -3,6 +3,7 @@ package org.quorate.ha.status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
 
@@ -37,6 +38,12 @@ public record ServiceRecord(
    * from that node, such as image locks, does not prevent its start.
    */
   public static final String RECOVERED = "quorate_recovered";
+
+  /**
+   * Beside {@link #RECOVERED}, for a container: the node that its last recovery had proof about.
+   * Only that node's multi-mount protection may be cleared.
+   */
+  private static final String FENCED_NODE = "quorate_fenced_node";
 
   /**
    * Marks a service that is not confirmed as running and whose guest can only be running under its
@@ -192,6 +199,24 @@ public record ServiceRecord(
 
   public boolean isMarked(String field) {
     return extra.containsKey(field);
+  }
+
+  /** The proof that lets the guest ignore what its former node left on its disks. */
+  public Optional<RecoveryProof> proof() {
+    Optional<NodeName> fenced =
+        extra.get(FENCED_NODE) instanceof String name ? NodeName.of(name) : Optional.empty();
+    return isMarked(RECOVERED) ? Optional.of(new RecoveryProof(fenced)) : Optional.empty();
+  }
+
+  /** Returns a copy with this proof in place of an earlier one. */
+  public ServiceRecord withProof(RecoveryProof proof) {
+    Map<String, Object> more = new HashMap<>(withoutProof().marked(RECOVERED).extra);
+    proof.fencedNode().ifPresent(fenced -> more.put(FENCED_NODE, fenced.value()));
+    return withExtra(more);
+  }
+
+  public ServiceRecord withoutProof() {
+    return unmarked(RECOVERED).unmarked(FENCED_NODE);
   }
 
   private ServiceRecord withExtra(Map<String, Object> fields) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -63,8 +64,9 @@ public final class Preconditions {
     for (Map.Entry<ServiceId, String> lock : new TreeMap<>(seen.locks()).entrySet()) {
       if (seen.status().services().containsKey(lock.getKey())) {
         against.add(
-            "%s is locked (%s): wait for its task, or 'qm unlock %s' if there is none"
-                .formatted(lock.getKey(), lock.getValue(), lock.getKey().name()));
+            "%s is locked (%s): wait for its task, or '%s' if there is none"
+                .formatted(
+                    lock.getKey(), lock.getValue(), GuestType.commandFor("unlock", lock.getKey())));
       }
     }
     return against;

@@ -58,8 +58,9 @@ class ReplicaFilesTest {
   }
 
   @Test
-  void onlyVmsWithAJobAreRestricted() throws IOException {
-    assertThat(replicas.read().guests()).containsOnlyKeys(SID);
+  void onlyGuestsWithAJobAreRestricted() throws IOException {
+    write("nodes/node1/lxc/102.conf", "rootfs: local:102/vm-102-disk-0.raw\n");
+    assertThat(replicas.read().guests()).containsOnlyKeys(SID, ServiceId.parse("ct:102"));
     assertThat(replicas.read().guest(SID).orElseThrow().maxMinutes()).isEqualTo(5);
   }
 

@@ -23,6 +23,7 @@ import org.quorate.model.tree.Tree;
 /** Which lines of a guest's configuration tie it to nodes. */
 class TieFilesTest {
   private static final ServiceId SID = ServiceId.parse("vm:100");
+  private static final ServiceId CT = ServiceId.parse("ct:200");
   private static final NodeName HOME = new NodeName("node1");
   private static final String GUEST = "nodes/node1/qemu-server/100.conf";
 
@@ -157,5 +158,39 @@ class TieFilesTest {
     write(GUEST, "scsi0: ceph:vm-100-disk-0\n");
     files.changed(GUEST);
     assertThat(read().pin(SID)).isEmpty();
+  }
+
+  private StartConstraints container(String config) throws IOException {
+    Files.createDirectories(directory.resolve("nodes/node1/lxc"));
+    write("nodes/node1/lxc/200.conf", config);
+    files = new TieFiles(new HaFiles(new Tree(directory, Duration.ofSeconds(60))));
+    return new StartConstraints(
+        files.read(Map.of(CT, ServiceConfig.of(RequestedState.STARTED, HOME)), node -> false),
+        Map.of());
+  }
+
+  @Test
+  void localVolumesAndHostPathsKeepAContainerOnItsNode() throws IOException {
+    String root = "rootfs: ceph:vm-200-disk-0,size=4G\n";
+    assertThat(container(root + "mp0: /srv/media,mp=/media,shared=1\n").pin(CT)).isEmpty();
+    assertThat(container(root + "mp0: /srv/media,mp=/media\n").pin(CT))
+        .contains("its mount point mp0 is the host path '/srv/media', which only node1 has");
+    assertThat(container(root + "mp7: volume=pool:subvol-200-disk-1,mp=/data\n").pin(CT))
+        .contains("its disk mp7 is on 'pool', which only node1 has");
+  }
+
+  @Test
+  void aNodeOfAnEarlierVersionReceivesNoContainer() throws IOException {
+    String status = "{\"state\":\"active\",\"mode\":\"active\",\"timestamp\":1,\"quorate\":2%s}";
+    Files.createDirectories(directory.resolve("nodes/node2"));
+    Files.createDirectories(directory.resolve("nodes/node3"));
+    write("nodes/node2/lrm_status", status.formatted(""));
+    write("nodes/node3/lrm_status", status.formatted(",\"containers\":1"));
+
+    StartConstraints starts = container("rootfs: ceph:vm-200-disk-0\n");
+
+    assertThat(starts.refusal(CT, new NodeName("node2")))
+        .contains("it needs a Quorate version with containers, which node2 does not have");
+    assertThat(starts.refusal(CT, new NodeName("node3"))).isEmpty();
   }
 }

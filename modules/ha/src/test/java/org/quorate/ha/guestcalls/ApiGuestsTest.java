@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ha.files.DirectMoves;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.status.RecoveryProof;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.local.LocalFrame;
@@ -39,6 +41,9 @@ import org.quorate.model.tree.Tree;
  */
 class ApiGuestsTest {
   private static final ServiceId VM = ServiceId.parse("100");
+  private static final ServiceId CT = ServiceId.parse("ct:200");
+  private static final String TASK_OK =
+      "{\"status\":200,\"data\":{\"status\":\"stopped\",\"exitstatus\":\"OK\"}}";
 
   private static final int NOT_HERE_SO_OFTEN = 5;
 
@@ -117,7 +122,7 @@ class ApiGuestsTest {
     answers = call -> "{\"status\":500,\"message\":\"no\"}";
     assertThat(guests().start(VM)).isFalse();
     assertThat(calls.getLast()).doesNotContain("recovered");
-    assertThat(guests().start(VM, true)).isFalse();
+    assertThat(guests().start(VM, new RecoveryProof(Optional.empty()))).isFalse();
     assertThat(calls.getLast()).contains("\"recovered\":\"1\"");
   }
 
@@ -274,5 +279,79 @@ class ApiGuestsTest {
   void anotherProcessWithTheOldPidIsNoGuest() throws IOException {
     Files.writeString(directory.resolve("100.pid"), qemu.pid() + "\n");
     assertThat(guests().running(Set.of(VM))).isEmpty();
+  }
+
+  private ApiGuests containers(Path api) {
+    NodeName self = new NodeName("node1");
+    return new ApiGuests(
+        new LocalApi(api),
+        directory,
+        new FakeContainers(directory).local(),
+        self,
+        directory.resolve("nodes"),
+        directory.resolve("ha-tasks"),
+        (sid, why) -> {},
+        new DirectMoves(new HaFiles(new Tree(directory, Duration.ofSeconds(60))), self)::move);
+  }
+
+  private void everyTaskSucceeds() {
+    answers = call -> call.contains("/tasks/") ? TASK_OK : "{\"status\":200,\"data\":\"UPID\"}";
+  }
+
+  @Test
+  void aContainerIsStartedAsRecoveredOnlyWithTheNameOfTheFencedNode() {
+    answers = call -> "{\"status\":500,\"message\":\"no\"}";
+    ApiGuests guests = containers(socket());
+    assertThat(guests.start(CT, new RecoveryProof(Optional.empty()))).isFalse();
+    assertThat(calls.getLast())
+        .contains("/nodes/node1/lxc/200/status/start")
+        .doesNotContain("recovered");
+    assertThat(guests.start(CT, new RecoveryProof(Optional.of(new NodeName("node3"))))).isFalse();
+    assertThat(calls.getLast()).contains("\"recovered\":\"1\"", "\"recovered-from\":\"node3\"");
+  }
+
+  @Test
+  void aMountedContainerIsNeitherRunningNorStopped() throws IOException {
+    everyTaskSucceeds();
+    FakeContainers host = new FakeContainers(directory);
+    host.attach(true);
+    ApiGuests guests = containers(socket());
+    assertThat(guests.running(Set.of(CT))).isEmpty();
+    assertThat(guests.attached(Set.of(CT))).containsExactly(CT);
+    assertThat(guests.start(CT)).isFalse();
+    assertThat(guests.stop(CT, 30)).as("the task left the volume attached").isFalse();
+
+    host.populate(true);
+    assertThat(guests.running(Set.of(CT))).containsExactly(CT);
+    host.populate(false);
+    Files.delete(host.recordFile());
+    assertThat(guests.stop(CT, 30)).isTrue();
+  }
+
+  @Test
+  void aRunningContainerMigratesByARestart() throws IOException {
+    everyTaskSucceeds();
+    new FakeContainers(directory).populate(true);
+    Path file = Files.createDirectories(directory.resolve("nodes/node1/lxc")).resolve("200.conf");
+    Files.writeString(file, "startup: down=25\n");
+    assertThat(containers(socket()).move(CT, new NodeName("node2"), false)).isTrue();
+    assertThat(calls.getFirst())
+        .contains("/lxc/200/migrate", "\"restart\":\"1\"", "\"timeout\":\"25\"", "\"ha\":\"1\"")
+        .doesNotContain("online");
+  }
+
+  @Test
+  void whileTheApiIsDownAnEndedContainerIsReleasedBeforeItLeaves() throws IOException {
+    FakeContainers host = new FakeContainers(directory);
+    host.attach(true);
+    Files.writeString(directory.resolve("storage.cfg"), "nfs: nas\n");
+    Path file = Files.createDirectories(directory.resolve("nodes/node1/lxc")).resolve("200.conf");
+    Files.writeString(file, "rootfs: nas:200/subvol-200-disk-0.subvol\n");
+
+    ApiGuests guests = containers(directory.resolve("absent.sock"));
+    assertThat(guests.move(CT, new NodeName("node2"), false)).isTrue();
+
+    assertThat(host.recordFile()).doesNotExist();
+    assertThat(directory.resolve("nodes/node2/lxc/200.conf")).exists();
   }
 }

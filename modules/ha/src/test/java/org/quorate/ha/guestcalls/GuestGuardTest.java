@@ -23,7 +23,9 @@ class GuestGuardTest {
   /** A daemon's guard, on a host where nothing runs. */
   private GuestGuard started() {
     return new GuestGuard(
-        record(), new GuestProcesses(directory, Path.of("/proc"), directory.resolve("lxc")));
+        record(),
+        new GuestProcesses(
+            directory, Path.of("/proc"), new ContainerFence.Foreign(directory.resolve("lxc"))));
   }
 
   @Test

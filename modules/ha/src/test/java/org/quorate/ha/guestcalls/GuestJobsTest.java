@@ -108,7 +108,7 @@ class GuestJobsTest {
   void aStartIsBegunOnlyWithAYoungLease() {
     mayStart.set(false);
     GuestJobs jobs = jobs();
-    jobs.start(START, false, sid -> false);
+    jobs.start(START, Optional.empty(), sid -> false);
     await().until(() -> jobs.takeFinished().equals(List.of(FinishedJob.deferred(START))));
     assertThat(did).isEmpty();
   }
@@ -116,7 +116,7 @@ class GuestJobsTest {
   @Test
   void aStartThatCanOnlyFailIsNotAttemptedAndNotTakenOver() {
     GuestJobs jobs = jobs();
-    jobs.start(START, false, sid -> true);
+    jobs.start(START, Optional.empty(), sid -> true);
     await().until(() -> jobs.takeFinished().equals(List.of(FinishedJob.deferred(START))));
     assertThat(did).isEmpty();
     assertThat(jobs().takeOver()).isEmpty();
@@ -126,7 +126,7 @@ class GuestJobsTest {
   void whatMayBringUpAGuestIsAskedToEndAndCountsUntilItDid() {
     GuestJobs jobs = jobs();
     assertThat(jobs.cancelStarts()).isFalse();
-    jobs.start(START, false, sid -> false);
+    jobs.start(START, Optional.empty(), sid -> false);
     await().until(() -> did.contains("start vm:100"));
     assertThat(jobs.cancelStarts()).isTrue();
     assertThat(did).contains("cancel vm:100");

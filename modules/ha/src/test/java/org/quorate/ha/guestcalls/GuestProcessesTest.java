@@ -49,7 +49,8 @@ class GuestProcessesTest {
   }
 
   private GuestProcesses processes() {
-    return new GuestProcesses(directory, Path.of("/proc"), directory.resolve("lxc"));
+    return new GuestProcesses(
+        directory, Path.of("/proc"), new ContainerFence.Foreign(directory.resolve("lxc")));
   }
 
   @Test
@@ -100,7 +101,9 @@ class GuestProcessesTest {
 
   @Test
   void theGuestStandsInItsPidFilesName() {
-    GuestProcesses processes = GuestProcesses.of(Path.of("/run/qemu-server"));
+    GuestProcesses processes =
+        GuestProcesses.of(
+            Path.of("/run/qemu-server"), new ContainerFence.Foreign(directory.resolve("lxc")));
     assertThat(processes.vmid(List.of("kvm", "-pidfile", "/run/qemu-server/100.pid")))
         .contains("100");
     assertThat(processes.vmid(List.of("kvm", "-pidfile", "/var/run/qemu-server/100.pid")))
@@ -115,7 +118,9 @@ class GuestProcessesTest {
     List<String> line = new ArrayList<>(words);
     line.add("-pidfile");
     line.add("/run/qemu-server/" + file);
-    GuestProcesses processes = GuestProcesses.of(Path.of("/run/qemu-server"));
+    GuestProcesses processes =
+        GuestProcesses.of(
+            Path.of("/run/qemu-server"), new ContainerFence.Foreign(directory.resolve("lxc")));
     assertThat(processes.vmid(line).orElse("100")).matches("[1-9][0-9]{2,8}");
   }
 }

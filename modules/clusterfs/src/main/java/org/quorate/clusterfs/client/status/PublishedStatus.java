@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import tools.jackson.core.JacksonException;
@@ -40,6 +41,9 @@ public final class PublishedStatus {
   /** The newest tasks, as /nodes/{node}/tasks shows them. */
   public static final String TASKS = "quorate-tasks";
 
+  /** Present if the node's guest states include its containers; earlier releases omit them. */
+  public static final String CONTAINERS = "quorate-containers";
+
   private static final JsonMapper JSON = JsonMapper.shared();
 
   private final ClusterView cluster;
@@ -51,6 +55,12 @@ public final class PublishedStatus {
 
   public PublishedStatus(ClusterView cluster) {
     this.cluster = cluster;
+  }
+
+  /** Whether a guest of this type that the node does not list is known to be stopped. */
+  public boolean reports(NodeName node, GuestType type) {
+    return cluster.published(node, GUESTS).isPresent()
+        && (type == GuestType.VM || cluster.published(node, CONTAINERS).isPresent());
   }
 
   /** The node's guests that run or were seen there, by VMID. */

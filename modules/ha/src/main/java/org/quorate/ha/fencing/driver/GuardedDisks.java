@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.quorate.fencing.storage.ScsiDisks;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.ProfileFiles;
@@ -31,7 +32,13 @@ import org.quorate.model.tree.Tree;
  * line {@code ha} of quorate.cfg.
  */
 public final class GuardedDisks {
+  /** Devices, raw LXC settings, and features with which a container mounts storage by itself. */
+  private static final Pattern OTHER_ACCESS =
+      Pattern.compile(
+          "(?m)^\\s*(dev[0-9]+\\s*:|lxc\\.(?!idmap|environment|init|signal)|features\\s*:.*(mount|fuse|mknod)=(?!0))");
+
   private final Tree tree;
+  private final boolean besideProxmoxVe;
   private final boolean ceph;
 
   /** Maps each storage's volumes to disks; storages that are not listed cannot fence a node. */
@@ -39,6 +46,7 @@ public final class GuardedDisks {
 
   public GuardedDisks(HaFiles files) throws IOException {
     this.tree = files.tree();
+    this.besideProxmoxVe = files.isBesideProxmoxVe();
     List<Section> sections = SectionConfig.parse(tree.read("storage.cfg").orElse("")).sections();
     if (tree.exists("ceph.conf")) {
       for (Section section : sections) {
@@ -122,7 +130,7 @@ public final class GuardedDisks {
   /** The disks of a guest; empty if it may also write to other storage, or if that is unknown. */
   public Optional<Set<StorageAgent.Disk>> of(ServiceId sid, NodeName home) throws IOException {
     String text = tree.read(HaFiles.guestPath(sid, home)).orElse("");
-    if (!GuestType.VM.matches(sid) || text.isBlank()) {
+    if (text.isBlank() || (GuestType.CONTAINER.matches(sid) && !hasOnlyVolumes(text))) {
       return Optional.empty();
     }
     GuestConfig config = GuestConfig.parse(text);
@@ -138,15 +146,23 @@ public final class GuardedDisks {
         continue; // nothing is written there
       }
       Function<String, StorageAgent.Disk> storage = storages.get(disk.storage());
-      String volume = drive.get("file").orElse("");
+      String volume = drive.get("file").or(() -> drive.get("volume")).orElse("");
       if (storage == null || !volume.startsWith(disk.storage() + ":")) {
         return Optional.empty();
       }
       disks.add(storage.apply(volume.substring(disk.storage().length() + 1)));
     }
-    if (disks.isEmpty() && ceph) {
+    if (disks.isEmpty() && ceph && GuestType.VM.matches(sid)) {
       disks.add(new StorageAgent.Disk(StorageAgent.CEPH, ""));
     }
     return disks.isEmpty() ? Optional.empty() : Optional.of(disks);
+  }
+
+  /**
+   * Whether a container can write only through its mount points. Beside Proxmox VE that does not
+   * suffice: nothing there releases its volumes before the storage readmits the node.
+   */
+  private boolean hasOnlyVolumes(String config) {
+    return !besideProxmoxVe && !OTHER_ACCESS.matcher(config).find();
   }
 }

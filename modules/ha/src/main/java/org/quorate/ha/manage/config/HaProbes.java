@@ -11,6 +11,8 @@ import java.util.function.UnaryOperator;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.manage.live.ProbeResults;
 import org.quorate.ha.probe.ProbesFile;
+import org.quorate.ha.readiness.Probe;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
@@ -113,9 +115,20 @@ public final class HaProbes {
   private static ProbesFile with(
       ProbesFile file, ServiceId sid, Map<String, String> properties, List<String> delete) {
     try {
+      if (GuestType.CONTAINER.matches(sid) && properties.containsKey("check")) {
+        refuseAgent("check", Probe.parse(properties.get("check")), sid);
+      }
       return file.with(sid, properties, delete);
     } catch (InvalidInput bad) {
       throw new Refused(String.valueOf(bad.getMessage()));
+    }
+  }
+
+  static void refuseAgent(String parameter, Probe probe, ServiceId guest) {
+    if (probe instanceof Probe.Agent && GuestType.CONTAINER.matches(guest)) {
+      throw Refused.parameter(
+          parameter,
+          "'" + guest + "' is a container, which has no guest agent: use a TCP or HTTP probe");
     }
   }
 

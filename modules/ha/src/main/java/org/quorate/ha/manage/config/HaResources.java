@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import org.quorate.clusterfs.client.ClusterDaemon;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.ha.files.ContainerSupport;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.manage.live.AdmissionControl;
@@ -135,7 +136,7 @@ public final class HaResources {
         before -> {
           SectionConfig config = before.resources();
           config.section(sid.name()).ifPresent(there -> refuseTaken(sid, there));
-          refuseContainer("sid", sid);
+          refuseUnsupported(sid);
           if (!files.homes().containsKey(sid)) {
             throw new Refused("guest '" + sid + "' does not exist in this cluster");
           }
@@ -169,12 +170,22 @@ public final class HaResources {
         });
   }
 
-  /** Refuses a container that no node could recover now, rather than when its node fails. */
-  static void refuseContainer(String parameter, ServiceId sid) {
-    if (GuestType.CONTAINER.matches(sid)) {
+  /** An older node could become master, and would place the container on nodes like itself. */
+  private void refuseUnsupported(ServiceId sid) throws IOException {
+    if (!GuestType.CONTAINER.matches(sid)) {
+      return;
+    }
+    Set<NodeName> members = members();
+    String older =
+        ContainerSupport.read(files).older().stream()
+            .filter(members::contains)
+            .map(NodeName::value)
+            .collect(Collectors.joining(", "));
+    if (!older.isEmpty()) {
       throw Refused.parameter(
-          parameter,
-          "'" + sid + "' cannot be under HA management: Quorate does not support containers");
+          "sid",
+          "'%s' cannot be under HA management yet: the version of Quorate on %s does not support containers. Update all nodes first"
+              .formatted(sid, older));
     }
   }
 

@@ -256,7 +256,6 @@ public final class HaRules {
     if (resources.files().resources().managed().containsKey(sid)) {
       return;
     }
-    HaResources.refuseContainer("resources", sid);
     String why =
         !resources.configured(sid)
             ? "is not under HA management: add it with 'ha-manager add " + sid + "'"

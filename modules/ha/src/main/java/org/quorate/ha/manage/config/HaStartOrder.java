@@ -58,6 +58,7 @@ public final class HaStartOrder {
   public void add(OrderRule rule) {
     rule.resources().forEach(resources::refuseUnmanaged);
     rule.after().forEach(resources::refuseUnmanaged);
+    rule.after().forEach(sid -> HaProbes.refuseAgent("ready", rule.ready(), sid));
     resources
         .edits()
         .order(

@@ -61,6 +61,7 @@ final class PowerOffRules {
   private List<String> guests(ClusterInfo info, NodeName node) throws IOException {
     boolean online = info.node(node).filter(one -> one.member() && one.online()).isPresent();
     boolean reports = online && cluster.published(node, PublishedStatus.GUESTS).isPresent();
+    boolean containers = new PublishedStatus(cluster).reports(node, GuestType.CONTAINER);
     Set<String> running = new TreeSet<>();
     Set<String> unknown = new TreeSet<>();
     if (reports) {
@@ -74,7 +75,8 @@ final class PowerOffRules {
               });
     }
     for (Map.Entry<ServiceId, NodeName> home : files.homes().entrySet()) {
-      if (home.getValue().equals(node) && !(reports && GuestType.VM.matches(home.getKey()))) {
+      if (home.getValue().equals(node)
+          && !(reports && (containers || GuestType.VM.matches(home.getKey())))) {
         unknown.add(home.getKey().name());
       }
     }

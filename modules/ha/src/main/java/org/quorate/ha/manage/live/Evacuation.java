@@ -22,6 +22,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -101,7 +102,18 @@ public final class Evacuation {
         || !new LiveCluster(cluster).running(sid, home).orElse(false)) {
       return List.of();
     }
+    if (GuestType.CONTAINER.matches(sid)) {
+      return obstacles(new SituationFiles(files).read(new LiveCluster(cluster)), sid, "", target);
+    }
     return obstacles.of(sid, files.tree().read(HaFiles.guestPath(sid, home)).orElse(""), target);
+  }
+
+  /** A container is restarted on the target, so what keeps it from starting there is all. */
+  private List<String> obstacles(Situation situation, ServiceId sid, String text, NodeName target)
+      throws IOException {
+    return GuestType.CONTAINER.matches(sid)
+        ? situation.placement().starts().refusal(sid, target).stream().toList()
+        : obstacles.of(sid, text, target);
   }
 
   private static boolean seemsToRun(@Nullable ServiceRecord record, String text) {
@@ -128,7 +140,11 @@ public final class Evacuation {
     String lock = GuestText.lock(text);
     if (!lock.isEmpty() && !lock.equals("migrate")) {
       return new Guest(
-          sid, "is locked (" + lock + "): run 'qm unlock' if no task is using it", true, true);
+          sid,
+          "is locked (%s): run '%s unlock' if no task is using it"
+              .formatted(lock, GuestType.CONTAINER.matches(sid) ? "pct" : "qm"),
+          true,
+          true);
     }
     String why = held(emptying, node, sid, text);
     return why.isEmpty()
@@ -149,7 +165,7 @@ public final class Evacuation {
     for (NodeName other : others) {
       Optional<String> error = situation.placement().replicas().migrationError(sid, other);
       List<String> found =
-          error.isPresent() ? List.of(error.get()) : obstacles.of(sid, text, other);
+          error.isPresent() ? List.of(error.get()) : obstacles(situation, sid, text, other);
       if (found.isEmpty()) {
         return NodeText.mayMove(situation, sid)
             ? ""

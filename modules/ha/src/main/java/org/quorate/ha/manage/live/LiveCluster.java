@@ -70,7 +70,7 @@ public final class LiveCluster implements SituationFiles.Live {
 
   /** What the node last published of the guest; empty when it published nothing. */
   public Optional<GuestState> state(ServiceId sid, NodeName node) {
-    return GuestType.VM.matches(sid)
+    return GuestType.VM.matches(sid) || published.reports(node, GuestType.CONTAINER)
         ? states
             .computeIfAbsent(node, published::stateLookup)
             .map(lookup -> lookup.apply(VmId.parse(sid.name())))

@@ -96,7 +96,8 @@ public final class GuestProbes implements Readiness, AutoCloseable {
 
   private boolean pings(ServiceId guest, Duration limit) throws IOException, InterruptedException {
     if (!GuestType.VM.matches(guest)) {
-      return false;
+      // Unknown, not silent: a healthy container must not be restarted for this.
+      throw new IOException("a container has no guest agent: use a TCP or HTTP probe");
     }
     agent.ping(guest, limit);
     return true;

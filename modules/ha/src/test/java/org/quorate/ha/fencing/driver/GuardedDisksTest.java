@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
 import org.quorate.model.tree.Tree;
 
 class GuardedDisksTest {
@@ -60,5 +62,24 @@ class GuardedDisksTest {
         .hasMessageContaining("use storages of type lvm with 'shared 1', or iscsi");
     assertThatThrownBy(() -> GuardedDisks.reserved(reserving("sam")))
         .hasMessageContaining("lists 'sam', which is not defined in storage.cfg");
+  }
+
+  private boolean isGuarded(String container) throws IOException {
+    Path file = Files.createDirectories(directory.resolve("nodes/node1/lxc")).resolve("200.conf");
+    Files.writeString(file, container);
+    return new GuardedDisks(reserving("san-vms"))
+        .of(ServiceId.parse("ct:200"), new NodeName("node1"))
+        .isPresent();
+  }
+
+  @Test
+  void storageFencesAContainerOnlyIfItCanWriteNowhereElse() throws IOException {
+    String root = "rootfs: san-vms:vm-200-disk-0,size=4G\n";
+    assertThat(isGuarded(root + "features: nesting=1,fuse=0\n")).isTrue();
+    assertThat(isGuarded(root + "mp0: /mnt/nas,mp=/data,shared=1\n")).isFalse();
+    assertThat(isGuarded(root + "dev0: /dev/sdb\n")).isFalse();
+    assertThat(isGuarded(root + "features: mount=nfs\n")).isFalse();
+    assertThat(isGuarded(root + "lxc.mount.entry: /mnt/nas data none bind 0 0\n")).isFalse();
+    assertThat(isGuarded("hostname: none\n")).isFalse();
   }
 }

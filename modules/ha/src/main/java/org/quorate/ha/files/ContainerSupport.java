@@ -1,0 +1,50 @@
+package org.quorate.ha.files;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.quorate.ha.placement.HostConstraints;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+
+/**
+ * Which nodes' LRMs can run containers, as each announces in its {@code lrm_status}. Proxmox VE's
+ * can.
+ *
+ * @param older nodes with a version of Quorate that cannot, as during a rolling update
+ */
+public record ContainerSupport(Set<NodeName> capable, Set<NodeName> older) {
+  static final ContainerSupport UNRESTRICTED = new ContainerSupport(Set.of(), Set.of());
+
+  /** Beside Proxmox VE, every version of Quorate runs containers through {@code pct}. */
+  public static ContainerSupport read(HaFiles files) throws IOException {
+    if (files.isBesideProxmoxVe()) {
+      return UNRESTRICTED;
+    }
+    Set<NodeName> capable = new TreeSet<>();
+    Set<NodeName> older = new TreeSet<>();
+    for (String name : files.tree().list("nodes")) {
+      NodeName node = NodeName.of(name).orElse(null);
+      if (node != null) {
+        (isOlder(files, node) ? older : capable).add(node);
+      }
+    }
+    return older.isEmpty() ? UNRESTRICTED : new ContainerSupport(capable, older);
+  }
+
+  private static boolean isOlder(HaFiles files, NodeName node) throws IOException {
+    try {
+      return files.lrmStatus(node).filter(status -> !status.runsContainers()).isPresent();
+    } catch (InvalidInput damaged) {
+      return false; // its LRM rewrites the file before it starts anything
+    }
+  }
+
+  /** What this means for the placement of every container. */
+  List<HostConstraints.Tie> ties() {
+    return older.isEmpty()
+        ? List.of()
+        : List.of(new HostConstraints.Tie("it needs a Quorate version with containers", capable));
+  }
+}
