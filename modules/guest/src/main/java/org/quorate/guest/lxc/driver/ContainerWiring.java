@@ -3,6 +3,7 @@ package org.quorate.guest.lxc.driver;
 import org.quorate.guest.lxc.files.ContainerPaths;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.lifecycle.ContainerStart;
+import org.quorate.guest.lxc.volume.ContainerMounts;
 
 /**
  * Builds the operations on this node's containers, one capability after another. Only this package
@@ -13,6 +14,7 @@ public final class ContainerWiring {
   public final ContainerStore store;
   public final ContainerPaths paths;
 
+  public final ContainerMounts mounts;
   public final RunWiring run;
 
   public final ContainerStart start;
@@ -26,7 +28,8 @@ public final class ContainerWiring {
     this.store = store;
     paths = ContainerPaths.of(node.settings());
 
-    run = new RunWiring(node, store, new PreparedRoot());
+    mounts = new ContainerMounts(paths, node.storages());
+    run = new RunWiring(node, store, mounts);
 
     start = run.start((vmid, config, progress) -> config);
   }

@@ -18,7 +18,7 @@ import org.quorate.guest.lxc.lifecycle.ContainerStatusReader;
 import org.quorate.guest.lxc.lifecycle.ContainerStop;
 import org.quorate.guest.lxc.lifecycle.LiveChanges;
 import org.quorate.guest.lxc.lifecycle.MisplacedContainers;
-import org.quorate.guest.lxc.lifecycle.RootMounts;
+import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.guest.network.Veths;
 import org.quorate.model.GuestType;
 import org.quorate.model.container.ContainerCgroup;
@@ -43,7 +43,7 @@ public final class RunWiring {
   private final ContainerStore store;
   private final BootQueue bootQueue;
 
-  public RunWiring(SharedWithVms node, ContainerStore store, RootMounts mounts) {
+  public RunWiring(SharedWithVms node, ContainerStore store, ContainerMounts mounts) {
     this.store = store;
     bootQueue = node.bootQueue();
     ownership = new Ownership(GuestType.CONTAINER, node.quorum());

@@ -12,6 +12,7 @@ import org.quorate.guest.HookScript;
 import org.quorate.guest.LoggedProgress;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.files.ContainerStore;
+import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.guest.network.Veths;
 import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
@@ -26,7 +27,7 @@ import org.quorate.model.io.DurableFile;
 public record ContainerCleanup(
     ContainerStore store,
     ContainerProcesses processes,
-    RootMounts mounts,
+    ContainerMounts mounts,
     Veths veths,
     HookScript hooks) {
   /** Exists from before the first change of a start until everything is released. */
@@ -109,6 +110,25 @@ public record ContainerCleanup(
     Files.deleteIfExists(marker(vmid, ACTIVE));
     if (hookDue) {
       runHook(vmid, HookScript.Phase.POST_STOP, progress);
+    }
+  }
+
+  /** Whether anything is left for a stop to do, although the container may not run. */
+  boolean hasRemains(VmId vmid) throws IOException {
+    return isActive(vmid) || mounts.isMounted(vmid);
+  }
+
+  /** As {@link #end}, and releases the mounts that nobody holds: a stop must leave no writer. */
+  void endAndRelease(VmId vmid, Progress progress) throws IOException, InterruptedException {
+    end(vmid, progress);
+    mounts.releaseAbandoned(vmid);
+    if (mounts.isMounted(vmid)
+        && store
+            .read(vmid)
+            .flatMap(config -> config.get("lock"))
+            .filter("mounted"::equals)
+            .isEmpty()) {
+      mounts.release(vmid);
     }
   }
 

@@ -13,10 +13,12 @@ import org.quorate.guest.Ownership;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.launch.LaunchFiles;
 import org.quorate.guest.lxc.launch.Launcher;
 import org.quorate.guest.lxc.launch.LxcLog;
+import org.quorate.guest.lxc.setup.GuestSetup;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -131,8 +133,11 @@ public record ContainerStart(
       // Logged as plain lines: clients treat a task that ends with warnings as failed.
       launcher.prepare(files, config, debug).forEach(warning -> progress.line("WARN: " + warning));
       requireOurs(vmid); // a mount writes to the volume
-      cleanup.mounts().mount(vmid, config, fenced, progress);
+      cleanup.mounts().mountRoot(vmid, config, fenced, progress);
       requireOurs(vmid); // and it may have waited for the multi-mount protection
+      if (config.rootfs().filter(MountPoint::readOnly).isEmpty()) {
+        GuestSetup.atStart(processes.paths().rootfs(vmid), vmid, config, progress);
+      }
       boolean running;
       try {
         running = launcher.launch(files, LAUNCH_LIMIT);

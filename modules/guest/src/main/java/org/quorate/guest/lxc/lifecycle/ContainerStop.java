@@ -48,12 +48,12 @@ public record ContainerStop(
     if (processes.isRunning(vmid)) {
       cleanup.runHook(vmid, HookScript.Phase.PRE_STOP, progress);
     }
-    cleanup.end(vmid, progress);
+    cleanup.endAndRelease(vmid, progress);
   }
 
   /** What runs here can be stopped here, even if its configuration has moved or is unreadable. */
   private void requireAllowed(VmId vmid, boolean ignoreLock) throws IOException {
-    if (!processes.isRunning(vmid) && !cleanup.isActive(vmid)) {
+    if (!processes.isRunning(vmid) && !cleanup.hasRemains(vmid)) {
       ConfigLock.requireUnlocked(vmid, store.require(vmid), ignoreLock);
     } else if (!ignoreLock) {
       readable(vmid).ifPresent(config -> ConfigLock.requireUnlocked(vmid, config, false));
@@ -81,7 +81,7 @@ public record ContainerStop(
       requireAllowed(vmid, ignoreLock);
       bootQueue.settle(vmid);
       if (!cgroup.isRunning()) {
-        cleanup.end(vmid, progress);
+        cleanup.endAndRelease(vmid, progress);
         return true;
       }
       cleanup.runHook(vmid, HookScript.Phase.PRE_STOP, progress);
