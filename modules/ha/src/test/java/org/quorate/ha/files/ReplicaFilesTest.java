@@ -122,6 +122,7 @@ class ReplicaFilesTest {
 
   @Test
   void guestsThatProxmoxVeReplicatesAreLeftToTheirRules() throws IOException {
+    write("replication.cfg", "local: 100-0\n\ttarget node2\n");
     Files.delete(directory.resolve(TIMES));
     assertThat(replicas.read().guests()).containsKey(SID);
     assertThat(new ReplicaFiles(HaFiles.besideProxmoxVe(files.tree())).read().guests()).isEmpty();
