@@ -68,7 +68,7 @@ final class GuestNode implements Cluster {
     Path storages =
         Files.writeString(
             pve.resolve("storage.cfg"),
-            "dir: store\n\tpath " + root.resolve("store") + "\n\tcontent images,backup\n");
+            "dir: store\n\tpath " + root.resolve("store") + "\n\tcontent images,rootdir,backup\n");
     settings = GuestSettings.of(HERE, pve, root.resolve("run")).withState(root.resolve("state"));
     journal =
         Journal.ofNode(
@@ -95,6 +95,7 @@ final class GuestNode implements Cluster {
     Scheduler idle = new Scheduler(InstantSource.system());
     idle.close();
     guests.recovery().start(idle, (vmid, what) -> findings.add(vmid + ": " + what));
+    guests.containers().supervise(idle);
   }
 
   Path configFile(NodeName node, VmId vmid) {

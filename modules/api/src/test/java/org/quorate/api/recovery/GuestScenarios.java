@@ -24,6 +24,8 @@ import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.disk.ReassignmentRecord;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.edit.OrphanedVolumes;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.files.MigrationDiskRecords;
@@ -120,6 +122,7 @@ final class GuestScenarios {
   static List<CrashScenario> all() {
     return List.of(
         allocation(),
+        containerAllocation(),
         reassignment(),
         snapshot(),
         template(),
@@ -200,6 +203,36 @@ final class GuestScenarios {
           assertThat(node.guests.configs().local()).containsExactly(VM);
           assertThat(node.images(VM)).containsExactly(QCOW2);
           assertThat(node.images(OTHER)).isEmpty();
+        });
+  }
+
+  /** Of three recorded volumes, the last was never allocated. */
+  private static CrashScenario containerAllocation() {
+    String volume = "store:900211/vm-900211-disk-%d.raw";
+    return staged(
+        OrphanedVolumes.KIND,
+        (node, phase) -> {
+          boolean whole = phase.equals(Allocation.GUEST);
+          node.image(OTHER, "vm-900211-disk-0.raw");
+          node.image(OTHER, "vm-900211-disk-1.raw");
+          node.guests
+              .containers()
+              .configs()
+              .create(
+                  OTHER,
+                  ContainerConfig.parse(
+                      whole ? "lock: create\n" : "rootfs: " + volume.formatted(0) + "\n"));
+          List<VolumeId> recorded =
+              Stream.of(0, 1, 2).map(n -> VolumeId.parse(volume.formatted(n))).toList();
+          node.journal.write(
+              new Allocation(whole, OTHER, OTHER, recorded)
+                  .toOperation(OrphanedVolumes.KIND, OTHER + ".1"));
+        },
+        (node, phase) -> {
+          boolean whole = phase.equals(Allocation.GUEST);
+          assertThat(node.guests.containers().configs().local()).hasSize(whole ? 0 : 1);
+          assertThat(node.images(OTHER))
+              .isEqualTo(whole ? List.of() : List.of("vm-900211-disk-0.raw"));
         });
   }
 

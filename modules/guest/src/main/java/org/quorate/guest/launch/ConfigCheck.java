@@ -17,6 +17,10 @@ import org.quorate.guest.config.Layout;
 import org.quorate.guest.config.Mappings;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.config.ContainerNet;
+import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.guest.lxc.launch.HostSupport;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.qemu.DebianRelease;
@@ -40,9 +44,6 @@ import org.quorate.storage.DiskFormat;
  * only reads, needs no daemon, and looks neither at storages nor at mapped devices.
  */
 public final class ConfigCheck {
-  private static final String CONTAINER =
-      "containers are not supported: keep this container on Proxmox VE";
-
   /**
    * The result for one guest.
    *
@@ -100,7 +101,7 @@ public final class ConfigCheck {
         }
       }
       for (Path file : configurations(node.resolve(GuestType.CONTAINER.directory()))) {
-        findings.add(new Finding(vmid(file), "", "", List.of(CONTAINER)));
+        findings.add(container(vmid(file), file));
       }
     }
     if (findings.isEmpty() && nodes.isEmpty()) {
@@ -122,7 +123,7 @@ public final class ConfigCheck {
       SortedMap<String, String> values = new TreeMap<>(config.pending().over(config.values()));
       name = values.getOrDefault("name", "");
       layout = Layout.of(values).word();
-      bridges(values, obstacles);
+      bridges(Net.in(values), obstacles);
       Drive.in(values).stream()
           .filter(Drive::isRawOnly)
           .flatMap(drive -> drive.volume().stream())
@@ -139,6 +140,47 @@ public final class ConfigCheck {
     return new Finding(vmid, name, layout, obstacles.stream().distinct().toList());
   }
 
+  private Finding container(VmId vmid, Path file) {
+    List<String> obstacles = new ArrayList<>();
+    String name = "";
+    try {
+      ContainerConfig stored = ContainerConfig.parse(ReadLimit.DEFAULT.readBytes(file));
+      ContainerConfig config =
+          stored.withValues(new TreeMap<>(stored.pending().over(stored.values())));
+      name = config.hostname(vmid);
+      obstacles.addAll(config.invalidOptions());
+      if (config.get(MountPoint.ROOTFS).isEmpty()) {
+        obstacles.add("option 'rootfs' is missing: add the container's root volume");
+      }
+      if (obstacles.isEmpty()) {
+        bridges(config.nets().stream().map(ContainerNet::port).toList(), obstacles);
+        if (release.isEmpty()) {
+          HostSupport.THIS_HOST
+              .obstacles(config)
+              .forEach(obstacle -> obstacles.add(obstacle.text()));
+          config
+              .mountPoints()
+              .forEach(
+                  mount ->
+                      mount.hostPath().ifPresent(path -> hostPath(mount.key(), path, obstacles)));
+          config.devices().forEach(device -> hostPath(device.key(), device.path(), obstacles));
+        }
+      }
+    } catch (InvalidInput wrong) {
+      obstacles.add(String.valueOf(wrong.getMessage()));
+    } catch (IOException unreadable) {
+      obstacles.add("cannot read '" + file + "': " + unreadable.getMessage());
+    }
+    return new Finding(vmid, name, "", obstacles.stream().distinct().toList());
+  }
+
+  private static void hostPath(String key, String path, List<String> obstacles) {
+    if (!Files.exists(Path.of(path))) {
+      obstacles.add(
+          key + ": '" + path + "' does not exist on this host: provide it, or delete the option");
+    }
+  }
+
   private static boolean isMapped(String key, String value) {
     return key.matches("(hostpci|usb|virtiofs)[0-9]+") && Mappings.asked(key, value).isPresent();
   }
@@ -150,9 +192,9 @@ public final class ConfigCheck {
         .orElseGet(() -> HostResources.missing(needs));
   }
 
-  private void bridges(SortedMap<String, String> values, List<String> obstacles) {
+  private void bridges(List<Net> cards, List<String> obstacles) {
     Taps taps = new Taps(directory);
-    for (Net card : Net.in(values)) {
+    for (Net card : cards) {
       String bridge = card.bridge().orElse("");
       if (bridge.isEmpty() || (release.isEmpty() && taps.bridgeExists(bridge))) {
         continue;

@@ -75,6 +75,7 @@ public final class GuestWiring {
                 runtime.lockWaiters,
                 runtime.allocationLocks,
                 runtime.replicas::takeOver,
+                volumes.strandedDisks,
                 runtime.bootQueue,
                 runtime.taps));
     monitoring.nicReconnect.include(containers.run.live);

@@ -15,13 +15,9 @@ final class RecoveryWiring {
       RuntimeWiring runtime, VolumeWiring volumes, CopyWiring copies, MigrationWiring migration) {
     OrphanedAllocations allocations =
         new OrphanedAllocations(
-            runtime.settings,
-            runtime.store,
-            runtime.storages,
+            volumes.newDisksFactory,
             runtime.locks,
             runtime.processes,
-            runtime.allocationLocks,
-            runtime.journal,
             volumes.diskMoveFactory,
             runtime.cluster);
     Reattach reattach =

@@ -22,18 +22,7 @@ public final class NewDisks extends RecordedVolumes<VmConfig> {
   }
 
   private NewDisks(Factory factory, boolean whole, VmId vmid, VmId subject) {
-    super(
-        new Context<>(
-            Allocation.KIND,
-            factory.settings,
-            factory.store,
-            factory.storages,
-            factory.allocationLocks,
-            factory.journal,
-            factory.strandedDisks),
-        whole,
-        vmid,
-        subject);
+    super(factory.context(), whole, vmid, subject);
   }
 
   @Override
@@ -59,6 +48,11 @@ public final class NewDisks extends RecordedVolumes<VmConfig> {
       GuestLocks allocationLocks,
       Journal journal,
       StrandedDisks strandedDisks) {
+    public Context<VmConfig> context() {
+      return new Context<>(
+          Allocation.KIND, settings, store, storages, allocationLocks, journal, strandedDisks);
+    }
+
     /** Disks for an existing guest. */
     public NewDisks of(VmId vmid) {
       return new NewDisks(this, false, vmid, vmid);

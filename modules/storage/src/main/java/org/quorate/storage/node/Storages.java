@@ -444,6 +444,15 @@ public final class Storages {
     return guard().need(volume);
   }
 
+  /** The guests that have linked clones of a base. */
+  public List<VmId> cloneOwners(VolumeId base) throws IOException {
+    return storage(base.storage()).clones(base).stream()
+        .flatMap(clone -> clone.id().owner().stream())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
   private VolumeGuard guard() {
     return new VolumeGuard(this);
   }

@@ -4,6 +4,7 @@ import org.quorate.guest.lxc.files.ContainerPaths;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.lifecycle.ContainerStart;
 import org.quorate.guest.lxc.volume.ContainerMounts;
+import org.quorate.guest.lxc.volume.ContainerVolumes;
 
 /**
  * Builds the operations on this node's containers, one capability after another. Only this package
@@ -15,7 +16,9 @@ public final class ContainerWiring {
   public final ContainerPaths paths;
 
   public final ContainerMounts mounts;
+  public final ContainerVolumes volumes;
   public final RunWiring run;
+  public final EditWiring edit;
 
   public final ContainerStart start;
 
@@ -29,8 +32,11 @@ public final class ContainerWiring {
     paths = ContainerPaths.of(node.settings());
 
     mounts = new ContainerMounts(paths, node.storages());
+    volumes = new ContainerVolumes(node.storages(), mounts);
     run = new RunWiring(node, store, mounts);
 
-    start = run.start((vmid, config, progress) -> config);
+    edit = new EditWiring(node, store, run, mounts, volumes);
+
+    start = run.start(edit.changes::applyPending);
   }
 }

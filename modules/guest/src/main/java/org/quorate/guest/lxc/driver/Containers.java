@@ -6,6 +6,10 @@ import org.quorate.guest.lxc.access.ContainerCommands;
 import org.quorate.guest.lxc.access.ContainerFiles;
 import org.quorate.guest.lxc.access.ContainerInterfaces;
 import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.edit.ContainerChange;
+import org.quorate.guest.lxc.edit.ContainerCreation;
+import org.quorate.guest.lxc.edit.ContainerRemoval;
+import org.quorate.guest.lxc.edit.OrphanedVolumes;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.launch.CpuSets;
 import org.quorate.guest.lxc.lifecycle.ContainerStartCheck;
@@ -35,6 +39,7 @@ public final class Containers {
    * is mounted.
    */
   public void supervise(Scheduler scheduler) {
+    wiring.node.journal().register(OrphanedVolumes.KIND, wiring.edit.orphans::recover);
     wiring.run.exitWatcher.start(scheduler);
   }
 
@@ -51,6 +56,21 @@ public final class Containers {
   /** The configuration files. A change needs the container's lock. */
   public ContainerStore configs() {
     return wiring.store;
+  }
+
+  /** Creates containers from templates. */
+  public ContainerCreation creation() {
+    return wiring.edit.creation;
+  }
+
+  /** Changes configurations, also of running containers. */
+  public ContainerChange changes() {
+    return wiring.edit.changes;
+  }
+
+  /** Removes containers with their volumes. */
+  public ContainerRemoval removal() {
+    return wiring.edit.removal;
   }
 
   /** Whether this node may start containers. */

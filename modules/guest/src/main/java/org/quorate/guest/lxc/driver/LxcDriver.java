@@ -149,7 +149,7 @@ public final class LxcDriver implements GuestDriver {
   @Override
   public void destroy(VmId vmid, boolean unreferenced, boolean ignoreLock, Progress progress)
       throws IOException, InterruptedException {
-    throw new Refused("destroying a container is not supported yet");
+    wiring.edit.removal.destroy(vmid, unreferenced, ignoreLock, false, () -> {}, progress);
   }
 
   @Override

@@ -7,6 +7,7 @@ import org.quorate.guest.LockWaiters;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.volume.StrandedDisks;
 import org.quorate.model.tree.Quorum;
 import org.quorate.operations.journal.Journal;
 import org.quorate.storage.node.Storages;
@@ -26,5 +27,6 @@ public record SharedWithVms(
     LockWaiters lockWaiters,
     GuestLocks allocationLocks,
     GuestLocker.Takeover takeover,
+    StrandedDisks strandedDisks,
     BootQueue bootQueue,
     Taps taps) {}

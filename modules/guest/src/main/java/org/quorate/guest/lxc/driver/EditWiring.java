@@ -1,0 +1,64 @@
+package org.quorate.guest.lxc.driver;
+
+import org.quorate.guest.lxc.edit.ContainerChange;
+import org.quorate.guest.lxc.edit.ContainerCreation;
+import org.quorate.guest.lxc.edit.ContainerEdit;
+import org.quorate.guest.lxc.edit.ContainerRemoval;
+import org.quorate.guest.lxc.edit.LxcHotplug;
+import org.quorate.guest.lxc.edit.MountedVolumes;
+import org.quorate.guest.lxc.edit.NewVolumes;
+import org.quorate.guest.lxc.edit.OrphanedVolumes;
+import org.quorate.guest.lxc.files.ContainerStore;
+import org.quorate.guest.lxc.volume.ContainerMounts;
+import org.quorate.guest.lxc.volume.ContainerVolumes;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.RecordedVolumes;
+import org.quorate.model.container.VolumeRecords;
+import org.quorate.storage.node.Storages;
+
+/** Builds what creates, changes and removes containers. */
+public final class EditWiring {
+  public final NewVolumes.Factory newVolumes;
+  public final OrphanedVolumes orphans;
+  public final ContainerEdit options;
+  public final ContainerChange changes;
+  public final ContainerRemoval removal;
+  public final ContainerCreation creation;
+
+  EditWiring(
+      SharedWithVms node,
+      ContainerStore store,
+      RunWiring run,
+      ContainerMounts mounts,
+      ContainerVolumes volumes) {
+    Storages storages = node.storages();
+    newVolumes =
+        new NewVolumes.Factory(
+            new RecordedVolumes.Context<>(
+                OrphanedVolumes.KIND,
+                node.settings(),
+                store,
+                storages,
+                node.allocationLocks(),
+                node.journal(),
+                node.strandedDisks()),
+            new MountedVolumes(
+                VolumeRecords.below(node.settings().run().resolveSibling("")),
+                run.processes.cgroups()));
+    orphans = new OrphanedVolumes(newVolumes, node.locks(), node.cluster()::quorate);
+    options = new ContainerEdit(node.settings(), store, storages, volumes);
+    changes =
+        new ContainerChange(
+            store,
+            run.locker,
+            new LxcHotplug(run.live, mounts),
+            new GuestDisks(storages),
+            newVolumes,
+            options);
+    removal =
+        new ContainerRemoval(
+            store, storages, run.locker, run.processes, run.stop, mounts, node.strandedDisks());
+    creation =
+        new ContainerCreation(store, storages, run.locker, mounts, newVolumes, options, removal);
+  }
+}

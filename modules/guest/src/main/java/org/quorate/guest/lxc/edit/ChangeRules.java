@@ -1,0 +1,123 @@
+package org.quorate.guest.lxc.edit;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.config.ContainerNet;
+import org.quorate.guest.lxc.config.ContainerOption;
+import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.guest.volume.Protection;
+import org.quorate.model.GuestType;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+import org.quorate.storage.VolumeId;
+
+/** What a change of a container must not do, although each of its values is valid. */
+final class ChangeRules {
+  private static final String UNPRIVILEGED = "unprivileged";
+  private static final String TEMPLATE = "template";
+
+  private ChangeRules() {}
+
+  /**
+   * The stored configuration counts, so the same change cannot lift the protection.
+   *
+   * @param change with checked values
+   */
+  static void require(VmId vmid, ContainerConfig config, ConfigChange change, boolean running) {
+    requireKnown(config, change);
+    String label = GuestType.CONTAINER.label(vmid);
+    if (change.delete().contains(MountPoint.ROOTFS)) {
+      throw new InvalidInput(
+          "cannot delete 'rootfs' of " + label + ": a container needs its root file system");
+    }
+    if (flag(change, UNPRIVILEGED).filter(on -> on != config.isUnprivileged()).isPresent()) {
+      throw new InvalidInput(
+          "cannot change 'unprivileged' of %s: the owners of its files depend on it. Back it up, and restore it with --unprivileged"
+              .formatted(label));
+    }
+    Optional<Boolean> template = flag(change, TEMPLATE).filter(on -> on != config.isTemplate());
+    if (template.orElse(false) && running) {
+      throw new Refused("cannot make " + label + " a template: it is running. Stop it first");
+    }
+    if (!template.orElse(true) && config.volumes().stream().anyMatch(VolumeId::isBase)) {
+      throw new Refused(
+          "cannot turn template %s into a container: its volumes are read-only. Make a full clone with '%s NEWID --full'"
+              .formatted(label, GuestType.CONTAINER.command("clone", vmid)));
+    }
+    ContainerConfig.volumesIn(config.values())
+        .forEach(
+            (key, volume) -> {
+              String value = change.set().get(key);
+              boolean replaced =
+                  value != null && MountPoint.volumeIn(value).filter(volume::isSameAs).isEmpty();
+              if (replaced || change.delete().contains(key)) {
+                Protection.requireOff(vmid, config, "remove its volume '" + volume + "'");
+              }
+            });
+  }
+
+  private static void requireKnown(ContainerConfig config, ConfigChange change) {
+    for (String key : Stream.concat(change.delete().stream(), change.revert().stream()).toList()) {
+      if (config.get(key).isEmpty() && !config.pending().concerns(key)) {
+        ContainerOption.require(key);
+      }
+      if (change.set().containsKey(key)) {
+        throw new InvalidInput("option '" + key + "' cannot be set and removed in one change");
+      }
+    }
+  }
+
+  /** The state that the change gives a boolean option; empty if it leaves it alone. */
+  private static Optional<Boolean> flag(ConfigChange change, String key) {
+    return change.delete().contains(key)
+        ? Optional.of(false)
+        : Optional.ofNullable(change.set().get(key)).map(Flag::isOn);
+  }
+
+  /**
+   * Refuses two options with the same volume, path or interface name. Mounting one volume twice
+   * would corrupt its file system.
+   *
+   * @param values the options as they will be
+   * @param changed a conflict between other options was there before, and does not count
+   */
+  static void requireNoConflict(Map<String, String> values, Collection<String> changed) {
+    Map<String, String> holders = new HashMap<>();
+    for (Map.Entry<String, String> option : new TreeMap<>(values).entrySet()) {
+      String key = option.getKey();
+      for (String claim : claims(key, option.getValue())) {
+        String other = holders.put(claim, key);
+        if (other != null && (changed.contains(key) || changed.contains(other))) {
+          throw new InvalidInput(
+              "%s and %s both have %s: change or delete one of them".formatted(other, key, claim));
+        }
+      }
+    }
+  }
+
+  private static List<String> claims(String key, String value) {
+    List<String> claims = new ArrayList<>();
+    try {
+      if (MountPoint.isKey(key)) {
+        MountPoint.volumeIn(value)
+            .ifPresent(volume -> claims.add("the volume '" + volume.own() + "'"));
+        claims.add("the path '" + MountPoint.parse(key, value).path() + "'");
+      } else if (ContainerNet.isKey(key)) {
+        claims.add("the name '" + ContainerNet.parse(key, value).name() + "'");
+      }
+    } catch (InvalidInput invalid) {
+      // An invalid line must not prevent changes of the others.
+    }
+    return claims;
+  }
+}
