@@ -27,11 +27,7 @@ public sealed interface MountSource {
     /** {@code POOL/NAMESPACE/IMAGE@SNAPSHOT}, where {@code -} is no snapshot. */
     String name();
 
-    /**
-     * Maps it to a new device. A writable mapping holds the exclusive lock until it is unmapped.
-     *
-     * @throws IOException also if a live client has the lock
-     */
+    /** Maps it to a new device, which takes the exclusive lock when it writes. */
     Path map(boolean writable) throws IOException;
 
     /**

@@ -1,10 +1,8 @@
 package org.quorate.guest.disk;
 
 import java.io.IOException;
-import java.time.Duration;
-import java.util.List;
+import java.util.Collection;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
@@ -20,31 +18,19 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
-import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
-import org.quorate.operations.journal.Operation;
-import org.quorate.operations.journal.Recovery.Outcome;
-import org.quorate.operations.journal.RunningOperation;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
-/**
- * Reassigns a disk to another guest of this node. At most one configuration references it at any
- * time; if the daemon dies in between, the next one assigns it to the guest whose ID is in the
- * volume name.
- */
-public final class Reassignment {
+/** Reassigns a disk to another VM of this node. */
+public final class Reassignment extends VolumeHandover<VmConfig> {
   private static final String UNUSED = "unused[0-9]{1,3}";
 
   private final VmConfigStore store;
-  private final Storages storages;
-  private final GuestLocks locks;
   private final GuestLocker locker;
   private final QemuProcesses processes;
-  private final Journal journal;
-  private final Cluster cluster;
 
   public Reassignment(
       VmConfigStore store,
@@ -54,14 +40,10 @@ public final class Reassignment {
       QemuProcesses processes,
       Journal journal,
       Cluster cluster) {
+    super(ReassignmentRecord.KIND, store, storages, locks, journal, cluster);
     this.store = store;
-    this.storages = storages;
-    this.locks = locks;
     this.locker = locker;
     this.processes = processes;
-
-    this.journal = journal;
-    this.cluster = cluster;
   }
 
   /**
@@ -99,109 +81,33 @@ public final class Reassignment {
         throw new Refused(
             "'" + disk + "' is used by snapshots or other options of VM " + from.vmid());
       }
-      storages.requireExclusive("reassign", disk, from.vmid());
-      List<VolumeId> others = volumes(disk.storage(), to.vmid()).stream().map(Volume::id).toList();
-      ReassignmentRecord note =
-          new ReassignmentRecord(from.vmid(), from.key(), to.vmid(), to.key(), value, others);
-      store.write(from.vmid(), giver); // without quorum it is refused here, at once
-      Volume given;
-      try (RunningOperation running = journal.begin(note.toOperation())) {
-        try {
-          store.write(from.vmid(), without);
-          given = storages.give(disk, to.vmid());
-        } catch (IOException | InvalidInput refused) {
-          store.writeWithRetry(from.vmid(), giver);
-          running.finish();
-          throw refused;
-        }
-        store.writeWithRetry(to.vmid(), taker.with(to.key(), value(to.key(), value, given)));
-        running.finish();
-      }
-      progress.line(
-          "reassigned '"
-              + disk
-              + "' of VM "
-              + from.vmid()
-              + " to VM "
-              + to.vmid()
-              + " as "
-              + to.key()
-              + " ('"
-              + given.id()
-              + "')");
+      handOver(from, giver, without, to, taker, disk, progress);
     }
   }
 
-  private List<Volume> volumes(StorageId storage, VmId owner) throws IOException {
-    return storages.list(storage).stream()
-        .filter(volume -> volume.id().owner().filter(owner::equals).isPresent())
-        .toList();
+  @Override
+  protected VmConfig with(VmConfig config, String key, String before, Volume given) {
+    return config.with(key, value(key, before, given));
   }
 
-  /** Recovers a {@link ReassignmentRecord}: the guest whose ID the volume has gets the disk. */
-  public Outcome recover(Operation operation, Progress progress)
-      throws IOException, InterruptedException {
-    ReassignmentRecord note = ReassignmentRecord.of(operation);
-    try (GuestLocks.Held giver = locks.take(note.giver(), Duration.ZERO);
-        GuestLocks.Held taker = locks.take(note.taker(), Duration.ZERO)) {
-      if (giver == null || taker == null || !cluster.quorate()) {
-        return Outcome.RETRY;
-      }
-      if (!journal.find(operation.kind(), operation.subject()).equals(Optional.of(operation))) {
-        return Outcome.RETRY; // it was finished or replaced meanwhile
-      }
-      end(note, progress::line);
-      journal.remove(
-          operation.kind(), operation.subject()); // before the target guest gets other volumes
-      return Outcome.DONE;
-    }
+  @Override
+  protected VmConfig withUnused(VmConfig config, VolumeId volume) {
+    return GuestDisks.withUnused(config, volume);
   }
 
-  private void end(ReassignmentRecord note, Consumer<String> told) throws IOException {
-    VolumeId disk =
-        GuestDisks.volumeOf(note.value())
-            .orElseThrow(() -> new IOException(note.value() + " is not a disk"));
-
-    Optional<Volume> stayed = storages.find(disk);
-    if (stayed.isPresent()) {
-      name(note.giver(), note.from(), note.value(), stayed.get(), told);
-      return;
-    }
-    for (Volume volume : volumes(disk.storage(), note.taker())) {
-      if (!note.others().contains(volume.id())) {
-        name(note.taker(), note.to(), note.value(), volume, told);
-      }
-    }
+  @Override
+  protected Collection<VolumeId> named(VmConfig config) {
+    return GuestDisks.named(config);
   }
 
-  /**
-   * Adds it as an unused disk if its option is taken by now, or the guest was started without it.
-   */
-  private void name(VmId vmid, String key, String before, Volume disk, Consumer<String> told)
-      throws IOException {
-    VmConfig config = store.read(vmid).orElse(null);
-    if (config == null) {
-      told.accept(
-          "VM "
-              + vmid
-              + " is no longer on this node: run 'qm disk rescan' to find '"
-              + disk.id()
-              + "'");
-    } else if (GuestDisks.named(config).stream().noneMatch(disk.id()::isSameAs)) {
-      boolean free = config.get(key).isEmpty() && processes.find(vmid).isEmpty();
-      store.write(
-          vmid,
-          free
-              ? config.with(key, value(key, before, disk))
-              : GuestDisks.withUnused(config, disk.id()));
-      told.accept(
-          "volume '"
-              + disk.id()
-              + "' is now "
-              + (free ? key : "an unused disk")
-              + " of VM "
-              + vmid);
-    }
+  @Override
+  protected Optional<VolumeId> volumeOf(String value) {
+    return GuestDisks.volumeOf(value);
+  }
+
+  @Override
+  protected boolean isRunning(VmId vmid) throws IOException {
+    return processes.find(vmid).isPresent();
   }
 
   private VmConfig read(DriveSlot place) throws IOException {

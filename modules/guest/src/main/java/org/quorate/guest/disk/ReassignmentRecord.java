@@ -3,6 +3,7 @@ package org.quorate.guest.disk;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
@@ -10,7 +11,8 @@ import org.quorate.operations.journal.OperationKind;
 import org.quorate.storage.VolumeId;
 
 /**
- * The journal record of a {@link Reassignment}, during which no configuration references the disk.
+ * The journal record of a {@link VolumeHandover}, during which no configuration references the
+ * disk.
  *
  * @param from the source guest's option
  * @param to the target guest's option
@@ -21,6 +23,10 @@ public record ReassignmentRecord(
     VmId giver, String from, VmId taker, String to, String value, List<VolumeId> others) {
   /** The subject is {@code GIVER.OPTION}. */
   public static final OperationKind KIND = OperationKind.persistent("disk-reassign", "renaming");
+
+  /** The same between containers. */
+  public static final OperationKind CONTAINER_KIND =
+      OperationKind.persistent("container-reassign", "renaming");
 
   public ReassignmentRecord {
     others = List.copyOf(others);
@@ -38,13 +44,17 @@ public record ReassignmentRecord(
 
   /** Whether the guest may own a disk that no configuration references yet, and that must stay. */
   public static boolean isPendingFor(Journal journal, VmId vmid) throws IOException {
-    return journal.list(KIND).stream()
+    return Stream.concat(journal.list(KIND).stream(), journal.list(CONTAINER_KIND).stream())
         .map(ReassignmentRecord::of)
         .anyMatch(pending -> pending.giver().equals(vmid) || pending.taker().equals(vmid));
   }
 
   public Operation toOperation() {
-    return KIND.of(giver + "." + from)
+    return toOperation(KIND);
+  }
+
+  Operation toOperation(OperationKind kind) {
+    return kind.of(giver + "." + from)
         .with("vmid", giver)
         .with("disk", from)
         .with("target-vmid", taker)

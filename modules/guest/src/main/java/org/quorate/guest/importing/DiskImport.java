@@ -35,7 +35,7 @@ import org.quorate.storage.usage.VolumeUsage;
 public final class DiskImport {
   /** These may hold the data of an earlier guest with the same id. */
   private static final Pattern OF_REPLICATION =
-      Pattern.compile("(.*/)?(vm|base)-[0-9]+-(conflict|replica|arriving-replica)-[^/]+");
+      Pattern.compile("(.*/)?(vm|base|subvol|basevol)-[0-9]+-(conflict|replica|arriving-replica)-[^/]+");
 
   private final VmConfigStore store;
   private final Storages storages;
@@ -197,7 +197,7 @@ public final class DiskImport {
           }
         }
       }
-      for (VolumeId volume : unreferenced(vmid, progress)) {
+      for (VolumeId volume : unreferenced(storages, storages.of(vmid), progress)) {
         now = GuestDisks.withUnused(now, volume);
         progress.line(key(now, volume) + ": found '" + volume + "'");
       }
@@ -207,9 +207,9 @@ public final class DiskImport {
     }
   }
 
-  /** The guest's disks that no configuration names under any alias, each once. */
-  private List<VolumeId> unreferenced(VmId vmid, Progress progress) throws IOException {
-    List<VolumeId> volumes = storages.of(vmid);
+  /** Those of a guest's volumes that no configuration names under any alias, each once. */
+  public static List<VolumeId> unreferenced(
+      Storages storages, List<VolumeId> volumes, Progress progress) throws IOException {
     VolumeUsage usage = storages.usage();
     List<VolumeId> found = new ArrayList<>();
     for (VolumeId volume : volumes) {

@@ -13,6 +13,9 @@ import tools.jackson.databind.JsonNode;
  * A container's RBD image, mapped by the kernel (rbd(8)). Each mapping has a client of its own, so
  * that blocklisting one does not cut off the host's other containers.
  *
+ * <p>The lock stays cooperative: with {@code --exclusive}, Ceph refuses snapshots and resizing while
+ * the image is mapped. The multi-mount protection keeps a second host out.
+ *
  * @param location {@code POOL/NAMESPACE}
  */
 record KernelRbd(RbdPool pool, String location, String image, Optional<String> snapshot)
@@ -26,7 +29,9 @@ record KernelRbd(RbdPool pool, String location, String image, Optional<String> s
   public Path map(boolean writable) throws IOException {
     List<String> options = new ArrayList<>(List.of("--image", image, "--options", "noshare"));
     snapshot.ifPresent(name -> options.addAll(List.of("--snap", name)));
-    options.add(writable ? "--exclusive" : "--read-only");
+    if (!writable) {
+      options.add("--read-only");
+    }
     String device = pool.rbd(List.of("map"), options.toArray(String[]::new)).strip();
     if (!device.matches("/dev/rbd[0-9]+")) {
       throw new IOException("'rbd map' did not name a device for image '" + image + "'");

@@ -43,6 +43,10 @@ public final class ContainerMounts {
   /** An unmount writes the dirty pages first. */
   private static final Duration RELEASE_LIMIT = Duration.ofSeconds(60);
 
+  /** The search for abandoned mounts holds a task's lock for a moment. */
+  private static final Duration USE_LIMIT = Duration.ofSeconds(2);
+
+  private static final Duration POLL = Duration.ofMillis(20);
   private static final long FIFREEZE = 0xc0045877L;
   private static final long FITHAW = 0xc0045878L;
 
@@ -250,15 +254,15 @@ public final class ContainerMounts {
     }
   }
 
-  /** The containers that have mounts of tasks, live or abandoned. */
-  public List<VmId> withTaskMounts() throws IOException {
-    List<VmId> found = new ArrayList<>();
+  /** As {@link #releaseAbandoned(VmId)}, for all containers; failures are logged. */
+  public void releaseAbandoned() throws IOException {
     for (VmId vmid : records.containers()) {
-      if (!taskUses(vmid).isEmpty()) {
-        found.add(vmid);
+      try {
+        releaseAbandoned(vmid);
+      } catch (IOException failed) {
+        LOG.warn("{}", failed.getMessage());
       }
     }
-    return found;
   }
 
   /** Releases the mounts of tasks that have ended, in this process or in another. */
@@ -407,7 +411,7 @@ public final class ContainerMounts {
     return new MountUse(paths, vmid, MountUse.ROOT);
   }
 
-  private Task begin(VmId vmid, String name) throws IOException {
+  private Task begin(VmId vmid, String name) throws IOException, InterruptedException {
     if (name.equals(MountUse.ROOT)) {
       throw new IllegalArgumentException("the use '" + name + "' is the running container's");
     }
@@ -415,11 +419,16 @@ public final class ContainerMounts {
     MountUse use = new MountUse(paths, vmid, name);
     PathHandle lock = PathHandle.open(use.directory(), PathHandle.DIRECTORY);
     try {
-      if (!lock.tryLock()) {
-        throw new Refused("another task is using the volumes of CT " + vmid + ": wait for it");
+      long start = System.nanoTime();
+      while (!lock.tryLock()) {
+        if (System.nanoTime() - start > USE_LIMIT.toNanos()) {
+          throw new Refused("another task is using the volumes of CT " + vmid + ": wait for it");
+        }
+        Thread.sleep(POLL);
       }
+      release(vmid, name);
       return new Task(use, lock);
-    } catch (IOException | Refused failed) {
+    } catch (IOException | InterruptedException | Refused failed) {
       lock.close();
       throw failed;
     }
