@@ -35,7 +35,8 @@ import org.quorate.storage.usage.VolumeUsage;
 public final class DiskImport {
   /** These may hold the data of an earlier guest with the same id. */
   private static final Pattern OF_REPLICATION =
-      Pattern.compile("(.*/)?(vm|base|subvol|basevol)-[0-9]+-(conflict|replica|arriving-replica)-[^/]+");
+      Pattern.compile(
+          "(.*/)?(vm|base|subvol|basevol)-[0-9]+-(conflict|replica|arriving-replica)-[^/]+");
 
   private final VmConfigStore store;
   private final Storages storages;

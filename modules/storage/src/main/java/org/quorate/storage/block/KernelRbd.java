@@ -13,8 +13,8 @@ import tools.jackson.databind.JsonNode;
  * A container's RBD image, mapped by the kernel (rbd(8)). Each mapping has a client of its own, so
  * that blocklisting one does not cut off the host's other containers.
  *
- * <p>The lock stays cooperative: with {@code --exclusive}, Ceph refuses snapshots and resizing while
- * the image is mapped. The multi-mount protection keeps a second host out.
+ * <p>The lock stays cooperative: with {@code --exclusive}, Ceph refuses snapshots and resizing
+ * while the image is mapped. The multi-mount protection keeps a second host out.
  *
  * @param location {@code POOL/NAMESPACE}
  */
