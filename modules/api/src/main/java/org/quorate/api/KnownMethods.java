@@ -39,7 +39,8 @@ public final class KnownMethods {
           Map.entry("spice", "Quorate provides consoles over VNC, not SPICE"),
           Map.entry("subscription", "Quorate does not use subscriptions"),
           Map.entry(
-              "templates", "Quorate does not support containers or container template downloads"));
+              "templates",
+              "Quorate does not pull from OCI registries; export the image as an archive and upload it"));
 
   private static final List<Known> ALL = read();
 

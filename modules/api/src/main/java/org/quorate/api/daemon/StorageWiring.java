@@ -8,14 +8,18 @@ import org.quorate.api.backup.VerifyMethods;
 import org.quorate.api.ceph.CephMethods;
 import org.quorate.api.storage.ImportMethods;
 import org.quorate.api.storage.StorageMethods;
+import org.quorate.api.storage.TemplateMethods;
 import org.quorate.ceph.CephFile;
 import org.quorate.ceph.CephNode;
 import org.quorate.ceph.DaemonSafetyCheck;
 import org.quorate.ceph.MonitorStandbyService;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.guest.lxc.catalog.Mirrors;
+import org.quorate.guest.lxc.catalog.TemplateCatalog;
 import org.quorate.guest.vm.Guests;
 import org.quorate.storage.block.ProgramRunner;
+import org.quorate.storage.download.AddressGuard;
 import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.usage.VolumeOwners;
@@ -26,6 +30,8 @@ final class StorageWiring {
   private final Storages storages;
   private final VolumeOwners owners;
   private final StorageMethods storageMethods;
+  private final Mirrors mirrors;
+  private final TemplateCatalog templates;
   private final CephNode ceph;
   private final MonitorStandbyService cephMonitors;
 
@@ -36,6 +42,10 @@ final class StorageWiring {
     owners = new VolumeOwners(configs::texts);
     storageMethods =
         new StorageMethods(storages, node.name(), node.tree(), node.lock(), owners::user);
+    mirrors = new Mirrors(node.tree(), node.lock());
+    templates =
+        new TemplateCatalog(
+            mirrors, node.tree(), storages, node.settings().state(), AddressGuard.THIS_NODE);
     ceph =
         new CephNode(
             node.name(),
@@ -73,6 +83,7 @@ final class StorageWiring {
     return List.of(
         storageMethods,
         new CephMethods(ceph, StorageMethods.storageFile(node.tree(), node.lock())),
+        new TemplateMethods(mirrors, templates),
         new VerifyMethods(storages),
         new ImportMethods(storages, guests, owners::user));
   }
@@ -80,5 +91,11 @@ final class StorageWiring {
   void start() {
     Duration interval = MonitorStandbyService.CHECK_INTERVAL;
     node.scheduler().after("ceph-monitor-standby", interval, interval, cephMonitors::check);
+    node.scheduler()
+        .after(
+            "template-indexes",
+            TemplateCatalog.FIRST_REFRESH,
+            TemplateCatalog.REFRESH_INTERVAL,
+            templates::refresh);
   }
 }

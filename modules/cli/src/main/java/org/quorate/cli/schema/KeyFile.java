@@ -18,13 +18,18 @@ public final class KeyFile {
 
   /** The text of the file, or of the standard input for {@code -}. */
   public static String read(CommandSession session, String typed) throws IOException {
-    if (typed.matches("-|/dev/stdin")) {
-      return text(session.in(), "the standard input");
-    }
-    Path file = session.cwd().resolve(typed).normalize();
-    if (!Files.exists(file) && typed.contains("%20")) {
+    if (typed.contains("%20") && !Files.exists(session.cwd().resolve(typed).normalize())) {
       return typed; // the keys themselves, encoded, as scripts for the API have them
     }
+    return FileText.of(readBytes(session, typed)).text();
+  }
+
+  /** As {@link #read}, for keys in a binary format. */
+  public static byte[] readBytes(CommandSession session, String typed) throws IOException {
+    if (typed.matches("-|/dev/stdin")) {
+      return bytes(session.in(), "the standard input");
+    }
+    Path file = session.cwd().resolve(typed).normalize();
     if (file.startsWith("/dev") || file.startsWith("/proc")) {
       throw new InvalidInput(
           "cannot read keys from '"
@@ -38,18 +43,18 @@ public final class KeyFile {
               + "' is not a file: give the file that contains the keys");
     }
     try (InputStream in = Files.newInputStream(file)) {
-      return text(in, "'" + file + "'");
+      return bytes(in, "'" + file + "'");
     } catch (IOException unreadable) {
       throw new IOException("cannot read '" + file + "': " + unreadable.getMessage(), unreadable);
     }
   }
 
-  private static String text(InputStream in, String name) throws IOException {
+  private static byte[] bytes(InputStream in, String name) throws IOException {
     byte[] bytes = in.readNBytes(MAX_BYTES + 1);
     if (bytes.length > MAX_BYTES) {
       throw new InvalidInput(
           name + " is larger than " + MAX_BYTES + " bytes, which is too large for a key file");
     }
-    return FileText.of(bytes).text();
+    return bytes;
   }
 }

@@ -1,0 +1,3 @@
+/** {@code pveam}: container templates. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.cli.pveam;

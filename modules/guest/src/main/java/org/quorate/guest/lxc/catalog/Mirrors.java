@@ -1,0 +1,72 @@
+package org.quorate.guest.lxc.catalog;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+import org.quorate.model.config.Section;
+import org.quorate.model.tree.FileLock;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
+
+/** The cluster's template mirrors, in {@code /etc/pve/template-mirrors.cfg}. */
+public final class Mirrors {
+  private static final String FILE = "template-mirrors.cfg";
+
+  /** Bounds the duration of an update and the size of the file. */
+  private static final int MAX_MIRRORS = 10;
+
+  private final SectionFile file;
+
+  public Mirrors(Tree tree, FileLock lock) {
+    file = new SectionFile(tree, lock, FILE);
+  }
+
+  /** The valid mirrors in the file's order; each invalid one is reported to {@code problems}. */
+  public List<Mirror> list(Consumer<String> problems) throws IOException {
+    List<Mirror> mirrors = new ArrayList<>();
+    for (Section section : file.read().sections()) {
+      try {
+        mirrors.add(Mirror.of(section));
+      } catch (InvalidInput invalid) {
+        problems.accept(
+            "mirror '%s' in %s is ignored: %s"
+                .formatted(Quoted.of(section.id()), FILE, invalid.getMessage()));
+      }
+    }
+    return mirrors;
+  }
+
+  public void add(Mirror mirror) {
+    file.edit(
+        Optional.empty(),
+        config -> {
+          if (config.section(mirror.id()).isPresent()) {
+            throw new Refused(
+                "mirror '"
+                    + mirror.id()
+                    + "' already exists: remove it first, or choose another name");
+          }
+          if (config.sections().size() >= MAX_MIRRORS) {
+            throw new Refused("cannot add more than " + MAX_MIRRORS + " mirrors: remove one first");
+          }
+          return config.with(mirror.section());
+        });
+  }
+
+  public void remove(String id) {
+    file.edit(
+        Optional.empty(),
+        config -> {
+          if (config.section(id).isEmpty()) {
+            throw new Refused(
+                "mirror '" + Quoted.of(id) + "' does not exist: see 'pveam mirror list'");
+          }
+          return config.without(id);
+        });
+  }
+}
