@@ -1,5 +1,8 @@
 package org.quorate.guest.lxc.driver;
 
+import org.quorate.guest.lxc.disks.ContainerDisks;
+import org.quorate.guest.lxc.disks.ContainerReassignment;
+import org.quorate.guest.lxc.disks.DiskContext;
 import org.quorate.guest.lxc.files.ContainerPaths;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.lifecycle.ContainerStart;
@@ -19,6 +22,8 @@ public final class ContainerWiring {
   public final ContainerVolumes volumes;
   public final RunWiring run;
   public final EditWiring edit;
+  public final ContainerReassignment reassignment;
+  public final ContainerDisks disks;
 
   public final ContainerStart start;
 
@@ -36,6 +41,10 @@ public final class ContainerWiring {
     run = new RunWiring(node, store, mounts);
 
     edit = new EditWiring(node, store, run, mounts, volumes);
+
+    DiskContext context = new DiskContext(store, run.locker, run.processes, volumes);
+    reassignment = new ContainerReassignment(context, node.locks(), node.journal(), node.cluster());
+    disks = new ContainerDisks(context, edit.newVolumes, reassignment);
 
     start = run.start(edit.changes::applyPending);
   }

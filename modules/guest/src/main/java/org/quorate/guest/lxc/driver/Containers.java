@@ -2,10 +2,12 @@ package org.quorate.guest.lxc.driver;
 
 import java.io.IOException;
 import org.quorate.guest.Ownership;
+import org.quorate.guest.disk.ReassignmentRecord;
 import org.quorate.guest.lxc.access.ContainerCommands;
 import org.quorate.guest.lxc.access.ContainerFiles;
 import org.quorate.guest.lxc.access.ContainerInterfaces;
 import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.disks.ContainerDisks;
 import org.quorate.guest.lxc.edit.ContainerChange;
 import org.quorate.guest.lxc.edit.ContainerCreation;
 import org.quorate.guest.lxc.edit.ContainerRemoval;
@@ -40,6 +42,7 @@ public final class Containers {
    */
   public void supervise(Scheduler scheduler) {
     wiring.node.journal().register(OrphanedVolumes.KIND, wiring.edit.orphans::recover);
+    wiring.node.journal().register(ReassignmentRecord.CONTAINER_KIND, wiring.reassignment::recover);
     wiring.run.exitWatcher.start(scheduler);
   }
 
@@ -71,6 +74,11 @@ public final class Containers {
   /** Removes containers with their volumes. */
   public ContainerRemoval removal() {
     return wiring.edit.removal;
+  }
+
+  /** Resizes, moves, checks and mounts volumes. */
+  public ContainerDisks disks() {
+    return wiring.disks;
   }
 
   /** Whether this node may start containers. */
