@@ -40,7 +40,7 @@ suite_fence_devices() {
 }
 
 suite_access() {
-  prepare lab
+  prepare lab containers
   tagged access
 }
 

@@ -36,6 +36,7 @@ class ApiBoundaryTest {
           "overview.ResponseCache",
           "qemu.AgentCommands",
           "guests.BandwidthLimit",
+          "guests.GuestTasks",
           "guests.SnapshotRows",
           "guests.StatusRow",
           "qemu.GuestCheck",

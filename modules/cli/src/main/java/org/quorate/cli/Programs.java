@@ -13,6 +13,7 @@ import org.quorate.api.local.CommandSession;
 import org.quorate.cli.backup.Qmrestore;
 import org.quorate.cli.backup.Vzdump;
 import org.quorate.cli.hamanager.HaManager;
+import org.quorate.cli.pct.Pct;
 import org.quorate.cli.pveam.Pveam;
 import org.quorate.cli.pveceph.Pveceph;
 import org.quorate.cli.pvecm.Pvecm;
@@ -40,6 +41,7 @@ public final class Programs implements CommandLines {
   private static final Map<String, Program> PROGRAMS =
       Map.ofEntries(
           Map.entry("pveam", new Pveam()),
+          Map.entry("pct", new Pct()),
           Map.entry("pveceph", new Pveceph()),
           Map.entry("pvecm", new Pvecm()),
           Map.entry("qm", new Qm()),

@@ -23,6 +23,7 @@ final class Terminal implements CommandSession {
   private final List<Method> methods;
   private final LocalCalls answers;
   final List<String> called = new ArrayList<>();
+  final List<String> afterwards = new ArrayList<>();
   String typed = "";
 
   Terminal(List<Method> methods, LocalCalls answers) {
@@ -61,6 +62,11 @@ final class Terminal implements CommandSession {
   public String secret(String prompt) {
     errStream.print(prompt);
     return typed;
+  }
+
+  @Override
+  public void runAfterwards(List<String> program) {
+    afterwards.addAll(program);
   }
 
   @Override

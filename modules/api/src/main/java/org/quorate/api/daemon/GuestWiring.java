@@ -6,6 +6,7 @@ import java.util.List;
 import org.quorate.api.MethodSet;
 import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.lxc.ContainerMethods;
 import org.quorate.api.qemu.ConsoleMethods;
 import org.quorate.api.qemu.MigrationCluster;
 import org.quorate.api.qemu.QemuMethods;
@@ -70,6 +71,12 @@ final class GuestWiring {
             new Protection(node.runDirectory(), SystemCalls::bootMs)::covers,
             configs::datacenterCfg,
             new GuestRegistrations(node.tree(), node.lock())),
+        new ContainerMethods(
+            guests,
+            ha,
+            configs::datacenterCfg,
+            new GuestRegistrations(node.tree(), node.lock()),
+            consoles),
         new ConsoleMethods(guests, consoles));
   }
 

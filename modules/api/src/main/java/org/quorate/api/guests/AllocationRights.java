@@ -5,8 +5,10 @@ import java.util.Optional;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
+import org.quorate.api.rights.VolumeRights;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestDriver;
+import org.quorate.guest.migration.TargetStorages;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 
@@ -32,6 +34,18 @@ public record AllocationRights(
       Permission.on(GUEST, "VM.Clone")
           .and(
               Permission.on("/vms/{newid}", ALLOCATE).or(Permission.on(POOL, ALLOCATE)), INTO_POOL);
+
+  /** The rule for a migration's parameter that maps storages. */
+  public static Permission targetStorages(String parameter) {
+    return Permission.guarded(
+            "Datastore.AllocateSpace on the target storages",
+            call -> {
+              TargetStorages targets = TargetStorages.parse(call.string(parameter));
+              targets.pairs().values().forEach(to -> VolumeRights.requireSpace(call, to));
+              targets.others().ifPresent(to -> VolumeRights.requireSpace(call, to));
+            })
+        .ifGiven(parameter);
+  }
 
   /** Whether a restore by this caller would replace an existing guest. */
   public boolean replaces(Call call) throws IOException {

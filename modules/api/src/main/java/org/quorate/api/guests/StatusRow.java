@@ -2,9 +2,14 @@ package org.quorate.api.guests;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.guest.GuestStatus;
+import org.quorate.guest.lifecycle.StartCheck;
+import org.quorate.model.GuestType;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
 
 /** The status fields of any guest, in the shape that clients of Proxmox VE read. */
 public final class StatusRow {
@@ -41,5 +46,46 @@ public final class StatusRow {
       row.put("template", 1);
     }
     return row;
+  }
+
+  /**
+   * The row of a guest that runs on this node without a local configuration.
+   *
+   * @param owner the node that has its configuration; empty if none has
+   */
+  public static Map<String, Object> misplaced(GuestType type, VmId vmid, Optional<NodeName> owner) {
+    GuestStatus.Run run = new GuestStatus.Run(0, Duration.ZERO, "", 0, 0, 0, 0, Optional.empty());
+    Map<String, Object> row =
+        of(
+            new GuestStatus(
+                vmid,
+                type.label(vmid),
+                Optional.of(run),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                false,
+                1,
+                0,
+                0,
+                Optional.empty()));
+    row.remove("pid");
+    row.put(
+        "misplaced",
+        "%s is running on this node, but its configuration is %s: stop it here with '%s'"
+            .formatted(
+                type.label(vmid),
+                owner.map(node -> "on node '" + node + "'").orElse("gone"),
+                type.command("stop", vmid)));
+    return row;
+  }
+
+  /** The answer of {@code …/start-check}. */
+  public static Map<String, Object> of(StartCheck.Result result) {
+    List<Map<String, String>> obstacles =
+        result.obstacles().stream()
+            .map(one -> Map.of("kind", one.kind().word(), "name", one.name(), "text", one.text()))
+            .toList();
+    return Map.of("obstacles", obstacles, "timeout", result.timeout().toSeconds());
   }
 }

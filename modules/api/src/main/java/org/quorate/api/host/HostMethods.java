@@ -39,12 +39,7 @@ public final class HostMethods implements MethodSet {
             "version", "Get a node's version.", Permission.anyUser(), call -> ProductVersion.row()),
         ofNode(
             "status", "Get a node's status: load, memory and versions.", audit, call -> status()),
-        ofNode("time", "A node's clock.", audit, call -> time()),
-        ofNode(
-            "lxc",
-            "List a node's containers. Always empty; provided for clients that list all guests.",
-            Permission.anyUser(),
-            call -> List.of()));
+        ofNode("time", "A node's clock.", audit, call -> time()));
   }
 
   private static Method ofNode(

@@ -17,9 +17,6 @@ public final class ShellMethods implements MethodSet {
   private static final String NODE = "/nodes/{node}";
   private static final Permission MAY = Permission.on(NODE, "Sys.Console");
 
-  /** Leaves the session of quorate-api, and the terminal as it is. */
-  private static final List<String> GETTY = List.of("setsid", "agetty", "--noclear", "--noissue");
-
   private final ConsoleTickets consoles;
 
   public ShellMethods(ConsoleTickets consoles) {
@@ -44,7 +41,7 @@ public final class ShellMethods implements MethodSet {
 
   /** Root is already authenticated; all other users log in to the host. */
   private static List<String> getty(UserId user) {
-    List<String> argv = new ArrayList<>(GETTY);
+    List<String> argv = new ArrayList<>(ConsoleTarget.Shell.GETTY);
     if (user.equals(UserId.ROOT)) {
       argv.addAll(List.of("--autologin", "root"));
     }

@@ -8,16 +8,15 @@ import org.quorate.api.Call;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.disclosure.GuestView;
+import org.quorate.api.guests.ConfigParameters;
 import org.quorate.guest.config.OptionValidator;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.config.VmOption;
 import org.quorate.model.InvalidInput;
-import org.quorate.model.config.Flag;
 
 /** A guest's options as parameters of methods, and as JSON in answers. */
 final class GuestOptions {
   private static final String CDROM = "cdrom";
-  private static final int MAX_TEXT = 1 << 16;
 
   private GuestOptions() {}
 
@@ -27,26 +26,12 @@ final class GuestOptions {
     for (VmOption option : VmOption.all()) {
       String description = "Option '" + option.name() + "' of the VM's configuration";
       if (option.family() == 0) {
-        schema.optional(option.name(), type(option.kind()), description);
+        schema.optional(option.name(), ConfigParameters.type(option.kind()), description);
       } else {
-        schema.pattern(option.keys(), type(option.kind()), description);
+        schema.pattern(option.keys(), ConfigParameters.type(option.kind()), description);
       }
     }
     return schema;
-  }
-
-  private static Type type(VmOption.Kind kind) {
-    return switch (kind) {
-      case VmOption.Kind.Bool() -> Type.BOOLEAN;
-      case VmOption.Kind.Whole(long min, long max) -> Type.integer(min, max);
-      case VmOption.Kind.Real() -> Type.NUMBER;
-      case VmOption.Kind.Choice(var words) -> Type.oneOf(words.toArray(String[]::new));
-      case VmOption.Kind.Text(String regex) -> Type.text(MAX_TEXT);
-      case VmOption.Kind.Disk(var bus) -> Type.text(MAX_TEXT);
-      case VmOption.Kind.Card() -> Type.text(MAX_TEXT);
-      case VmOption.Kind.Keys() -> Type.text(MAX_TEXT);
-      case VmOption.Kind.Notes() -> Type.text(MAX_TEXT);
-    };
   }
 
   /**
@@ -95,14 +80,7 @@ final class GuestOptions {
   }
 
   static Object json(String key, String stored) {
-    String value = GuestView.value(key, stored);
-    VmOption.Kind kind = VmOption.of(key).map(VmOption::kind).orElse(null);
-    if (kind instanceof VmOption.Kind.Bool && Flag.parse(value).isPresent()) {
-      return Flag.isOn(value) ? 1L : 0L;
-    }
-    boolean number =
-        (kind instanceof VmOption.Kind.Whole || kind instanceof VmOption.Kind.Bool)
-            && value.matches("-?[0-9]{1,18}");
-    return number ? Long.valueOf(value) : value;
+    return ConfigParameters.json(
+        VmOption.of(key).map(VmOption::kind).orElse(null), GuestView.value(key, stored));
   }
 }

@@ -6,7 +6,6 @@ import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -95,16 +94,5 @@ public record GuestRights(Guests guests) {
     config
         .snapshot(call.path("snapname"))
         .ifPresent(saved -> OptionRights.requireReturn(call, config.values(), saved));
-  }
-
-  static Permission targetStorages() {
-    return Permission.guarded(
-            "Datastore.AllocateSpace on the target storages",
-            call -> {
-              TargetStorages targets = TargetStorages.parse(call.string("targetstorage"));
-              targets.pairs().values().forEach(to -> VolumeRights.requireSpace(call, to));
-              targets.others().ifPresent(to -> VolumeRights.requireSpace(call, to));
-            })
-        .ifGiven("targetstorage");
   }
 }

@@ -1,10 +1,10 @@
 package org.quorate.api.qemu;
 
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.api.guests.StatusRow;
 import org.quorate.guest.GuestStatus;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -18,31 +18,8 @@ final class GuestRows {
    * @param owner the node that has its configuration; empty if none has
    */
   static Map<String, Object> misplaced(VmId vmid, Optional<NodeName> owner) {
-    GuestStatus.Run run = new GuestStatus.Run(0, Duration.ZERO, "", 0, 0, 0, 0, Optional.empty());
-    Map<String, Object> row =
-        row(
-            new GuestStatus(
-                vmid,
-                "VM " + vmid,
-                Optional.of(run),
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                false,
-                1,
-                0,
-                0,
-                Optional.empty()));
-    row.remove("pid");
-    row.put(
-        "misplaced",
-        "VM "
-            + vmid
-            + " is running on this node, but its configuration is "
-            + owner.map(node -> "on node '" + node + "'").orElse("gone")
-            + ": stop it here with 'qm stop "
-            + vmid
-            + "'");
+    Map<String, Object> row = StatusRow.misplaced(GuestType.VM, vmid, owner);
+    row.put("qmpstatus", "running");
     return row;
   }
 

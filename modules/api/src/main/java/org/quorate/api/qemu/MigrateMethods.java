@@ -16,6 +16,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.AllocationRights;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.MigrationForecast;
@@ -151,7 +152,7 @@ final class MigrateMethods {
                 .build(),
             MAY.and(
                 Permission.rootParameters("skiplock", "ha"),
-                GuestRights.targetStorages(),
+                AllocationRights.targetStorages("targetstorage"),
                 Permission.guarded(
                     "only root@pam may use `migration_type=insecure`, unless datacenter.cfg sets that type",
                     this::requireMayChoose)),

@@ -3,7 +3,6 @@ package org.quorate.api.qemu;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -13,8 +12,8 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.StatusRow;
 import org.quorate.guest.StartOptions;
-import org.quorate.guest.lifecycle.StartCheck;
 import org.quorate.guest.lifecycle.StartOverrides;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
@@ -145,12 +144,7 @@ final class PowerMethods {
   }
 
   private Object startCheck(Call call) throws IOException, InterruptedException {
-    StartCheck.Result result = guests.startCheck().of(call.vmid());
-    List<Map<String, String>> obstacles =
-        result.obstacles().stream()
-            .map(one -> Map.of("kind", one.kind().word(), "name", one.name(), "text", one.text()))
-            .toList();
-    return Map.of("obstacles", obstacles, "timeout", result.timeout().toSeconds());
+    return StatusRow.of(guests.startCheck().of(call.vmid()));
   }
 
   private Object start(Call call) throws IOException {

@@ -2,14 +2,12 @@ package org.quorate.api.qemu;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -24,13 +22,14 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.BandwidthLimit;
+import org.quorate.api.guests.ConfigParameters;
 import org.quorate.api.guests.FirstStart;
 import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.guests.GuestTasks;
 import org.quorate.api.guests.PoolParameters;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.config.Drive;
-import org.quorate.guest.config.PendingChanges;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
@@ -39,7 +38,6 @@ import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
-import org.quorate.model.Upid;
 import org.quorate.model.VmId;
 
 /** Creates, changes and queries guests; {@link PowerMethods} has their power operations. */
@@ -328,22 +326,7 @@ public final class QemuMethods implements MethodSet {
 
   private Object pending(Call call) throws IOException {
     VmConfig config = guests.config(call.vmid());
-    PendingChanges pending = config.pending();
-    SortedMap<String, Map<String, Object>> rows = new TreeMap<>();
-    config.values().forEach((key, value) -> row(rows, key).put("value", value(key, value)));
-    pending.values().forEach((key, value) -> row(rows, key).put("pending", value(key, value)));
-    pending
-        .deletes()
-        .forEach(key -> row(rows, key).put("delete", pending.forced().contains(key) ? 2 : 1));
-    return List.copyOf(rows.values());
-  }
-
-  private static Object value(String key, String text) {
-    return GuestOptions.json(key, text);
-  }
-
-  private static Map<String, Object> row(SortedMap<String, Map<String, Object>> rows, String key) {
-    return rows.computeIfAbsent(key, k -> new LinkedHashMap<>(Map.of("key", k)));
+    return ConfigParameters.pending(config.values(), config.pending(), GuestOptions::json);
   }
 
   private Object create(Call call) throws IOException {
@@ -373,44 +356,13 @@ public final class QemuMethods implements MethodSet {
     ConfigChange wanted = wanted(call);
 
     if (Drive.in(new TreeMap<>(wanted.set())).stream().anyMatch(Drive::isImport)) {
-      importAndWait(call, wanted);
+      // A copy can take hours.
+      GuestTasks.await(
+          call, "qmconfig", "the import", log -> guests.changes().set(call.vmid(), wanted, log));
     } else {
       guests.changes().set(call.vmid(), wanted, Progress.SILENT);
     }
     return null;
-  }
-
-  /** A copy can take hours: as a task it has a log, can be stopped and counts towards the limit. */
-  private void importAndWait(Call call, ConfigChange wanted) throws InterruptedException {
-    VmId vmid = call.vmid();
-    CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-    Upid task =
-        call.tasks()
-            .start(
-                "qmconfig",
-                vmid.toString(),
-                call.user(),
-                log -> {
-                  try {
-                    guests.changes().set(vmid, wanted, log);
-                    done.complete(null);
-                  } catch (Throwable failure) {
-                    done.completeExceptionally(failure);
-                    throw failure;
-                  }
-                });
-    try {
-      done.get();
-    } catch (ExecutionException failed) {
-      throw switch (failed.getCause()) {
-        case RuntimeException refused -> refused;
-        case IOException broken when broken.getMessage() != null ->
-            ApiException.failed(broken.getMessage());
-        case InterruptedException stopped ->
-            ApiException.failed("the import was stopped: see task " + task);
-        case null, default -> ApiException.failed("the import failed: see task " + task);
-      };
-    }
   }
 
   private @Nullable Object changeInTask(Call call) throws IOException, InterruptedException {
@@ -439,18 +391,7 @@ public final class QemuMethods implements MethodSet {
   }
 
   private static ConfigChange wanted(Call call) {
-    ConfigChange wanted =
-        new ConfigChange(
-            GuestOptions.given(call),
-            call.list("delete"),
-            call.list("revert"),
-            call.optional("digest"),
-            ignoreLock(call),
-            call.flag("force", false));
-    if (wanted.set().isEmpty() && wanted.delete().isEmpty() && wanted.revert().isEmpty()) {
-      throw new ApiException(400, "no options specified");
-    }
-    return wanted;
+    return ConfigParameters.change(call, GuestOptions.given(call));
   }
 
   private Object destroy(Call call) throws IOException {

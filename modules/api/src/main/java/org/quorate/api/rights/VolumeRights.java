@@ -29,6 +29,9 @@ public final class VolumeRights {
     /** The medium of one of the guest's CD drives. */
     record Cd(VmId guest) implements Use {}
 
+    /** The archive from which a container is created. */
+    record Template() implements Use {}
+
     /** Custom cloud-init data. */
     record Snippet() implements Use {}
 
@@ -96,7 +99,7 @@ public final class VolumeRights {
       case Use.Disk(VmId guest) -> belongs(volume, guest) ? Optional.empty() : needsAllocate;
       case Use.Cd(VmId guest) when kind == Content.IMAGES ->
           belongs(volume, guest) ? Optional.empty() : needsAllocate;
-      case Use.Cd _ -> lacks(call, storage, AUDIT, SPACE);
+      case Use.Cd _, Use.Template _ -> lacks(call, storage, AUDIT, SPACE);
       case Use.Snippet() -> lacks(call, storage, SPACE, TEMPLATE);
       case Use.Import() when kind == Content.IMAGES ->
           volume.owner().isEmpty()
@@ -123,6 +126,7 @@ public final class VolumeRights {
           unless(
               kind == Content.ISO || (kind == Content.IMAGES && Drive.isSeedVolume(volume)),
               "an ISO image or a cloud-init drive");
+      case Use.Template() -> unless(kind == Content.TEMPLATES, "a container template");
       case Use.Snippet() -> unless(kind == Content.SNIPPETS, "a snippet");
       case Use.Import() ->
           unless(kind == Content.IMPORT || kind == Content.IMAGES, "an import volume or a disk");

@@ -29,10 +29,12 @@ import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.ceph.CephMethods;
+import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.history.HistoryMethods;
 import org.quorate.api.host.ReportMethods;
 import org.quorate.api.host.network.NetworkMethods;
+import org.quorate.api.lxc.ContainerMethods;
 import org.quorate.api.metrics.MetricMethods;
 import org.quorate.api.options.OptionMethods;
 import org.quorate.api.overview.NoticeMethods;
@@ -195,6 +197,12 @@ class DisclosureTest {
             new CephMethods(
                 new CephNode(NODE, pve, root, cephFile, argv -> cephSettings), storageFile),
             new BackupMethods(backups, storages, NODE),
+            new ContainerMethods(
+                guests,
+                withoutHa(),
+                () -> "",
+                new GuestRegistrations(tree, (file, edit) -> edit.call()),
+                new ConsoleTickets(System::nanoTime)),
             new QemuMethods(
                 guests,
                 withoutHa(),
@@ -364,6 +372,22 @@ class DisclosureTest {
       shows(get(TENANT, GUEST + "/cloudinit/dump", "type", "user"), Secret.MASK);
       assertThat(get(ROOT, GUEST + "/cloudinit/dump", "type", "user")).contains(CANARY);
     }
+  }
+
+  @Test
+  void aContainerIsShownOnlyToThoseWhoMayAuditIt() throws IOException {
+    write(
+        "nodes/node1/lxc/101.conf",
+        "#CANARY\nhostname: CANARY\nlxc.environment.runtime: A=CANARY\n\n[one]\n#CANARY\n");
+    String containers = "/nodes/node1/lxc";
+    for (String user : List.of(TENANT, NODE_AUDITOR, CLUSTER_AUDITOR)) {
+      assertThat(get(user, containers)).isEqualTo("[]");
+      for (String view :
+          List.of("config", "pending", "status/current", "interfaces", "start-check")) {
+        forbidden(user, containers + "/101/" + view);
+      }
+    }
+    assertThat(get(ADMIN, containers + "/101/config")).contains("env=A=CANARY");
   }
 
   @Test

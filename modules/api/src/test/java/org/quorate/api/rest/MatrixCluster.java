@@ -48,6 +48,35 @@ final class MatrixCluster implements AutoCloseable {
           "scsi0: store:100/vm-100-disk-0.raw,size=1G\nscsi5: /dev/zero\n",
           "nodes/node1/qemu-server/200.conf",
           "scsi0: other:200/vm-200-disk-0.raw,size=1G\n",
+          // The containers have the VMs' IDs, so that the same accounts have roles on them.
+          "nodes/node1/lxc/100.conf",
+"""
+mp5: /srv,mp=/srv
+net0: name=eth0,bridge=vmbr0
+rootfs: store:100/vm-100-disk-0.raw,size=1G
+unprivileged: 1
+
+[bare]
+rootfs: store:100/vm-100-disk-0.raw,size=1G
+unprivileged: 1
+
+[elsewhere]
+mp5: /srv,mp=/srv
+net0: name=eth0,bridge=vmbr1
+rootfs: store:100/vm-100-disk-0.raw,size=1G
+unprivileged: 1
+
+[raw]
+mp5: /srv,mp=/srv
+rootfs: store:100/vm-100-disk-0.raw,size=1G
+unprivileged: 1
+lxc.apparmor.profile: unconfined
+
+[privileged]
+rootfs: store:100/vm-100-disk-0.raw,size=1G
+""",
+          "nodes/node1/lxc/200.conf",
+          "rootfs: other:200/vm-200-disk-0.raw,size=1G\nunprivileged: 1\n",
           "jobs.cfg",
           "realm-sync: any\n\trealm pve\n\tschedule daily\n",
           "user.cfg",
@@ -67,6 +96,7 @@ final class MatrixCluster implements AutoCloseable {
   MatrixCluster(Path directory) throws Exception {
     Path etcPve = directory.resolve("pve");
     Files.createDirectories(etcPve.resolve("nodes/node1/qemu-server"));
+    Files.createDirectories(etcPve.resolve("nodes/node1/lxc"));
     for (Map.Entry<String, String> file : FILES.entrySet()) {
       Files.writeString(etcPve.resolve(file.getKey()), file.getValue());
     }

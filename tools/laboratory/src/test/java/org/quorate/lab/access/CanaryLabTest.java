@@ -44,8 +44,10 @@ import org.quorate.testing.Suite;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("SystemOut") // the counts show what was examined
 class CanaryLabTest {
-  @RegisterExtension static final TestLab LAB = new TestLab("canary-state", 2, Client.LIMIT);
+  @RegisterExtension
+  static final TestLab LAB = new TestLab("canary-state", 2, Client.LIMIT).withContainers();
 
+  private static final int OWN_CONTAINER = 180;
   private static final String AUDITOR = "auditor@pve";
   private static final String NODE_AUDITOR = "nodeauditor@pve";
 
@@ -264,6 +266,15 @@ class CanaryLabTest {
             post("/nodes/node1/vzdump", "vmid=" + OwnGuest.VMID + "," + stopped, "storage=shared"),
             post("/nodes/node1/vzdump", "vmid=" + OwnGuest.VMID, "storage=local"),
             put(OwnGuest.PATH + "/config", "scsi1=local:0.001"),
+            post(
+                OtherTenant.CONTAINERS + "/" + OtherTenant.CONTAINER + "/clone",
+                "newid=" + OwnGuest.NEW_VMID,
+                "pool=alice"),
+            container().with("vmid=" + OtherTenant.CONTAINER, "force=1"),
+            container().with("pool=" + OtherTenant.POOL),
+            container().with("rootfs=local:0.02"),
+            container().with("unprivileged=0"),
+            container().with("mp0=/root,mp=/host"),
             put("/pools/alice", "vms=" + stopped, "allow-move=1"),
             put("/access/acl", "path=/vms/" + stopped, "users=alice@pve", "roles=PVEVMAdmin"));
     for (Client client : throughBothNodes(List.of(alice.ticket(), alice.token()))) {
@@ -275,6 +286,42 @@ class CanaryLabTest {
     }
     compareOtherTenant("refused requests", alice.ticket(), "");
     findings.assertNone();
+  }
+
+  @Test
+  void aContainerCannotNameTheOtherTenantsVolumes() {
+    Client client = alice.ticket();
+    List<String> names = new ArrayList<>(List.of(OtherTenant.HOST_FILE));
+    other.volumes().forEach(volume -> names.addAll(List.of(volume, other.path(volume))));
+    for (String name : names) {
+      for (Request request :
+          List.of(
+              container().with("rootfs=" + name),
+              container().with("mp0=" + name + ",mp=/srv"),
+              container().with("unused0=" + name),
+              container().with("ostemplate=" + name),
+              container().with("ostemplate=" + name, "restore=1"))) {
+        Answer answer = client.send(request);
+        search("a new container", client, answer.text(), request.toString());
+        if (!Set.of(400, 403).contains(answer.status())) {
+          findings.add("a new container is not denied " + name, client, request + ": " + answer);
+        }
+      }
+    }
+    client.require(container());
+    client.require(Request.delete(OtherTenant.CONTAINERS + "/" + OWN_CONTAINER));
+    compareOtherTenant("new containers", client, "");
+    findings.assertNone();
+  }
+
+  /** A creation that the tenant under test may request. */
+  private static Request container() {
+    return post(
+        OtherTenant.CONTAINERS,
+        "vmid=" + OWN_CONTAINER,
+        "pool=alice",
+        "ostemplate=" + OtherTenant.ROOT_ARCHIVE,
+        "rootfs=shared:0.02");
   }
 
   @Test

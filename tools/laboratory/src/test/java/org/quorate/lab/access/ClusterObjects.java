@@ -1,6 +1,7 @@
 package org.quorate.lab.access;
 
 import static org.quorate.lab.access.OtherTenant.BACKUP_JOB;
+import static org.quorate.lab.access.OtherTenant.CONTAINER;
 import static org.quorate.lab.access.OtherTenant.POOL;
 import static org.quorate.lab.access.OtherTenant.REPLICATED;
 import static org.quorate.lab.access.OtherTenant.REPLICATION_JOB;
@@ -13,7 +14,6 @@ import static org.quorate.lab.access.Request.get;
 import java.nio.file.FileVisitOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The existing objects that a parameter can name. Methods that change something get only objects on
@@ -59,7 +59,9 @@ final class ClusterObjects {
           path.startsWith("/storage")
               ? List.of("shared", "filer", "edited")
               : List.of("shared", "local");
-      case "volume", "archive" -> volumes;
+      case "volume", "archive", "ostemplate" ->
+          path.endsWith("/move_volume") ? List.of("rootfs") : volumes;
+      case "disk" -> path.contains("/lxc/") ? List.of("rootfs") : List.of();
       case "upid" -> tasks;
       case "pool", "poolid" -> List.of(POOL);
       case "userid" ->
@@ -82,10 +84,17 @@ final class ClusterObjects {
   }
 
   private static List<String> guests(ApiMethod method) {
-    Stream<Integer> own = method.reads() ? Stream.of(OwnGuest.VMID) : Stream.empty();
-    return Stream.concat(Stream.of(RUNNING, REPLICATED, TEMPLATE), own)
-        .map(String::valueOf)
-        .toList();
+    if (method.path().contains("/lxc")) {
+      return List.of(String.valueOf(CONTAINER));
+    }
+    List<Integer> guests = new ArrayList<>(List.of(RUNNING, REPLICATED, TEMPLATE));
+    if (!method.path().contains("/qemu")) {
+      guests.add(CONTAINER);
+    }
+    if (method.reads()) {
+      guests.add(OwnGuest.VMID);
+    }
+    return guests.stream().map(String::valueOf).toList();
   }
 
   private List<String> paths(String path) {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.quorate.lab.TestLab;
+import org.quorate.lab.demo.HeartbeatContainer;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -30,6 +31,15 @@ final class OtherTenant {
   static final int REPLICATED = 201;
 
   static final int TEMPLATE = 202;
+
+  /** A stopped container on the shared storage, with a backup. */
+  static final int CONTAINER = 203;
+
+  static final String CONTAINERS = "/nodes/node1/lxc";
+
+  /** The container template that all tenants may use. */
+  static final String ROOT_ARCHIVE = "shared:vztmpl/busybox.tar.zst";
+
   static final String USER = "bob@pve";
   static final String POOL = "bob";
   static final String SNAPSHOT = "before";
@@ -92,6 +102,26 @@ final class OtherTenant {
     fillDisk(TEMPLATE);
     root.require(post(GUESTS + "/" + TEMPLATE + "/template"));
     plantBackups(bob.ticket());
+    plantContainer(bob.ticket());
+  }
+
+  private void plantContainer(Client bob) {
+    var unused = HeartbeatContainer.provideTemplate(lab.paths, NODE1, "busybox");
+    root.require(
+        put("/storage/shared", "content=images,iso,snippets,backup,import,rootdir,vztmpl"));
+    bob.require(
+        post(
+                CONTAINERS,
+                "vmid=" + CONTAINER,
+                "pool=" + POOL,
+                "ostemplate=" + ROOT_ARCHIVE,
+                "rootfs=shared:0.02")
+            .with(
+                "tags=" + metadata("tag of the container"),
+                "description=" + metadata("description of the container"))
+            .with("env=TOKEN=" + metadata("variable of the container"))
+            .with("password=" + canaries.create("password of the container's root", CREDENTIAL)));
+    bob.require(post("/nodes/node1/vzdump", "vmid=" + CONTAINER, "storage=shared"));
   }
 
   private void plantRunningGuest(Tenant bob) {

@@ -1,0 +1,55 @@
+package org.quorate.api.guests;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.ApiException;
+import org.quorate.api.Call;
+import org.quorate.operations.tasks.TaskBody;
+
+/** Runs the work of a call as a task of the guest that the call names. */
+public final class GuestTasks {
+  private GuestTasks() {}
+
+  /** Returns the task's ID, which is the call's answer. */
+  public static String start(Call call, String type, TaskBody body) {
+    return call.tasks().start(type, call.vmid().toString(), call.user(), body).toString();
+  }
+
+  /**
+   * For a method that answers when its work is done. As a task, the work has a log, can be stopped
+   * and counts towards the caller's limit.
+   *
+   * @param work its name in a message, such as {@code the import}
+   */
+  public static void await(Call call, String type, String work, TaskBody body)
+      throws InterruptedException {
+    CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+    String task =
+        start(
+            call,
+            type,
+            log -> {
+              try {
+                body.run(log);
+                done.complete(null);
+              } catch (Throwable failure) {
+                done.completeExceptionally(failure);
+                throw failure;
+              }
+            });
+    try {
+      done.get();
+    } catch (ExecutionException failed) {
+      throw switch (failed.getCause()) {
+        case RuntimeException refused -> refused;
+        case IOException broken when broken.getMessage() != null ->
+            ApiException.failed(broken.getMessage());
+        case InterruptedException stopped ->
+            ApiException.failed(work + " was stopped: see task " + task);
+        case null, default -> ApiException.failed(work + " failed: see task " + task);
+      };
+    }
+  }
+}

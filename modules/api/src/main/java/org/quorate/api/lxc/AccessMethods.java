@@ -1,0 +1,167 @@
+package org.quorate.api.lxc;
+
+import static org.quorate.api.lxc.ContainerParameters.CONTAINER;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.quorate.api.ApiException;
+import org.quorate.api.Call;
+import org.quorate.api.Method;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Parameters;
+import org.quorate.api.Permission;
+import org.quorate.api.Type;
+import org.quorate.api.Verb;
+import org.quorate.api.console.ConsoleTarget;
+import org.quorate.api.console.ConsoleTickets;
+import org.quorate.api.guests.GuestTasks;
+import org.quorate.guest.lxc.access.ContainerFiles;
+import org.quorate.guest.lxc.access.ContainerInterfaces;
+import org.quorate.guest.lxc.driver.Containers;
+import org.quorate.model.GuestType;
+
+/** The ways into a running container: its console, commands, files and network addresses. */
+record AccessMethods(Containers containers, ConsoleTickets consoles) implements MethodSet {
+  private static final Permission CONSOLE = Permission.on(ContainerMethods.PATH, "VM.Console");
+  private static final Type FILE = Type.text(1, 4096);
+
+  @Override
+  public List<Method> methods() {
+    return List.of(
+        new Method(
+            Verb.GET,
+            CONTAINER + "/interfaces",
+            "List the network interfaces and addresses of a running container.",
+            Parameters.none(),
+            ContainerMethods.AUDIT,
+            this::interfaces),
+        new Method(
+            Verb.POST,
+            CONTAINER + "/termproxy",
+            "Create a single-use ticket for the container's console, valid for 40 seconds.",
+            Parameters.none(),
+            CONSOLE,
+            this::terminal),
+        consoles.socket(CONTAINER, CONSOLE),
+        new Method(
+            Verb.GET,
+            CONTAINER + "/quorate/attach",
+            "Get the command line that enters the container, to be run by root on its node.",
+            Parameters.builder()
+                .required(
+                    "command",
+                    Type.oneOf("exec", "enter", "console"),
+                    "What to open; for 'exec', append the program and its arguments")
+                .optional(
+                    "keep-env",
+                    Type.BOOLEAN,
+                    "Pass the caller's environment variables to the container")
+                .optional("escape", Type.text(2), "The console's escape key (default: ^a)")
+                .build(),
+            Permission.rootOnly(),
+            this::attach),
+        new Method(
+            Verb.POST,
+            CONTAINER + "/quorate/push",
+            "Copy a file of the node into the running container.",
+            attributes()
+                .required("file", FILE, "File on the node")
+                .required("destination", FILE, "Path in the container")
+                .build(),
+            Permission.rootOnly(),
+            this::push),
+        new Method(
+            Verb.POST,
+            CONTAINER + "/quorate/pull",
+            "Copy a file of the running container to the node.",
+            attributes()
+                .required("path", FILE, "File in the container")
+                .required("destination", FILE, "Path on the node")
+                .build(),
+            Permission.rootOnly(),
+            this::pull));
+  }
+
+  private static Parameters.Builder attributes() {
+    return Parameters.builder()
+        .optional("user", Type.text(1, 64), "Owner of the copy, by name or number")
+        .optional("group", Type.text(1, 64), "Group of the copy, by name or number")
+        .optional("perms", Type.text(1, 8), "Mode of the copy, in octal");
+  }
+
+  private Object interfaces(Call call) throws IOException, InterruptedException {
+    containers.config(call.vmid());
+    return containers.interfaces().of(call.vmid()).stream().map(AccessMethods::row).toList();
+  }
+
+  private static Map<String, Object> row(ContainerInterfaces.Interface link) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("name", link.name());
+    row.put("hwaddr", link.mac());
+    row.put("hardware-address", link.mac());
+    List<Map<String, Object>> addresses = new ArrayList<>();
+    for (ContainerInterfaces.Address one : link.addresses()) {
+      String family = one.ipv6() ? "inet6" : "inet";
+      row.putIfAbsent(family, one.address() + "/" + one.prefix());
+      addresses.add(
+          Map.of("ip-address", one.address(), "ip-address-type", family, "prefix", one.prefix()));
+    }
+    row.put("ip-addresses", addresses);
+    return row;
+  }
+
+  private Object terminal(Call call) throws IOException {
+    List<String> console = containers.commands().consoleOfDaemon(call.vmid());
+    return consoles.offer(
+        call, GuestType.CONTAINER, call.vmid().toString(), ConsoleTarget.Shell.running(console));
+  }
+
+  private Object attach(Call call) throws IOException {
+    String command = call.string("command");
+    if (command.equals("console")) {
+      return containers.commands().console(call.vmid(), call.optional("escape"));
+    }
+    List<String> enter = containers.commands().enter(call.vmid(), call.flag("keep-env", false));
+    return command.equals("enter")
+        ? enter
+        : Stream.concat(enter.stream(), Stream.of("--")).toList();
+  }
+
+  private Object push(Call call) throws IOException {
+    Path file = hostFile(call, "file");
+    ContainerFiles.Attributes attributes = attributes(call);
+    containers.config(call.vmid());
+    return GuestTasks.start(
+        call,
+        "push_file",
+        log -> containers.files().push(call.vmid(), file, call.string("destination"), attributes));
+  }
+
+  private Object pull(Call call) throws IOException {
+    Path file = hostFile(call, "destination");
+    ContainerFiles.Attributes attributes = attributes(call);
+    containers.config(call.vmid());
+    return GuestTasks.start(
+        call,
+        "pull_file",
+        log -> containers.files().pull(call.vmid(), call.string("path"), file, attributes));
+  }
+
+  private static ContainerFiles.Attributes attributes(Call call) {
+    return new ContainerFiles.Attributes(
+        call.optional("user"), call.optional("group"), call.optional("perms"));
+  }
+
+  private static Path hostFile(Call call, String parameter) {
+    Path file = Path.of(call.string(parameter));
+    if (!file.isAbsolute()) {
+      throw ApiException.parameter(parameter, "The path must be absolute.");
+    }
+    return file;
+  }
+}

@@ -1,0 +1,276 @@
+package org.quorate.api.lxc;
+
+import static org.quorate.api.lxc.ContainerParameters.CONTAINER;
+import static org.quorate.api.lxc.ContainerParameters.CONTAINERS;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.Call;
+import org.quorate.api.Method;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Parameters;
+import org.quorate.api.Permission;
+import org.quorate.api.Type;
+import org.quorate.api.Verb;
+import org.quorate.api.console.ConsoleTickets;
+import org.quorate.api.guests.BandwidthLimit;
+import org.quorate.api.guests.ConfigParameters;
+import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.guests.GuestTasks;
+import org.quorate.api.guests.StatusRow;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.driver.Containers;
+import org.quorate.guest.lxc.launch.CpuSets;
+import org.quorate.guest.lxc.lifecycle.ContainerStatus;
+import org.quorate.guest.vm.Guests;
+import org.quorate.ha.manage.commands.HaGuestRules;
+import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.model.GuestType;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+
+/**
+ * All methods below {@code /nodes/{node}/lxc}. This class queries, changes and destroys containers.
+ */
+public final class ContainerMethods implements MethodSet {
+  static final String PATH = "/vms/{vmid}";
+  static final Permission AUDIT = Permission.on(PATH, "VM.Audit");
+
+  private static final Permission SKIPLOCK = Permission.rootParameters("skiplock");
+
+  private final Containers containers;
+  private final HaRequests ha;
+  private final HaGuestRules haRules;
+  private final GuestRegistrations registrations;
+  private final List<MethodSet> parts;
+
+  /**
+   * @param datacenter the text of datacenter.cfg; empty if there is none
+   */
+  public ContainerMethods(
+      Guests guests,
+      HaRequests ha,
+      Supplier<String> datacenter,
+      GuestRegistrations registrations,
+      ConsoleTickets consoles) {
+    this.containers = guests.containers();
+    this.ha = ha;
+    this.haRules = new HaGuestRules(GuestType.CONTAINER, ha);
+    this.registrations = registrations;
+    BandwidthLimit speed = new BandwidthLimit(guests, datacenter);
+    parts =
+        List.of(
+            new CreationMethods(containers, haRules, registrations, speed),
+            new PowerMethods(containers, haRules),
+            new VolumeMethods(containers, speed),
+            new AccessMethods(containers, consoles));
+  }
+
+  @Override
+  public List<Method> methods() {
+    List<Method> methods = new ArrayList<>(queries());
+    methods.addAll(changes());
+    parts.forEach(part -> methods.addAll(part.methods()));
+    return methods;
+  }
+
+  private List<Method> queries() {
+    return List.of(
+        new Method(
+            Verb.GET,
+            CONTAINERS,
+            "List the node's containers.",
+            Parameters.none(),
+            Permission.rows(PATH, "VM.Audit"),
+            call -> list()),
+        new Method(
+            Verb.GET,
+            CONTAINER + "/status/current",
+            "Get the container's status.",
+            Parameters.none(),
+            AUDIT,
+            this::current),
+        new Method(
+            Verb.GET,
+            CONTAINER + "/config",
+            "Get the container's configuration, with pending changes applied.",
+            Parameters.builder()
+                .optional(
+                    "current", Type.BOOLEAN, "Return the current values, without pending changes")
+                .optional(
+                    "snapshot",
+                    ContainerParameters.SNAPSHOT,
+                    "Return the configuration of this snapshot")
+                .build(),
+            AUDIT,
+            this::config),
+        new Method(
+            Verb.GET,
+            CONTAINER + "/pending",
+            "Get the container's configuration with current and pending values listed separately.",
+            Parameters.none(),
+            AUDIT,
+            this::pending),
+        new Method(
+            Verb.GET,
+            "/nodes/{node}/quorate/container-cpusets",
+            "List the host's CPUs that each running container uses.",
+            Parameters.none(),
+            Permission.rows(PATH, "VM.Audit"),
+            call -> cpuSets()));
+  }
+
+  private List<Method> changes() {
+    return List.of(
+        new Method(
+            Verb.PUT,
+            CONTAINER + "/config",
+            "Update the container's configuration.",
+            ContainerParameters.declare(
+                    ContainerParameters.skiplock(ContainerParameters.digest(Parameters.builder())))
+                .optional("delete", Type.LIST, "Settings to delete")
+                .optional("revert", Type.LIST, "Pending changes to revert")
+                .build(),
+            Permission.anyOn(
+                    PATH,
+                    "VM.Config.Disk",
+                    "VM.Config.CPU",
+                    "VM.Config.Memory",
+                    "VM.Config.Network",
+                    "VM.Config.Options")
+                .and(
+                    SKIPLOCK,
+                    Permission.guarded(
+                        OptionRights.TEXT,
+                        call ->
+                            OptionRights.of(call)
+                                .requireChange(containers.config(call.vmid()), wanted(call)))),
+            this::change),
+        new Method(
+            Verb.DELETE,
+            CONTAINER,
+            "Destroy the container and its volumes.",
+            ContainerParameters.skiplock(Parameters.builder())
+                .optional("force", Type.BOOLEAN, "Stop the container if it is running")
+                .optional(
+                    "destroy-unreferenced-disks",
+                    Type.BOOLEAN,
+                    "Also destroy the container's volumes that its configuration does not reference")
+                .optional(
+                    "purge",
+                    Type.BOOLEAN,
+                    "Also remove the container from HA and from backup and replication jobs")
+                .build(),
+            Permission.on(PATH, "VM.Allocate").and(SKIPLOCK),
+            this::destroy));
+  }
+
+  private Object list() throws IOException {
+    List<Map<String, Object>> rows = new ArrayList<>();
+    containers.status().all().forEach(status -> rows.add(row(status)));
+    containers.misplaced().find().forEach((vmid, owner) -> rows.add(misplaced(vmid, owner)));
+    return rows;
+  }
+
+  private Object current(Call call) throws IOException {
+    VmId vmid = call.vmid();
+    SortedMap<VmId, Optional<NodeName>> misplaced = containers.misplaced().find();
+    Map<String, Object> row =
+        misplaced.containsKey(vmid)
+            ? misplaced(vmid, misplaced.get(vmid))
+            : row(containers.status().of(vmid));
+    row.put("ha", Map.of("managed", ha.managed(GuestType.CONTAINER.service(vmid)) ? 1 : 0));
+    return row;
+  }
+
+  private static Map<String, Object> row(ContainerStatus status) {
+    Map<String, Object> row = StatusRow.of(status.guest());
+    row.put("type", GuestType.CONTAINER.apiName());
+    row.put("disk", status.diskBytes());
+    row.put("swap", status.swapBytes());
+    row.put("maxswap", status.maxSwapBytes());
+    return row;
+  }
+
+  private static Map<String, Object> misplaced(VmId vmid, Optional<NodeName> owner) {
+    Map<String, Object> row = StatusRow.misplaced(GuestType.CONTAINER, vmid, owner);
+    row.put("type", GuestType.CONTAINER.apiName());
+    return row;
+  }
+
+  private Object cpuSets() throws IOException {
+    List<Map<String, Object>> rows = new ArrayList<>();
+    containers
+        .cpuSets()
+        .assigned()
+        .forEach(
+            (vmid, cpus) -> rows.add(Map.of("vmid", vmid.value(), "cpus", CpuSets.list(cpus))));
+    return rows;
+  }
+
+  private Object config(Call call) throws IOException {
+    ContainerConfig config = containers.config(call.vmid());
+    return call.optional("snapshot")
+        .map(name -> ContainerParameters.snapshot(config, name))
+        .orElseGet(() -> ContainerParameters.json(config, !call.flag("current", false)));
+  }
+
+  private Object pending(Call call) throws IOException {
+    ContainerConfig config = containers.config(call.vmid());
+    return ConfigParameters.pending(
+        ContainerParameters.current(config),
+        ContainerParameters.pending(config),
+        ContainerParameters::json);
+  }
+
+  private static ConfigChange wanted(Call call) {
+    return ConfigParameters.change(call, ContainerParameters.given(call));
+  }
+
+  private @Nullable Object change(Call call) throws IOException, InterruptedException {
+    ConfigChange wanted = wanted(call);
+    containers
+        .changes()
+        .set(
+            call.vmid(),
+            wanted,
+            OptionRights.underLock(
+                call, config -> OptionRights.of(call).requireChange(config, wanted)),
+            Progress.SILENT);
+    return null;
+  }
+
+  private Object destroy(Call call) throws IOException {
+    VmId vmid = call.vmid();
+    boolean ignoreLock = ContainerParameters.ignoreLock(call);
+    boolean force = call.flag("force", false);
+    boolean unreferenced = call.flag("destroy-unreferenced-disks", false);
+    boolean purge = call.flag("purge", false);
+    containers.config(vmid);
+    haRules.requireMayDestroy(vmid, purge);
+    containers.removal().check(vmid, ignoreLock, force);
+    return GuestTasks.start(
+        call,
+        "vzdestroy",
+        log -> {
+          containers
+              .removal()
+              .destroy(
+                  vmid,
+                  unreferenced,
+                  ignoreLock,
+                  force,
+                  () -> haRules.leave(vmid, purge, log),
+                  log);
+          registrations.remove(GuestType.CONTAINER, vmid, purge, log);
+        });
+  }
+}

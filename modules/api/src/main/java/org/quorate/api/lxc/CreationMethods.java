@@ -1,0 +1,80 @@
+package org.quorate.api.lxc;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.quorate.access.pool.PoolPlacement;
+import org.quorate.api.ApiException;
+import org.quorate.api.Call;
+import org.quorate.api.Method;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Verb;
+import org.quorate.api.guests.BandwidthLimit;
+import org.quorate.api.guests.FirstStart;
+import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.guests.GuestTasks;
+import org.quorate.api.guests.PoolParameters;
+import org.quorate.guest.lxc.driver.Containers;
+import org.quorate.guest.lxc.edit.CreationRequest;
+import org.quorate.ha.manage.commands.HaGuestRules;
+import org.quorate.model.GuestType;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.operations.tasks.TaskBody;
+
+/** Creates a container from a template, or restores it from a backup. */
+record CreationMethods(
+    Containers containers, HaGuestRules ha, GuestRegistrations registrations, BandwidthLimit speed)
+    implements MethodSet {
+  @Override
+  public List<Method> methods() {
+    return List.of(
+        new Method(
+            Verb.POST,
+            ContainerParameters.CONTAINERS,
+            "Create a container, or restore it from a backup.",
+            CreationParameters.declare(),
+            rights().create(),
+            call -> CreationParameters.isRestore(call) ? restore(call) : create(call)));
+  }
+
+  private CreationRights rights() {
+    return new CreationRights(containers, registrations);
+  }
+
+  private Object create(Call call) throws IOException {
+    if (call.flag("unique", false)) {
+      throw ApiException.parameter("unique", "Only a restore takes this option: omit it.");
+    }
+    Set<StorageId> storages =
+        CreationParameters.allocating(CreationParameters.creation(call, 0).volumeOptions());
+    CreationRequest request =
+        CreationParameters.creation(call, speed.of(call, "restore", storages));
+    containers.creation().check(request);
+    return task(call, "vzcreate", log -> containers.creation().create(request, log));
+  }
+
+  private Object restore(Call call) throws IOException {
+    throw new ApiException(501, "restoring a container is not supported yet");
+  }
+
+  /** Runs the work, then adds the container to its pool and to HA, and starts it. */
+  private Object task(Call call, String type, TaskBody work) throws IOException {
+    VmId vmid = call.vmid();
+    FirstStart first = FirstStart.of(call);
+    PoolPlacement pool =
+        PoolParameters.read(
+            call,
+            registrations.pools(),
+            vmid,
+            !containers.configs().everywhere().containsKey(vmid));
+    return GuestTasks.start(
+        call,
+        type,
+        log -> {
+          work.run(log);
+          registrations.add(GuestType.CONTAINER, pool, log);
+          first.begin(containers.driver(), ha, vmid, log);
+        });
+  }
+}

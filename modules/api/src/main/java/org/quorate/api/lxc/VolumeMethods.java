@@ -1,0 +1,280 @@
+package org.quorate.api.lxc;
+
+import static org.quorate.api.lxc.ContainerParameters.CONTAINER;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.quorate.api.ApiException;
+import org.quorate.api.Call;
+import org.quorate.api.Method;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Parameters;
+import org.quorate.api.Permission;
+import org.quorate.api.Type;
+import org.quorate.api.Verb;
+import org.quorate.api.guests.BandwidthLimit;
+import org.quorate.api.guests.GuestTasks;
+import org.quorate.api.rights.VolumeRights;
+import org.quorate.guest.disk.Reassignment;
+import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.guest.lxc.driver.Containers;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.operations.tasks.TaskBody;
+
+/** The methods for a container's volumes. Those that Proxmox VE has only as commands are root's. */
+record VolumeMethods(Containers containers, BandwidthLimit speed) implements MethodSet {
+  private static final String MOUNTED = "rootfs|mp(0|[1-9][0-9]{0,2})";
+  private static final Type MOUNTED_KEY = Type.matching(MOUNTED);
+  private static final Type ANY_KEY = Type.matching(MOUNTED + "|unused(0|[1-9][0-9]{0,2})");
+  private static final String OWN = CONTAINER + "/quorate/";
+  private static final String VOLUME = "volume";
+  private static final String STORAGE = "storage";
+  private static final String DIGEST = "digest";
+  private static final String TARGET = "target-vmid";
+  private static final String TARGET_KEY = "target-volume";
+  private static final String TARGET_DIGEST = "target-digest";
+
+  @Override
+  public List<Method> methods() {
+    return List.of(
+        new Method(
+            Verb.PUT,
+            CONTAINER + "/resize",
+            "Increase the size of a volume and its file system.",
+            ContainerParameters.digest(Parameters.builder())
+                .required("disk", MOUNTED_KEY, "Volume: rootfs or mpN")
+                .required(
+                    "size",
+                    Type.matching("\\+?[0-9]+(\\.[0-9]+)?[KMGT]?"),
+                    "New size, such as 32G, or an increase, such as +10G; in bytes, or with the suffix K, M, G or T")
+                .build(),
+            volumeIn("disk"),
+            call ->
+                task(
+                    call,
+                    "resize",
+                    log ->
+                        containers
+                            .disks()
+                            .resize(
+                                call.vmid(),
+                                call.string("disk"),
+                                call.string("size"),
+                                call.optional(DIGEST),
+                                log))),
+        new Method(
+            Verb.POST,
+            CONTAINER + "/move_volume",
+            "Move a volume to another storage, or reassign it to another container.",
+            ContainerParameters.digest(BandwidthLimit.declare(Parameters.builder()))
+                .required(VOLUME, ANY_KEY, "Volume: rootfs, mpN or unusedN")
+                .optional(STORAGE, Type.STORAGE, "Target storage")
+                .optional(
+                    "delete",
+                    Type.BOOLEAN,
+                    "Delete the source volume instead of keeping it as unused")
+                .optional(TARGET, Type.VMID, "Container to reassign the volume to")
+                .optional(
+                    TARGET_KEY, ANY_KEY, "Key in the target container (default: the same key)")
+                .optional(
+                    TARGET_DIGEST,
+                    Type.text(40),
+                    "Reject the change if the target container's configuration no longer has this digest")
+                .build(),
+            volumeIn(VOLUME)
+                .and(
+                    Permission.on("/storage/{storage}", VolumeRights.SPACE).ifGiven(STORAGE),
+                    Permission.on("/vms/{target-vmid}", "VM.Config.Disk").ifGiven(TARGET)),
+            call -> call.optional(TARGET).isPresent() ? reassign(call) : move(call)),
+        new Method(
+            Verb.GET,
+            OWN + "df",
+            "Get the usage of the container's file systems.",
+            Parameters.none(),
+            Permission.rootOnly(),
+            this::df),
+        new Method(
+            Verb.POST,
+            OWN + "fsck",
+            "Check the file system of a stopped container's volume.",
+            Parameters.builder()
+                .optional("device", MOUNTED_KEY, "Volume: rootfs (default) or mpN")
+                .optional("force", Type.BOOLEAN, "Also check a file system that is marked as clean")
+                .build(),
+            Permission.rootOnly(),
+            call ->
+                task(
+                    call,
+                    "vzfsck",
+                    log ->
+                        containers
+                            .disks()
+                            .fsck(
+                                call.vmid(),
+                                call.optional("device").orElse(MountPoint.ROOTFS),
+                                call.flag("force", false),
+                                log))),
+        new Method(
+            Verb.POST,
+            OWN + "fstrim",
+            "Discard the unused blocks of the container's volumes.",
+            Parameters.builder()
+                .optional("ignore-mountpoints", Type.BOOLEAN, "Only trim the root file system")
+                .build(),
+            Permission.rootOnly(),
+            call ->
+                task(
+                    call,
+                    "vzfstrim",
+                    log ->
+                        containers
+                            .disks()
+                            .fstrim(call.vmid(), call.flag("ignore-mountpoints", false), log))),
+        new Method(
+            Verb.POST,
+            OWN + "mount",
+            "Mount a stopped container's file systems on the host, and lock the container.",
+            Parameters.none(),
+            Permission.rootOnly(),
+            call ->
+                task(
+                    call,
+                    "vzmount",
+                    log ->
+                        log.line(
+                            "mounted CT %s in '%s'"
+                                .formatted(
+                                    call.vmid(), containers.disks().mount(call.vmid(), log))))),
+        // The configuration may have moved to another node while the tree was mounted here.
+        new Method(
+            Verb.POST,
+            OWN + "unmount",
+            "Unmount the container's file systems from the host, and unlock the container.",
+            Parameters.none(),
+            Permission.rootOnly(),
+            call ->
+                GuestTasks.start(call, "vzumount", log -> containers.disks().unmount(call.vmid()))),
+        new Method(
+            Verb.POST,
+            "/nodes/{node}/quorate/container-rescan",
+            "Rescan the storages and update the volume sizes and unused volumes of the node's containers.",
+            Parameters.builder()
+                .optional("vmid", Type.VMID, "Only rescan this container")
+                .optional("dryrun", Type.BOOLEAN, "Only show what would change")
+                .build(),
+            Permission.rootOnly(),
+            this::rescan));
+  }
+
+  /** The right to change the option that a parameter names. */
+  private Permission volumeIn(String parameter) {
+    return Permission.on(ContainerMethods.PATH, "VM.Config.Disk")
+        .and(
+            Permission.guarded(
+                OptionRights.TEXT + ", for the option named in `" + parameter + "`",
+                call ->
+                    OptionRights.of(call)
+                        .requireUnreserved(
+                            containers.config(call.vmid()), call.string(parameter))));
+  }
+
+  private Object move(Call call) throws IOException {
+    refuse(
+        call, "Only a reassignment takes this option: add target-vmid.", TARGET_KEY, TARGET_DIGEST);
+    StorageId target =
+        new StorageId(
+            call.optional(STORAGE)
+                .orElseThrow(
+                    () ->
+                        ApiException.parameter(
+                            STORAGE, "Specify a target storage or a target container.")));
+    String key = call.string(VOLUME);
+    Set<StorageId> storages = new HashSet<>(Set.of(target));
+    containers
+        .config(call.vmid())
+        .get(key)
+        .flatMap(MountPoint::volumeIn)
+        .ifPresent(volume -> storages.add(volume.storage()));
+    long bytesPerSecond = speed.of(call, "move", storages);
+    return GuestTasks.start(
+        call,
+        "move_volume",
+        log ->
+            containers
+                .disks()
+                .move(
+                    call.vmid(),
+                    key,
+                    target,
+                    call.flag("delete", false),
+                    call.optional(DIGEST),
+                    bytesPerSecond,
+                    log));
+  }
+
+  private Object reassign(Call call) throws IOException {
+    refuse(
+        call,
+        "A reassigned volume stays on its storage: omit this option.",
+        STORAGE,
+        "delete",
+        "bwlimit");
+    String key = call.string(VOLUME);
+    var from = new Reassignment.DriveSlot(call.vmid(), key, call.optional(DIGEST));
+    var to =
+        new Reassignment.DriveSlot(
+            VmId.parse(call.string(TARGET)),
+            call.optional(TARGET_KEY).orElse(key),
+            call.optional(TARGET_DIGEST));
+    return task(call, "move_volume", log -> containers.disks().reassign(from, to, log));
+  }
+
+  private static void refuse(Call call, String reason, String... parameters) {
+    for (String parameter : parameters) {
+      if (call.optional(parameter).isPresent()) {
+        throw ApiException.parameter(parameter, reason);
+      }
+    }
+  }
+
+  private Object df(Call call) throws IOException, InterruptedException {
+    return containers.disks().df(call.vmid()).stream()
+        .map(
+            one ->
+                Map.of(
+                    "mp",
+                    one.mount().key(),
+                    VOLUME,
+                    one.mount().source(),
+                    "path",
+                    one.mount().path(),
+                    "total",
+                    one.size(),
+                    "used",
+                    one.used(),
+                    "avail",
+                    one.available()))
+        .toList();
+  }
+
+  private Object rescan(Call call) {
+    Optional<VmId> only = call.optional("vmid").map(VmId::parse);
+    return call.tasks()
+        .start(
+            "vzrescan",
+            only.map(VmId::toString).orElse(""),
+            call.user(),
+            log -> containers.disks().rescan(only, call.flag("dryrun", false), log))
+        .toString();
+  }
+
+  private Object task(Call call, String type, TaskBody body) throws IOException {
+    containers.config(call.vmid());
+    return GuestTasks.start(call, type, body);
+  }
+}

@@ -1,0 +1,201 @@
+package org.quorate.api.lxc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.api.lxc.ContainerNode.ADMIN;
+import static org.quorate.api.lxc.ContainerNode.AUDITOR;
+import static org.quorate.api.lxc.ContainerNode.ROOT;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.api.AnyCalls;
+import org.quorate.api.MethodTable;
+import org.quorate.api.Verb;
+import org.quorate.model.ServiceId;
+import org.quorate.testing.Seeds;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The methods' answers and refusals for containers that do not run. */
+class ContainerMethodsTest {
+  private static final String CONFIG =
+"""
+#notes
+hostname: web
+memory: 64
+parent: old
+rootfs: local:100/vm-100-disk-0.raw,size=1G
+swap: 32
+unprivileged: 1
+lxc.cap.drop:
+lxc.environment.runtime: A=b c
+lxc.cap.drop = mknod
+
+[pve:pending]
+delete: swap
+tty: 1
+
+[old]
+#first
+memory: 32
+rootfs: local:100/vm-100-disk-0.raw,size=1G
+snaptime: 1700000000
+unprivileged: 1
+""";
+
+  @TempDir Path directory;
+  private ContainerNode node;
+
+  @BeforeEach
+  void aNodeWithAContainer() throws IOException {
+    node = new ContainerNode(directory);
+    node.write(100, CONFIG);
+  }
+
+  private static JsonNode json(String text) {
+    return JsonMapper.shared().readTree(text.replace('\'', '"'));
+  }
+
+  @Test
+  void theListShowsWhatTheCallerMayAudit() {
+    node.write(101, "hostname: other\nlock: backup\n");
+    JsonNode rows = node.get("");
+    assertThat(rows.findValuesAsString("name")).containsExactly("web", "other");
+    assertThat(rows.get(0).toString())
+        .contains(
+            "\"vmid\":100",
+            "\"status\":\"stopped\"",
+            "\"type\":\"lxc\"",
+            "\"maxmem\":67108864",
+            "\"maxswap\":33554432",
+            "\"maxdisk\":1073741824")
+        .doesNotContain("qmpstatus");
+    assertThat(rows.get(1).path("lock").asString()).isEqualTo("backup");
+    assertThat(node.call(AUDITOR, "GET").toString()).contains("web").doesNotContain("other");
+    assertThat(node.get("/100/status/current").path("ha")).hasToString("{\"managed\":0}");
+  }
+
+  @Test
+  void theConfigurationHasNumbersRawLinesAndPendingChanges() {
+    JsonNode config = node.get("/100/config");
+    assertThat(config.path("memory").isNumber()).isTrue();
+    assertThat(config.path("lxc"))
+        .isEqualTo(json("[['lxc.cap.drop',''],['lxc.cap.drop','mknod']]"));
+    assertThat(config.path("env").asString()).isEqualTo("A=b c");
+    assertThat(config.propertyNames())
+        .contains("tty", "description", "digest")
+        .doesNotContain("swap");
+    assertThat(node.get("/100/config", "current=1").propertyNames())
+        .contains("swap")
+        .doesNotContain("tty");
+    assertThat(node.get("/100/pending").toString())
+        .contains(
+            "{\"key\":\"swap\",\"value\":32,\"delete\":1}", "{\"key\":\"tty\",\"pending\":1}");
+  }
+
+  @Test
+  void aSnapshotHasItsOwnOptionsAndTheFilesDigest() {
+    JsonNode saved = node.get("/100/config", "snapshot=old");
+    assertThat(saved.path("memory").asInt()).isEqualTo(32);
+    assertThat(saved.path("description").asString()).isEqualTo("first\n");
+    assertThat(saved.has("lxc")).isFalse();
+    assertThat(saved.path("digest")).isEqualTo(node.get("/100/config").path("digest"));
+    assertThat(node.refusal(ROOT, "GET /100/config", "snapshot=none")).contains("does not exist");
+  }
+
+  @Test
+  void aChangeTakesVariablesSeparatedByNulAndEmptyFeatures() {
+    assertThat(node.call(ADMIN, "PUT /100/config", "env=A=1 2\0B=3,4", "features=", "cpulimit=0.5"))
+        .isNull();
+    assertThat(node.get("/100/config").path("env").asString()).isEqualTo("A=1 2\0B=3,4");
+    assertThat(node.file(100))
+        .content()
+        .contains("lxc.environment.runtime: B=3,4", "cpulimit: 0.5", "lxc.cap.drop = mknod")
+        .doesNotContain("features");
+  }
+
+  @Test
+  void aRefusedChangeNamesItsCauseAndWritesNothing() {
+    assertThat(node.refusal(ROOT, "PUT /100/config", "hostname=a b", "net0=bridge=vmbr0"))
+        .startsWith("400")
+        .contains("hostname", "net0");
+    assertThat(node.refusal(ROOT, "PUT /100/config", "lxc.hook.pre-start=/bin/true"))
+        .startsWith("400");
+    assertThat(node.refusal(ROOT, "PUT /100/config")).contains("no options specified");
+    assertThat(node.refusal(ROOT, "PUT /100/config", "cores=1", "digest=00"))
+        .contains("modified configuration");
+    assertThat(node.refusal(ADMIN, "PUT /100/config", "mp0=/etc,mp=/host"))
+        .startsWith("403")
+        .contains("mp0 (a bind mount)");
+    assertThat(node.file(100)).hasContent(CONFIG);
+  }
+
+  @Test
+  void theIdOfAVmIsNamedAsSuch() throws IOException {
+    Files.writeString(
+        Files.createDirectories(node.pve.resolve("nodes/node2/qemu-server")).resolve("300.conf"),
+        "memory: 16\n");
+    assertThat(node.refusal(ROOT, "POST /300/status/start"))
+        .contains("VM 300 on node 'node2'", "qm config 300");
+    assertThat(node.refusal(ROOT, "POST /301/status/stop")).contains("CT 301 does not exist");
+  }
+
+  @Test
+  void operationsOfARunningContainerAreRefusedBeforeATask() {
+    for (String action : List.of("status/reboot", "status/suspend", "status/resume", "termproxy")) {
+      assertThat(node.refusal(ROOT, "POST /100/" + action)).contains("CT 100 not running");
+    }
+    assertThat(node.log).isEmpty();
+    assertThat(node.get("/100/interfaces")).isEmpty();
+  }
+
+  @Test
+  void powerOperationsOfAManagedContainerAreRequestsToHa() {
+    node.managed.add(ServiceId.parse("ct:100"));
+    assertThat(node.run(ADMIN, "POST /100/status/start")).isEqualTo("hastart");
+    assertThat(node.run(ADMIN, "POST /100/status/shutdown", "timeout=7")).isEqualTo("hastop");
+    assertThat(node.run(ADMIN, "POST /100/status/stop")).isEqualTo("hastop");
+    assertThat(node.run(ROOT, "POST /100/status/stop", "ha=1", "skiplock=1")).isEqualTo("vzstop");
+    assertThat(node.requests).hasSize(3).endsWith("stop [ct:100, 7]", "stop [ct:100, 0]");
+    assertThat(node.refusal(ADMIN, "DELETE /100")).contains("managed by HA");
+  }
+
+  @Test
+  void onlyHaMayClaimThatANodeWasFenced() {
+    assertThat(node.refusal(ROOT, "POST /100/status/start", "recovered-from=node2"))
+        .contains("Only the HA manager");
+    assertThat(node.refusal(ADMIN, "POST /100/status/start", "ha=1", "recovered-from=node2"))
+        .contains("Only root");
+    assertThat(node.refusal(ADMIN, "POST /100/status/start", "recovered-from=node2"))
+        .contains("Only root");
+  }
+
+  @Test
+  void aRefusedCreationDoesNotRepeatThePassword() {
+    String[] request = {"vmid=110", "ostemplate=local:vztmpl/absent.tar.zst", "password=CANARY"};
+    assertThat(node.refusal(ADMIN, "POST", request))
+        .contains("absent.tar.zst")
+        .doesNotContain("CANARY");
+    request[2] = "password=CANARY" + "x".repeat(1024);
+    assertThat(node.refusal(ADMIN, "POST", request)).startsWith("400").doesNotContain("CANARY");
+    assertThat(node.file(110)).doesNotExist();
+  }
+
+  @Test
+  void noCallIsADefect() throws IOException {
+    MethodTable reading =
+        new MethodTable(
+            List.of(
+                () ->
+                    node.table.methods().stream()
+                        .filter(method -> method.verb() == Verb.GET)
+                        .toList()));
+    assertThat(AnyCalls.defects(reading, node.pve, Seeds.ofRun(), 10))
+        .as(Seeds.replay(getClass()))
+        .isEmpty();
+  }
+}
