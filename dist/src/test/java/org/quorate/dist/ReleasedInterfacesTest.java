@@ -147,7 +147,7 @@ class ReleasedInterfacesTest {
           && now.type().refusal(limits.group("max")).isEmpty();
     }
     return switch (now.type()) {
-      case Type.Text(int min, int max, var pattern) ->
+      case Type.Text(int min, int max, var pattern, _) ->
           min <= Integer.parseInt(limits.group("min"))
               && max >= Integer.parseInt(limits.group("max"))
               && (pattern == null || pattern.pattern().equals(limits.group("pattern")));

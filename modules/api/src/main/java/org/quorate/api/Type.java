@@ -1,5 +1,6 @@
 package org.quorate.api;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -12,7 +13,7 @@ import org.quorate.model.config.Flag;
 
 /** The type of a parameter. Refusals use Proxmox VE's messages, which clients display. */
 public sealed interface Type {
-  Type STRING = new Text(0, 1 << 16, null);
+  Type STRING = new Text(0, 1 << 16, null, false);
   Type BOOLEAN = new Bool();
   Type NUMBER = new Real();
   Type NODE = new Name("node name", NodeName::new);
@@ -32,16 +33,21 @@ public sealed interface Type {
 
   /** Text with a maximum length in characters. */
   static Type text(int maxLength) {
-    return new Text(0, maxLength, null);
+    return new Text(0, maxLength, null, false);
   }
 
   static Type text(int minLength, int maxLength) {
-    return new Text(minLength, maxLength, null);
+    return new Text(minLength, maxLength, null, false);
+  }
+
+  /** As {@link #text(int)}, but the parameter can be repeated; NUL separates its values. */
+  static Type repeatableText(int maxLength) {
+    return new Text(0, maxLength, null, true);
   }
 
   /** Text that matches the whole expression. */
   static Type matching(String regex) {
-    return new Text(0, 1 << 16, Pattern.compile(regex));
+    return new Text(0, 1 << 16, Pattern.compile(regex), false);
   }
 
   /** The JSON schema's name of the type. */
@@ -58,7 +64,7 @@ public sealed interface Type {
   }
 
   /** A string. */
-  record Text(int min, int max, @Nullable Pattern pattern) implements Type {
+  record Text(int min, int max, @Nullable Pattern pattern, boolean repeatable) implements Type {
     @Override
     public String schema() {
       return "string";
@@ -66,6 +72,9 @@ public sealed interface Type {
 
     @Override
     public Optional<String> refusal(String value) {
+      if (value.indexOf(0) >= 0 && repeatable) {
+        return Arrays.stream(value.split("\0")).flatMap(one -> refusal(one).stream()).findFirst();
+      }
       if (value.indexOf(0) >= 0) {
         // The value is not repeated: it may be a password, and refusals are logged.
         return Optional.of("type check ('string') failed - got several values");

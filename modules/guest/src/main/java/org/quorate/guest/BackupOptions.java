@@ -8,4 +8,10 @@ import org.quorate.model.StorageId;
  * @param compression {@code zstd} or {@code zlib}; empty for none
  * @param bytesPerSecond the bandwidth limit; 0 for none
  */
-public record BackupOptions(StorageId storage, String compression, long bytesPerSecond) {}
+public record BackupOptions(
+    StorageId storage, String compression, long bytesPerSecond, FileBackupOptions files) {
+  /** For a backup of disks. */
+  public BackupOptions(StorageId storage, String compression, long bytesPerSecond) {
+    this(storage, compression, bytesPerSecond, FileBackupOptions.DEFAULT);
+  }
+}

@@ -19,7 +19,10 @@ import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.guest.config.Drive;
+import org.quorate.guest.lxc.backup.ContainerArchive;
+import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.model.GuestType;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
@@ -97,7 +100,7 @@ public final class BackupInfoMethods implements MethodSet {
     return Map.of(
         "children",
         resources.apply(call).stream()
-            .filter(row -> isVm(row) && coverage.selects(job, vmid(row), node(row)))
+            .filter(row -> isGuest(row) && coverage.selects(job, vmid(row), node(row)))
             .map(this::withDisks)
             .toList());
   }
@@ -107,18 +110,39 @@ public final class BackupInfoMethods implements MethodSet {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("id", guest.get("vmid"));
     row.put("name", guest.getOrDefault("name", ""));
-    row.put("type", GuestType.VM.apiName());
+    row.put("type", guest.get("type"));
     row.put(
         "children",
-        Drive.seen(settings).stream().filter(drive -> !drive.isEmpty()).map(this::disk).toList());
+        isVm(guest)
+            ? Drive.seen(settings).stream()
+                .filter(drive -> !drive.isEmpty())
+                .map(this::disk)
+                .toList()
+            : settings.entrySet().stream()
+                .filter(option -> MountPoint.isKey(option.getKey()))
+                .map(option -> mountPoint(option.getKey(), option.getValue()))
+                .toList());
     return row;
   }
 
+  private static Map<String, Object> mountPoint(String key, String value) {
+    try {
+      MountPoint mount = MountPoint.parse(key, value);
+      return volume(key, mount.source(), ContainerArchive.exclusion(mount));
+    } catch (InvalidInput invalid) {
+      return volume(key, "", Optional.of("its value is invalid"));
+    }
+  }
+
   private Map<String, Object> disk(Drive drive) {
-    Optional<String> reason = Backups.exclusion(drive);
+    String name = drive.volume().map(VolumeId::toString).or(drive::device).orElse("");
+    return volume(drive.key(), name, Backups.exclusion(drive));
+  }
+
+  private static Map<String, Object> volume(String key, String name, Optional<String> reason) {
     Map<String, Object> row = new LinkedHashMap<>();
-    row.put("id", drive.key());
-    row.put("name", drive.volume().map(VolumeId::toString).or(drive::device).orElse(""));
+    row.put("id", key);
+    row.put("name", name);
     row.put("included", reason.isEmpty() ? 1 : 0);
     row.put("reason", reason.orElse("included in the backup"));
     row.put("leaf", 1);
@@ -129,7 +153,7 @@ public final class BackupInfoMethods implements MethodSet {
     BackupCoverage coverage = new BackupCoverage(BackupJobList.read(file), pools);
     BackupDefaults here = defaults.read();
     return resources.apply(call).stream()
-        .filter(row -> isVm(row) && !coverage.isCovered(vmid(row), node(row), here))
+        .filter(row -> isGuest(row) && !coverage.isCovered(vmid(row), node(row), here))
         .map(BackupInfoMethods::named)
         .toList();
   }
@@ -138,6 +162,10 @@ public final class BackupInfoMethods implements MethodSet {
     Map<String, Object> row = new LinkedHashMap<>(guest);
     row.keySet().retainAll(List.of("vmid", "name", "type"));
     return row;
+  }
+
+  private static boolean isGuest(Map<String, Object> row) {
+    return isVm(row) || GuestType.CONTAINER.apiName().equals(row.get("type"));
   }
 
   private static boolean isVm(Map<String, Object> row) {

@@ -19,6 +19,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.backup.job.BackupJobEditor;
 import org.quorate.guest.backup.job.BackupJobList;
+import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
@@ -128,6 +129,10 @@ public final class BackupJobMethods implements MethodSet {
     row.put("id", job.id());
     row.put("type", job.type());
     job.properties().forEach((key, value) -> row.put(key, typed(key, value)));
+    List<String> patterns = job.all(BackupRequest.EXCLUDE_PATH);
+    if (patterns.size() > 1) { // a single one has always been a string
+      row.put(BackupRequest.EXCLUDE_PATH, patterns);
+    }
     row.putIfAbsent("enabled", 1);
     JobSchedule.next(job, now(clock.instant().getEpochSecond()))
         .ifPresent(time -> row.put("next-run", seconds(time)));

@@ -1,6 +1,7 @@
 package org.quorate.api.backup;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.quorate.api.rights.StorageRights;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.guest.backup.job.BackupRunner;
+import org.quorate.guest.lxc.backup.ContainerArchive;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
@@ -140,6 +142,11 @@ public final class BackupMethods implements MethodSet {
     if (volume.content() != Content.BACKUP) {
       throw ApiException.parameter("volume", "The volume is not a guest backup.");
     }
-    return GuestView.text(call, FileText.of(BackupArchive.config(storages.path(volume))).text());
+    Path file = storages.path(volume);
+    byte[] config =
+        ContainerArchive.isOne(file)
+            ? ContainerArchive.config(file).bytes()
+            : BackupArchive.config(file);
+    return GuestView.text(call, FileText.of(config).text());
   }
 }

@@ -2,6 +2,7 @@ package org.quorate.api.backup;
 
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
+import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.guest.backup.job.IgnoredOption;
 
 /** The parameters of vzdump and of backup jobs. */
@@ -21,7 +22,8 @@ final class BackupParameters {
         .optional(
             "mode",
             Type.oneOf("snapshot", "suspend", "stop"),
-            "Backup mode: snapshot (live, the default) or stop (shut the guest down and restart"
+            "Backup mode: snapshot (live, the default), suspend (copy a container twice, the second"
+                + " time frozen) or stop (shut the guest down and restart"
                 + " it afterwards)")
         .optional(
             "compress",
@@ -55,10 +57,18 @@ final class BackupParameters {
             "mailnotification",
             Type.text(1024),
             "When mailto gets a mail: always (the default) or failure")
+        .optional(
+            BackupRequest.EXCLUDE_PATH,
+            Type.repeatableText(1024),
+            "Containers: shell pattern of files to leave out, anchored if it begins with /; can be repeated")
+        .optional(
+            "stdexcludes",
+            Type.text(1024),
+            "Containers: leave out temporary files and PID files (default: 1)")
+        .optional("tmpdir", Type.text(1024), "Containers: directory for the copy of mode suspend")
         .optional("node", Type.NODE, "Only run on this node");
     for (String name :
         new String[] {
-          "exclude-path",
           "fleecing",
           "ionice",
           "lockwait",
@@ -67,8 +77,6 @@ final class BackupParameters {
           "pigz",
           "quiet",
           "script",
-          "stdexcludes",
-          "tmpdir",
           "zstd"
         }) {
       to.optional(name, Type.text(1024), "No effect: " + IgnoredOption.of(name).reason());

@@ -15,6 +15,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.guest.backup.BackupVerification;
 import org.quorate.guest.backup.job.VzdumpProgress;
+import org.quorate.guest.lxc.backup.ContainerArchive;
 import org.quorate.model.VmId;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.VolumeId;
@@ -93,7 +94,10 @@ public final class VerifyMethods implements MethodSet {
             taskId,
             call.user(),
             log -> {
-              Verification result = BackupVerification.verify(archive, new VzdumpProgress(log));
+              Verification result =
+                  ContainerArchive.isOne(archive)
+                      ? ContainerArchive.verify(archive, new VzdumpProgress(log))
+                      : BackupVerification.verify(archive, new VzdumpProgress(log));
               switch (result) {
                 case VERIFIED -> log.line("'" + name + "': " + result.text());
                 case NO_DIGESTS -> log.warn("'" + name + "': " + result.text());

@@ -51,11 +51,15 @@ final class BackupWiring {
     defaults = BackupDefaults.in(node.settings().etcPve().resolveSibling("vzdump.conf"));
     runner =
         new BackupRunner(
-            guests.driver(),
-            guests.backups()::take,
+            List.of(
+                new BackupRunner.Source(guests.driver(), guests.backups()::take),
+                new BackupRunner.Source(
+                    guests.containers().driver(), guests.containers().backups())),
             storages,
             node.name(),
-            vmid -> ha.steered(GuestType.VM.service(vmid)),
+            vmid ->
+                ha.steered(GuestType.VM.service(vmid))
+                    || ha.steered(GuestType.CONTAINER.service(vmid)),
             pool -> poolGuests(users, pool),
             () -> node.members().clusterName().orElse(""),
             node.clock(),

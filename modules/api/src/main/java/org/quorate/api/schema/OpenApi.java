@@ -165,7 +165,7 @@ public final class OpenApi {
     Map<String, Object> out = new LinkedHashMap<>();
     out.put("type", type.schema());
     switch (type) {
-      case Type.Text(int min, int max, var pattern) -> {
+      case Type.Text(int min, int max, var pattern, _) -> {
         if (min > 0) {
           out.put("minLength", min);
         }

@@ -71,8 +71,7 @@ class BackupMethodsTest {
         new SectionFile(new Tree(pve, Tree.LIMIT), (path, edit) -> edit.call(), "jobs.cfg");
     BackupRunner run =
         new BackupRunner(
-            guests.driver(),
-            guests.backups()::take,
+            List.of(new BackupRunner.Source(guests.driver(), guests.backups()::take)),
             storages,
             NODE,
             vmid -> false,

@@ -173,8 +173,7 @@ class DisclosureTest {
     CephFile cephFile = new CephFile(tree, (file, edit) -> edit.call());
     BackupRunner backups =
         new BackupRunner(
-            guests.driver(),
-            guests.backups()::take,
+            List.of(new BackupRunner.Source(guests.driver(), guests.backups()::take)),
             storages,
             NODE,
             vmid -> false,

@@ -35,7 +35,8 @@ class RecoveryContractTest {
                   new ClusterFormationScenario(),
                   new CaRenewalScenario(),
                   new PackageInstallScenario()),
-              GuestScenarios.all())
+              GuestScenarios.all(),
+              ContainerCopyScenarios.all())
           .flatMap(List::stream)
           .toList();
 

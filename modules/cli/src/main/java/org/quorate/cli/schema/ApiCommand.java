@@ -190,7 +190,7 @@ public final class ApiCommand {
     for (var option : parsed.matchedOptions()) {
       String parameter = Options.parameterName(option);
       if (parameter != null) {
-        String typed = option.getValue();
+        String typed = Options.value(option);
         Converter converter = converters.get(parameter);
         given.put(parameter, converter == null ? typed : converter.convert(session, typed));
       }

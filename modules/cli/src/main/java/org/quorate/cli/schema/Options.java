@@ -159,6 +159,13 @@ public final class Options {
     return option.userObject() instanceof String name ? name : null;
   }
 
+  /** The value of a given option as the API takes it. */
+  public static String value(OptionSpec option) {
+    return option.isMultiValue()
+        ? String.join("\0", option.<List<String>>getValue())
+        : option.getValue();
+  }
+
   /** An option that no method declares, in the same spellings as the others. */
   public static OptionSpec option(String name, Type type, String description) {
     return option(name, type, description, false);
@@ -176,10 +183,14 @@ public final class Options {
     if (type instanceof Type.OneOf words) {
       builder.completionCandidates(words.values());
     }
+    if (type instanceof Type.Text text && text.repeatable()) {
+      builder.type(List.class).auxiliaryTypes(String.class);
+    } else {
+      builder.type(String.class);
+    }
     return builder
         .userObject(name)
         .hidden(refused)
-        .type(String.class)
         .arity(flag ? "0..1" : "1")
         .fallbackValue("1")
         .required(required)

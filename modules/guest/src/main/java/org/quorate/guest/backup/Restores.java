@@ -2,10 +2,7 @@ package org.quorate.guest.backup;
 
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -42,6 +39,7 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.archive.BackupArchive;
+import org.quorate.storage.archive.FileVersion;
 import org.quorate.storage.image.BlockOptions;
 import org.quorate.storage.node.Storages;
 
@@ -222,7 +220,7 @@ public final class Restores {
       done = true;
     } finally {
       if (!done) {
-        undo(allocated);
+        allocated.undoEvenIfCancelled();
       }
     }
     allocated.keepAndFree(progress);
@@ -230,26 +228,6 @@ public final class Restores {
     VmConfig config = store.require(vmid);
     if (config.isTemplate()) {
       clones.makeTemplate(vmid, config, progress);
-    }
-  }
-
-  /** A cancelled read leaves the thread interrupted, which would also end the cleanup. */
-  private static void undo(NewDisks allocated) throws IOException {
-    boolean interrupted = Thread.interrupted();
-    try {
-      allocated.undo();
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
-  }
-
-  /** Detects whether a path still refers to the same, unchanged file. */
-  private record FileVersion(String key, long bytes, FileTime modified) {
-    static FileVersion of(Path file) throws IOException {
-      BasicFileAttributes is = Files.readAttributes(file, BasicFileAttributes.class);
-      return new FileVersion(String.valueOf(is.fileKey()), is.size(), is.lastModifiedTime());
     }
   }
 

@@ -8,6 +8,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.VolumeSnapshots;
 
 /**
  * One attempt to roll all disks of a stopped guest back. Each disk that can keep one gets a safety
@@ -24,7 +25,16 @@ public final class DiskRollback {
   /** Its name in earlier releases, in qcow2 files only. */
   private static final String FORMER_SAFETY = "before rollback";
 
-  private final DiskSnapshots snapshots;
+  /** The snapshots of volumes that nothing uses. A change is durable when it returns. */
+  public interface Volumes {
+    VolumeSnapshots of(VolumeId volume) throws IOException;
+
+    void take(VolumeId volume, String name) throws IOException, InterruptedException;
+
+    void rollback(VolumeId volume, String name) throws IOException, InterruptedException;
+  }
+
+  private final Volumes snapshots;
   private final String name;
   private final boolean resumed;
 
@@ -43,7 +53,7 @@ public final class DiskRollback {
   /**
    * @param resumed whether an earlier attempt did not end
    */
-  DiskRollback(DiskSnapshots snapshots, Collection<VolumeId> disks, String name, boolean resumed)
+  public DiskRollback(Volumes snapshots, Collection<VolumeId> disks, String name, boolean resumed)
       throws IOException {
     this.snapshots = snapshots;
     this.name = name;
@@ -56,12 +66,12 @@ public final class DiskRollback {
   }
 
   /** Whether the guest has to stay locked. */
-  boolean isMixed() {
+  public boolean isMixed() {
     return mixed;
   }
 
   /** Deletes what other rollbacks left. Call before the configuration records this one. */
-  void prepare() throws IOException, InterruptedException {
+  public void prepare() throws IOException, InterruptedException {
     if (!resumed || (!reversible.isEmpty() && !has(reversible.getFirst(), SAFETY))) {
       deleteSafety(reversible);
     }
@@ -72,7 +82,7 @@ public final class DiskRollback {
    *
    * @param progress is warned of safety snapshots that stay
    */
-  void run(Progress progress) throws IOException, InterruptedException {
+  public void run(Progress progress) throws IOException, InterruptedException {
     takeSafety(progress);
     mixed = true;
     try {

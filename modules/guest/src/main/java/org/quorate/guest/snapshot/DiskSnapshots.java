@@ -31,7 +31,7 @@ import org.quorate.storage.node.VolumeChains.Operation;
 import tools.jackson.databind.JsonNode;
 
 /** Snapshots all disks of a guest, or none. */
-public final class DiskSnapshots {
+public final class DiskSnapshots implements DiskRollback.Volumes {
   private final VmConfigStore store;
   private final Storages storages;
   private final QemuProcesses processes;
@@ -257,12 +257,14 @@ public final class DiskSnapshots {
   }
 
   /** Takes a snapshot of one volume that nothing writes to. */
+  @Override
   public void take(VolumeId volume, String name) throws IOException, InterruptedException {
     durably(volume, () -> guestDisks.snapshots(volume).take(name));
   }
 
   /** Rolls back one volume that nothing uses. */
-  void rollback(VolumeId volume, String name) throws IOException, InterruptedException {
+  @Override
+  public void rollback(VolumeId volume, String name) throws IOException, InterruptedException {
     durably(volume, () -> guestDisks.snapshots(volume).rollback(name));
   }
 
@@ -279,6 +281,7 @@ public final class DiskSnapshots {
     }
   }
 
+  @Override
   public VolumeSnapshots of(VolumeId volume) throws IOException {
     return guestDisks.snapshots(volume);
   }

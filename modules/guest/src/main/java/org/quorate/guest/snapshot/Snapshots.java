@@ -122,13 +122,7 @@ public final class Snapshots {
    */
   public void take(VmId vmid, String name, String description, boolean memory, Progress progress)
       throws IOException, InterruptedException {
-    boolean reserved = name.equalsIgnoreCase("current") || name.equalsIgnoreCase("pending");
-    if (reserved || !NAME.matcher(name).matches()) {
-      throw new InvalidInput(
-          "'"
-              + Quoted.of(name)
-              + "' is not a valid snapshot name: use 2 to 40 letters, digits, - and _, starting with a letter");
-    }
+    requireValidName(name);
     try (GuestLocks.Held held = locker.lock(vmid)) {
       VmConfig config = store.require(vmid);
       ConfigLock.requireUnlocked(vmid, config, false);
@@ -168,6 +162,17 @@ public final class Snapshots {
       }
       String disks = volumes.size() == 1 ? "1 disk" : volumes.size() + " disks";
       progress.line("created snapshot '" + name + "' of " + disks);
+    }
+  }
+
+  /** Refuses a name that no guest's snapshot can have. */
+  public static void requireValidName(String name) {
+    boolean reserved = name.equalsIgnoreCase("current") || name.equalsIgnoreCase("pending");
+    if (reserved || !NAME.matcher(name).matches()) {
+      throw new InvalidInput(
+          "'"
+              + Quoted.of(name)
+              + "' is not a valid snapshot name: use 2 to 40 letters, digits, - and _, starting with a letter");
     }
   }
 

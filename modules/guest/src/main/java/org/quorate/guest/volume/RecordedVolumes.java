@@ -309,6 +309,18 @@ public abstract class RecordedVolumes<C extends GuestConfig> implements AutoClos
     }
   }
 
+  /** A cancelled read leaves the thread interrupted, which would also end the cleanup. */
+  public void undoEvenIfCancelled() throws IOException {
+    boolean interrupted = Thread.interrupted();
+    try {
+      undo();
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
   private String label() {
     return store.type().label(vmid);
   }

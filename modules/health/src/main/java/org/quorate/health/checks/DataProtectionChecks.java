@@ -43,9 +43,10 @@ public record DataProtectionChecks(
     int first = 0;
     int uncovered = 0;
     for (Map<String, Object> row : cluster.resources().guestRows()) {
-      if (!GuestType.VM.apiName().equals(row.get("type"))) {
-        continue; // backup jobs skip containers
-      }
+      GuestType type =
+          GuestType.CONTAINER.apiName().equals(row.get("type"))
+              ? GuestType.CONTAINER
+              : GuestType.VM;
       VmId vmid = VmId.parse(String.valueOf(row.get("vmid")));
       NodeName node = new NodeName(String.valueOf(row.get("node")));
       BackupRecord record = results.getOrDefault(vmid, BackupRecord.NONE);
@@ -61,11 +62,11 @@ public record DataProtectionChecks(
       if (record.failed()
           && (due.isPresent()
               || now.getEpochSecond() - record.failure() < MANUAL_FAILURE_SHOWN.toSeconds())) {
-        findings.add(failed(vmid, record));
+        findings.add(failed(type, vmid, record));
       } else if (due.isEmpty()) {
         uncovered++;
       } else if (now.isAfter(due.get().plus(BACKUP_GRACE))) {
-        findings.add(overdue(vmid, node, record, due.get(), now));
+        findings.add(overdue(type, vmid, node, record, due.get(), now));
       } else if (record.success() == 0) {
         first++;
       } else {
@@ -79,17 +80,17 @@ public record DataProtectionChecks(
   }
 
   /** The backup itself has sent a notification. */
-  private static Finding failed(VmId vmid, BackupRecord record) {
+  private static Finding failed(GuestType type, VmId vmid, BackupRecord record) {
     return Finding.warning(
             "backups/" + vmid,
-            "the last backup of VM %s failed: %s".formatted(vmid, record.error()),
+            "the last backup of %s failed: %s".formatted(type.label(vmid), record.error()),
             "Read the log of its vzdump task, correct the cause, and run the backup again.")
         .about(Finding.VMID, vmid)
         .notNotified();
   }
 
   private static Finding overdue(
-      VmId vmid, NodeName node, BackupRecord record, Instant due, Instant now) {
+      GuestType type, VmId vmid, NodeName node, BackupRecord record, Instant due, Instant now) {
     String last =
         record.success() == 0
             ? "none is recorded"
@@ -98,8 +99,9 @@ public record DataProtectionChecks(
                 + " old";
     return Finding.warning(
             "backups/" + vmid,
-            "the backup of VM %s that was due at %s did not finish; %s"
-                .formatted(vmid, Words.time(due.toEpochMilli(), ZoneId.systemDefault()), last),
+            "the backup of %s that was due at %s did not finish; %s"
+                .formatted(
+                    type.label(vmid), Words.time(due.toEpochMilli(), ZoneId.systemDefault()), last),
             "A run that a node misses while it is down is not repeated: run the backup job now.")
         .about(Finding.VMID, vmid)
         .causedBy(QuorumChecks.offline(node));

@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ReadLimit;
@@ -24,6 +26,8 @@ public record BackupDefaults(Map<String, String> options, List<String> warnings)
   /** The guest selection and the target directory are never taken from the defaults. */
   private static final Set<String> NOT_DEFAULTS =
       Set.of("all", "dumpdir", "exclude", "node", "pool", "stdout", "vmid");
+
+  private static final Pattern WORD = Pattern.compile("\"[^\"]*+\"|'[^']*+'|\\S++");
 
   /** Reads the defaults again for each backup. */
   @FunctionalInterface
@@ -53,7 +57,11 @@ public record BackupDefaults(Map<String, String> options, List<String> warnings)
       String[] parts = lines.get(i).split("\\s*:\\s*", 2);
       try {
         requireUsable(parts);
-        options.put(parts[0], parts[1]);
+        if (parts[0].equals(BackupRequest.EXCLUDE_PATH)) {
+          options.merge(parts[0], patterns(parts[1]), (earlier, more) -> earlier + "\0" + more);
+        } else {
+          options.put(parts[0], parts[1]);
+        }
       } catch (InvalidInput unusable) {
         warnings.add(file + " line " + (i + 1) + " has no effect: " + unusable.getMessage());
         if (BackupRequest.RETENTION.contains(parts[0])) {
@@ -63,6 +71,14 @@ public record BackupDefaults(Map<String, String> options, List<String> warnings)
       }
     }
     return new BackupDefaults(Map.copyOf(options), List.copyOf(warnings));
+  }
+
+  /** One line can have several patterns, separated by blanks and optionally quoted. */
+  private static String patterns(String line) {
+    return WORD.matcher(line)
+        .results()
+        .map(word -> word.group().replaceFirst("^([\"'])(.*)\\1$", "$2"))
+        .collect(Collectors.joining("\0"));
   }
 
   private static void requireUsable(String[] parts) {

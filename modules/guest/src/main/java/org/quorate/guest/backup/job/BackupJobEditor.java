@@ -63,6 +63,10 @@ public final class BackupJobEditor {
       Section before, Map<String, String> options, List<String> removed) {
     Section job = before;
     for (Map.Entry<String, String> given : options.entrySet()) {
+      if (given.getKey().equals(BackupRequest.EXCLUDE_PATH) && given.getValue().contains("\0")) {
+        job = job.withAll(given.getKey(), BackupRequest.patterns(given.getValue()));
+        continue;
+      }
       String value = given.getValue().replace("\n", "\\n");
       job = value.isEmpty() ? job.without(given.getKey()) : job.with(given.getKey(), value);
     }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.quorate.guest.Ownership;
@@ -115,7 +114,7 @@ public final class BackupJobs {
   }
 
   private void run(Section job, Progress log) throws IOException, InterruptedException {
-    Map<String, String> options = new HashMap<>(job.properties());
+    Map<String, String> options = BackupRequest.options(job);
     options.put("job-id", job.id());
     BackupRequest request;
     List<VmId> chosen;

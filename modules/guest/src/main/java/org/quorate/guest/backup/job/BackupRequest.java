@@ -2,15 +2,19 @@ package org.quorate.guest.backup.job;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.guest.FileBackupOptions;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
+import org.quorate.model.config.Section;
 import org.quorate.storage.Content;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StorageConfig;
@@ -25,6 +29,7 @@ import org.quorate.storage.StorageDefinition;
  * @param notes a template with {@code {{vmid}}} and other variables
  * @param warnings about ignored settings that a user may rely on
  * @param remarks about other ignored settings
+ * @param fileRemarks the same for a run that also copies files, to which more options apply
  */
 public record BackupRequest(
     List<VmId> guests,
@@ -34,6 +39,7 @@ public record BackupRequest(
     boolean stopped,
     String compression,
     long bytesPerSecond,
+    FileBackupOptions files,
     Optional<Retention> retention,
     boolean prune,
     String notes,
@@ -41,7 +47,8 @@ public record BackupRequest(
     Duration stopWait,
     BackupRecipients recipients,
     List<String> warnings,
-    List<String> remarks) {
+    List<String> remarks,
+    List<String> fileRemarks) {
   /** The storage that every node has. */
   private static final String DEFAULT_STORAGE = "local";
 
@@ -52,6 +59,9 @@ public record BackupRequest(
 
   /** A year is effectively unlimited, and still fits a count of nanoseconds. */
   private static final long MAX_STOP_WAIT_MINUTES = 365 * 24 * 60;
+
+  /** The only option that can be repeated; its values are separated by NUL. */
+  public static final String EXCLUDE_PATH = "exclude-path";
 
   /** The options that state a retention; {@code maxfiles} is the older one. */
   public static final Set<String> RETENTION = Set.of("prune-backups", "maxfiles");
@@ -82,9 +92,13 @@ public record BackupRequest(
     }
     List<String> warnings = new ArrayList<>(defaults.warnings());
     List<String> remarks = new ArrayList<>();
+    List<String> fileRemarks = new ArrayList<>();
     for (IgnoredOption option : IgnoredOption.among(options)) {
       String origin = given.containsKey(option.name()) ? "" : "vzdump.conf: ";
       (option.important() ? warnings : remarks).add(origin + option.text());
+      if (!option.important()) {
+        option.forFiles().ifPresent(still -> fileRemarks.add(origin + still.text()));
+      }
     }
     return new BackupRequest(
         guests,
@@ -94,6 +108,7 @@ public record BackupRequest(
         options.getOrDefault("mode", "snapshot").equals("stop"),
         compression(options.getOrDefault("compress", "0")),
         number("bwlimit", options.getOrDefault("bwlimit", "0"), "KiB/s") * KIB,
+        files(options),
         retention(options),
         isSet(options, "remove", true),
         options.getOrDefault("notes-template", "{{guestname}}"),
@@ -105,7 +120,34 @@ public record BackupRequest(
                     "stopwait", options.getOrDefault("stopwait", STOP_WAIT_MINUTES), "minutes"))),
         BackupRecipients.of(options),
         warnings,
-        remarks);
+        remarks,
+        fileRemarks);
+  }
+
+  /** The options of a job, with all values of a repeated one. */
+  public static Map<String, String> options(Section job) {
+    Map<String, String> options = new LinkedHashMap<>(job.properties());
+    options.computeIfPresent(EXCLUDE_PATH, (key, _) -> String.join("\0", job.all(key)));
+    return options;
+  }
+
+  /** The values of {@link #EXCLUDE_PATH}. */
+  static List<String> patterns(String joined) {
+    return Arrays.stream(joined.split("[\\x00\n]")).filter(one -> !one.isBlank()).toList();
+  }
+
+  /** Nothing is refused here: these options must not prevent the backups of other guests. */
+  private static FileBackupOptions files(Map<String, String> options) {
+    return new FileBackupOptions(
+        options.getOrDefault("mode", "").equals("suspend"),
+        switch (options.getOrDefault("compress", "0")) {
+          case "0" -> "";
+          case "zstd", "gzip" -> options.getOrDefault("compress", "");
+          default -> "lzop"; // vzdump(1): 1 is lzo
+        },
+        Optional.ofNullable(options.get("tmpdir")).filter(path -> !path.isBlank()),
+        patterns(options.getOrDefault(EXCLUDE_PATH, "")),
+        !Flag.isOff(options.getOrDefault("stdexcludes", "")));
   }
 
   private static Optional<Retention> retention(Map<String, String> options) {

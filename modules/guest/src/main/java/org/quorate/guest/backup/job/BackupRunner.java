@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +35,15 @@ public final class BackupRunner {
   public interface Archiver {
     VolumeId take(VmId vmid, BackupOptions options, LocalDateTime time, Progress progress)
         throws IOException, InterruptedException;
+
+    /** Whether it copies files, so that {@link BackupOptions#files} applies. */
+    default boolean copiesFiles() {
+      return false;
+    }
   }
+
+  /** The guests of one type, and what archives them. */
+  public record Source(GuestDriver driver, Archiver archiver) {}
 
   /** Reports which guests are managed by HA. */
   @FunctionalInterface
@@ -42,8 +51,7 @@ public final class BackupRunner {
     boolean isSteered(VmId vmid) throws IOException;
   }
 
-  private final GuestDriver driver;
-  private final Archiver archiver;
+  private final List<Source> sources;
   private final Storages storages;
   private final NodeName node;
   private final Steered ha;
@@ -64,8 +72,7 @@ public final class BackupRunner {
       Supplier<String> cluster,
       InstantSource clock) {
     this(
-        driver,
-        archiver,
+        List.of(new Source(driver, archiver)),
         storages,
         node,
         ha,
@@ -82,8 +89,7 @@ public final class BackupRunner {
    * @param cluster the cluster's name
    */
   public BackupRunner(
-      GuestDriver driver,
-      Archiver archiver,
+      List<Source> sources,
       Storages storages,
       NodeName node,
       Steered ha,
@@ -94,8 +100,7 @@ public final class BackupRunner {
       BackupReport.Listener listener) {
     this.listener = listener;
     this.defaults = defaults;
-    this.driver = driver;
-    this.archiver = archiver;
+    this.sources = List.copyOf(sources);
     this.storages = storages;
     this.node = node;
     this.ha = ha;
@@ -120,7 +125,11 @@ public final class BackupRunner {
 
   /** Those guests that are on this node now. */
   public List<VmId> here(BackupRequest request) throws IOException {
-    List<VmId> all = new ArrayList<>(driver.local());
+    List<VmId> all = new ArrayList<>();
+    for (Source source : sources) {
+      all.addAll(source.driver().local());
+    }
+    all.sort(Comparator.naturalOrder());
     if (!request.guests().isEmpty()) {
       all.retainAll(request.guests());
     } else if (!request.pool().isEmpty()) {
@@ -130,8 +139,23 @@ public final class BackupRunner {
     return all;
   }
 
+  /** The first source for a guest that is not here, whose driver then says where it is. */
+  private Source source(VmId vmid) {
+    for (Source source : sources) {
+      try {
+        if (source.driver().local().contains(vmid)) {
+          return source;
+        }
+      } catch (IOException unreadable) {
+        // The guest's backup fails with the reason.
+      }
+    }
+    return sources.getFirst();
+  }
+
   /** Why a run on this node omits a guest that its request names. */
   public String whyOmitted(VmId vmid) throws IOException {
+    GuestDriver driver = source(vmid).driver();
     String guest = driver.type().label(vmid);
     Optional<NodeName> owner = driver.owner(vmid);
     if (owner.isEmpty()) {
@@ -157,7 +181,9 @@ public final class BackupRunner {
       throws IOException, InterruptedException {
     BackupReport.Recorder report = new BackupReport.Recorder(log, clock);
     request.warnings().forEach(report::warn);
-    request.remarks().forEach(remark -> report.line("INFO: " + remark));
+    boolean files = chosen.stream().anyMatch(vmid -> source(vmid).archiver().copiesFiles());
+    (files ? request.fileRemarks() : request.remarks())
+        .forEach(remark -> report.line("INFO: " + remark));
     try {
       for (VmId vmid : chosen) {
         backUp(request, vmid, prunable, report);
@@ -179,11 +205,13 @@ public final class BackupRunner {
       BackupRequest request, VmId vmid, Prunable prunable, BackupReport.Recorder report)
       throws InterruptedException {
     report.begin();
+    Source source = source(vmid);
+    GuestDriver driver = source.driver();
     report.line("INFO: Starting Backup of VM " + vmid + " (" + driver.type().apiName() + ")");
     String name = "";
     try {
-      name = driver.option(vmid, "name").orElse("");
-      VolumeId made = save(request, vmid, prunable, report);
+      name = name(driver, vmid).orElse("");
+      VolumeId made = save(source, request, vmid, prunable, report);
       report.line("INFO: Finished Backup of VM " + vmid);
       report.succeeded(vmid, name, made.toString(), size(made));
     } catch (IOException | InvalidInput | Refused reason) {
@@ -206,13 +234,15 @@ public final class BackupRunner {
     listener.finished(new BackupReport(recipients, List.of(), reason, List.of()), log);
   }
 
-  private VolumeId save(BackupRequest request, VmId vmid, Prunable prunable, Progress log)
+  private VolumeId save(
+      Source source, BackupRequest request, VmId vmid, Prunable prunable, Progress log)
       throws IOException, InterruptedException {
+    GuestDriver driver = source.driver();
     Progress progress = new VzdumpProgress(log);
     DirectoryFiles files = target(request); // checked before a guest is shut down
     boolean down = request.stopped() && driver.running(vmid);
     if (down && ha.isSteered(vmid)) {
-      log.warn("VM " + vmid + " is managed by HA and is backed up without a shutdown");
+      log.warn(driver.type().label(vmid) + " is managed by HA and is backed up without a shutdown");
       down = false;
     }
     if (down) {
@@ -221,16 +251,17 @@ public final class BackupRunner {
     try {
       LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());
       BackupOptions how =
-          new BackupOptions(request.storage(), request.compression(), request.bytesPerSecond());
-      VolumeId made = archiver.take(vmid, how, now.withNano(0), progress);
-      files.note(made, request.notes(names(vmid)));
+          new BackupOptions(
+              request.storage(), request.compression(), request.bytesPerSecond(), request.files());
+      VolumeId made = source.archiver().take(vmid, how, now.withNano(0), progress);
+      files.note(made, request.notes(names(driver, vmid)));
       if (request.kept()) {
         files.keep(made, true);
       }
       if (request.prune()) {
         prune(
             request,
-            backups(files, vmid, prunable),
+            backups(driver, files, vmid, prunable),
             files,
             BackupName.parse(made.name()).orElseThrow().time(),
             log);
@@ -243,20 +274,26 @@ public final class BackupRunner {
     }
   }
 
-  private Map<String, String> names(VmId vmid) throws IOException {
+  /** A guest has one of the two options. */
+  private static Optional<String> name(GuestDriver driver, VmId vmid) throws IOException {
+    Optional<String> name = driver.option(vmid, "name");
+    return name.isPresent() ? name : driver.option(vmid, "hostname");
+  }
+
+  private Map<String, String> names(GuestDriver driver, VmId vmid) throws IOException {
     return Map.of(
         "vmid",
         vmid.toString(),
         "guestname",
-        driver.option(vmid, "name").orElse("VM " + vmid),
+        name(driver, vmid).orElse(driver.type().label(vmid)),
         "node",
         node.value(),
         "cluster",
         cluster.get());
   }
 
-  private List<StoredFile> backups(DirectoryFiles files, VmId vmid, Prunable prunable)
-      throws IOException {
+  private List<StoredFile> backups(
+      GuestDriver driver, DirectoryFiles files, VmId vmid, Prunable prunable) throws IOException {
     List<StoredFile> own = new ArrayList<>();
     for (StoredFile file : files.list(Content.BACKUP)) {
       boolean named =

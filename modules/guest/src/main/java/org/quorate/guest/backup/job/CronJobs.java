@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
@@ -93,7 +94,11 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
       if (List.of("vmid", "exclude").contains(key) && job.get(key).isPresent()) {
         value = job.get(key).orElseThrow() + "," + value;
       }
-      job = value.isBlank() ? job : job.with(key, value);
+      if (key.equals(BackupRequest.EXCLUDE_PATH) && !value.isBlank()) {
+        job = job.withAll(key, Stream.concat(job.all(key).stream(), Stream.of(value)).toList());
+      } else if (!value.isBlank()) {
+        job = job.with(key, value);
+      }
     }
     return job;
   }

@@ -3,6 +3,7 @@ package org.quorate.guest.backup.job;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.model.Quoted;
@@ -84,6 +85,22 @@ public record IgnoredOption(String name, String reason, boolean important) {
       case "quiet" -> new IgnoredOption(name, "the task log is always complete", false);
       case "repeat-missed" -> new IgnoredOption(name, "missed runs are not repeated", false);
       default -> new IgnoredOption(name, "Quorate does not support it", true);
+    };
+  }
+
+  /** This option in a backup of a container's files; empty if it has an effect there. */
+  Optional<IgnoredOption> forFiles() {
+    return switch (name) {
+      case "exclude-path", "stdexcludes", "tmpdir" -> Optional.empty();
+      case "pbs-change-detection-mode" ->
+          Optional.of(new IgnoredOption(name, "Proxmox Backup Server is not supported", false));
+      case "fleecing" ->
+          Optional.of(
+              new IgnoredOption(
+                  name, "a VM's fleecing image is always kept on the backup's storage", false));
+      case "ionice", "performance", "pigz", "zstd" ->
+          Optional.of(new IgnoredOption(name, "use bwlimit to limit the load", false));
+      default -> Optional.of(this);
     };
   }
 

@@ -24,6 +24,7 @@ public final class ContainerWiring {
   public final EditWiring edit;
   public final ContainerReassignment reassignment;
   public final ContainerDisks disks;
+  public final CopyWiring copies;
 
   public final ContainerStart start;
 
@@ -41,6 +42,7 @@ public final class ContainerWiring {
     run = new RunWiring(node, store, mounts);
 
     edit = new EditWiring(node, store, run, mounts, volumes);
+    copies = new CopyWiring(node, store, run, mounts, volumes, edit.newVolumes);
 
     DiskContext context = new DiskContext(store, run.locker, run.processes, volumes);
     reassignment = new ContainerReassignment(context, node.locks(), node.journal(), node.cluster());

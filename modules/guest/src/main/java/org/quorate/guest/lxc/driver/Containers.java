@@ -6,6 +6,10 @@ import org.quorate.guest.disk.ReassignmentRecord;
 import org.quorate.guest.lxc.access.ContainerCommands;
 import org.quorate.guest.lxc.access.ContainerFiles;
 import org.quorate.guest.lxc.access.ContainerInterfaces;
+import org.quorate.guest.lxc.backup.ContainerBackups;
+import org.quorate.guest.lxc.backup.ContainerRestores;
+import org.quorate.guest.lxc.clone.ContainerClones;
+import org.quorate.guest.lxc.clone.ContainerTemplates;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.disks.ContainerDisks;
 import org.quorate.guest.lxc.edit.ContainerChange;
@@ -17,6 +21,7 @@ import org.quorate.guest.lxc.launch.CpuSets;
 import org.quorate.guest.lxc.lifecycle.ContainerStartCheck;
 import org.quorate.guest.lxc.lifecycle.ContainerStatusReader;
 import org.quorate.guest.lxc.lifecycle.MisplacedContainers;
+import org.quorate.guest.lxc.snapshot.ContainerSnapshots;
 import org.quorate.model.VmId;
 import org.quorate.operations.schedule.Scheduler;
 
@@ -43,6 +48,7 @@ public final class Containers {
   public void supervise(Scheduler scheduler) {
     wiring.node.journal().register(OrphanedVolumes.KIND, wiring.edit.orphans::recover);
     wiring.node.journal().register(ReassignmentRecord.CONTAINER_KIND, wiring.reassignment::recover);
+    new CopyRecovery(wiring.node, wiring.store, wiring.copies).start();
     wiring.run.exitWatcher.start(scheduler);
   }
 
@@ -79,6 +85,31 @@ public final class Containers {
   /** Resizes, moves, checks and mounts volumes. */
   public ContainerDisks disks() {
     return wiring.disks;
+  }
+
+  /** Takes, rolls back to and deletes snapshots. */
+  public ContainerSnapshots snapshots() {
+    return wiring.copies.snapshots;
+  }
+
+  /** Creates full and linked clones. */
+  public ContainerClones clones() {
+    return wiring.copies.clones;
+  }
+
+  /** Converts containers to templates. */
+  public ContainerTemplates templates() {
+    return wiring.copies.templates;
+  }
+
+  /** Creates backup archives. */
+  public ContainerBackups backups() {
+    return wiring.copies.backups;
+  }
+
+  /** Creates containers from backup archives. */
+  public ContainerRestores restores() {
+    return wiring.copies.restores;
   }
 
   /** Whether this node may start containers. */

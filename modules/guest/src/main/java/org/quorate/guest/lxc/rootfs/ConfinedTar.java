@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.quorate.guest.lxc.config.IdMap;
 
@@ -27,8 +28,9 @@ final class ConfinedTar {
       for name in bin sbin lib lib64; do ln -s "usr/$name" "/sys/$name"; done
       mount -n --bind -o ro /usr /sys/usr
       mount -n --rbind "$1" /sys/guest
+      if [ -n "$2" ]; then mkdir /sys/copy; mount -n --bind -o nodev "$2" /sys/copy; fi
       mount -n -o remount,bind,ro /sys
-      shift
+      shift 2
       exec "$@"
       """;
 
@@ -50,9 +52,22 @@ final class ConfinedTar {
 
   static StreamProcess start(Path root, IdMap ids, List<String> arguments)
       throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(TAR);
+    command.addAll(arguments);
+    return confine(root, Optional.empty(), ids, command);
+  }
+
+  /**
+   * Starts any program in the same way, with the tree at {@code /guest}.
+   *
+   * @param copy a directory that it also sees, at {@code /copy}
+   */
+  static StreamProcess confine(Path root, Optional<Path> copy, IdMap ids, List<String> command)
+      throws IOException, InterruptedException {
     List<String> argv =
         new ArrayList<>(List.of("unshare", "--mount", "--propagation=private", "--"));
     argv.addAll(List.of("sh", "-c", BUILD_JAIL, "sh", root.toAbsolutePath().toString()));
+    argv.add(copy.map(directory -> directory.toAbsolutePath().toString()).orElse(""));
     if (!ids.isIdentity()) {
       argv.addAll(List.of("unshare", "--user", "--keep-caps", "--"));
     }
@@ -60,8 +75,7 @@ final class ConfinedTar {
     argv.addAll(List.of("unshare", "--root=/sys", "--wd=/guest", "--setgid=0", "--setuid=0", "--"));
     // A change of the user ID clears the signal that ends the program with the daemon.
     argv.addAll(List.of("setpriv", "--pdeathsig", "KILL", "--"));
-    argv.addAll(TAR);
-    argv.addAll(arguments);
+    argv.addAll(command);
     StreamProcess tar = new StreamProcess(argv);
     try {
       if (tar.output().read() < 0) {

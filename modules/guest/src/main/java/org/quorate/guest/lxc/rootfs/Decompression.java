@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The expanded bytes of a compressed stream. The format is taken from its first bytes. */
-final class Decompression extends BlockInput {
+public final class Decompression extends BlockInput {
   private static final int BUFFER_BYTES = 64 << 10;
 
   /** By magic number. The memory limits admit every preset, and zstd's {@code --long=28}. */
@@ -38,7 +38,7 @@ final class Decompression extends BlockInput {
   }
 
   /** The source itself if it is not compressed. */
-  static InputStream of(InputStream source) throws IOException {
+  public static InputStream of(InputStream source) throws IOException {
     InputStream in = new BufferedInputStream(source, BUFFER_BYTES);
     in.mark(8);
     String magic = HexFormat.of().formatHex(in.readNBytes(8));

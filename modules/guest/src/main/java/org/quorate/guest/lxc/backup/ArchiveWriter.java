@@ -1,0 +1,104 @@
+package org.quorate.guest.lxc.backup;
+
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.quorate.guest.BackupOptions;
+import org.quorate.guest.blocks.SendRateLimiter;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.guest.lxc.rootfs.Compression;
+import org.quorate.guest.lxc.rootfs.RootArchive;
+import org.quorate.model.Progress;
+import org.quorate.storage.archive.SealedTar;
+import org.quorate.storage.directory.PartialFile;
+
+/**
+ * Writes the archive of one container.
+ *
+ * @param config as it is archived
+ */
+record ArchiveWriter(
+    ContainerConfig config, BackupOptions options, long changedSeconds, PartialFile file) {
+  /** The end of the file's name. */
+  static String suffix(BackupOptions options) {
+    return switch (options.files().compressor()) {
+      case "zstd" -> ".tar.zst";
+      case "gzip" -> ".tar.gz";
+      case "lzop" -> ".tar.lzo";
+      default -> ".tar";
+    };
+  }
+
+  /** The mount points that the archive contains, in mount order. */
+  List<MountPoint> included() {
+    return config.mountPoints().stream().filter(MountPoint::backup).toList();
+  }
+
+  /**
+   * The patterns of what is left out. The container's own files must not pass for the
+   * configuration.
+   */
+  List<String> excludes() {
+    List<String> patterns =
+        new ArrayList<>(List.of(ContainerArchive.CONFIG, ContainerArchive.FIREWALL));
+    if (options.files().standardExcludes()) {
+      patterns.addAll(RootArchive.STANDARD_EXCLUDES);
+    }
+    options
+        .files()
+        .excluded()
+        .forEach(pattern -> patterns.add(pattern.replaceFirst("(?<=[^/])/+$", "")));
+    return patterns;
+  }
+
+  /**
+   * Writes the whole file and flushes it.
+   *
+   * @param mountPaths the paths below the root that are file systems of their own
+   */
+  void write(Path root, List<String> mountPaths, Progress progress)
+      throws IOException, InterruptedException {
+    if (options.files().compressor().isEmpty()) {
+      pack(root, mountPaths, file.out(), progress);
+    } else {
+      try (Compression compressed = new Compression(options.files().compressor(), file.out())) {
+        pack(root, mountPaths, compressed, progress);
+        compressed.finish();
+      }
+    }
+    file.sync();
+  }
+
+  private void pack(Path root, List<String> mountPaths, OutputStream out, Progress progress)
+      throws IOException, InterruptedException {
+    SealedTar.Writer tar =
+        new SealedTar.Writer(limited(out), ContainerArchive.CONFIG, config.bytes(), changedSeconds);
+    RootArchive.pack(root, config.idMap(), mountPaths, excludes(), tar.rest(), progress);
+    tar.finish();
+  }
+
+  private OutputStream limited(OutputStream target) {
+    if (options.bytesPerSecond() == 0) {
+      return target;
+    }
+    SendRateLimiter rate = new SendRateLimiter(options.bytesPerSecond(), System.nanoTime());
+    return new FilterOutputStream(target) {
+      @Override
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        try {
+          Thread.sleep(Duration.ofNanos(rate.pause(length, System.nanoTime())));
+        } catch (InterruptedException stopped) {
+          Thread.currentThread().interrupt();
+          throw new InterruptedIOException("interrupted");
+        }
+        target.write(bytes, offset, length);
+      }
+    };
+  }
+}

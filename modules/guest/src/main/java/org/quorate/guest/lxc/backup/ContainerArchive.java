@@ -1,0 +1,159 @@
+package org.quorate.guest.lxc.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.guest.lxc.rootfs.ArchiveBudget;
+import org.quorate.guest.lxc.rootfs.BlockInput;
+import org.quorate.guest.lxc.rootfs.Decompression;
+import org.quorate.guest.lxc.rootfs.TarEntry;
+import org.quorate.guest.lxc.rootfs.TarReader;
+import org.quorate.guest.lxc.rootfs.UnpackOptions;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.model.GuestType;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.storage.BackupName;
+import org.quorate.storage.archive.BackupArchive.Verification;
+import org.quorate.storage.archive.SealedTar;
+
+/**
+ * Reads a container's backup: a tar archive, compressed or not, of its configuration and then its
+ * tree. See docs/internals/design/0015-backup-format.md.
+ */
+public final class ContainerArchive {
+  /** The name of the first entry. */
+  static final String CONFIG = "./etc/vzdump/pct.conf";
+
+  /** Proxmox VE's firewall rules, which may follow it. */
+  static final String FIREWALL = "./etc/vzdump/pct.fw";
+
+  /** No file in /etc/pve is larger. */
+  private static final ReadLimit CONFIG_LIMIT = ReadLimit.kibibytes(1024);
+
+  /** Its directories and the firewall rules may precede the configuration, but not the tree. */
+  private static final int LEADING_ENTRIES = 8;
+
+  private static final int PERCENT = 100;
+
+  private ContainerArchive() {}
+
+  /** Whether the file is a container's backup, by its name or else by its first entries. */
+  public static boolean isOne(Path archive) {
+    Optional<BackupName> name = BackupName.parse(archive.toString());
+    try {
+      return name.isPresent()
+          ? name.get().type().equals(GuestType.CONTAINER.apiName())
+          : leading(archive, CONFIG).isPresent();
+    } catch (IOException | InvalidInput other) {
+      return false;
+    }
+  }
+
+  /**
+   * The configuration as it is archived. Only {@link #verify} checks it against the digest.
+   *
+   * @throws InvalidInput if the file is no container's backup
+   */
+  public static ContainerConfig config(Path archive) throws IOException {
+    return ContainerConfig.parse(
+        leading(archive, CONFIG)
+            .orElseThrow(
+                () ->
+                    new InvalidInput(
+                        ("'%s' is not a container's backup: it does not begin with %s. Use 'pct create' for a"
+                                + " template, and 'qmrestore' for a VM's backup")
+                            .formatted(archive.getFileName(), CONFIG))));
+  }
+
+  static boolean hasFirewallRules(Path archive) throws IOException {
+    return leading(archive, FIREWALL).isPresent();
+  }
+
+  private static Optional<byte[]> leading(Path archive, String name) throws IOException {
+    if (!Files.isRegularFile(archive)) {
+      throw new InvalidInput(
+          "backup '" + archive + "' does not exist. List backups with 'pvesm list STORAGE'");
+    }
+    try (InputStream file = Files.newInputStream(archive);
+        TarReader entries = new TarReader(file, new ArchiveBudget(UnpackOptions.BACKUP))) {
+      for (int count = 0; count < LEADING_ENTRIES; count++) {
+        TarEntry entry = entries.next().orElse(null);
+        if (entry == null || entry.bytes() > CONFIG_LIMIT.maxBytes()) {
+          break;
+        }
+        if (entry.isFile() && ("." + entry.path()).equals(name)) {
+          return Optional.of(entries.content(entry, CONFIG_LIMIT));
+        }
+      }
+      return Optional.empty();
+    } catch (IOException failed) {
+      throw unreadable(archive, failed);
+    }
+  }
+
+  /**
+   * Reads the whole archive. Without a digest, only its headers and the checksum of its compression
+   * are checked.
+   *
+   * @throws InvalidInput if it is damaged or is no container's backup
+   */
+  public static Verification verify(Path archive, Progress progress) throws IOException {
+    var readable = config(archive);
+    IntConsumer percent = DiskCopy.percent("verifying the archive", progress);
+    try (InputStream file = Files.newInputStream(archive);
+        InputStream expanded = Decompression.of(reporting(file, Files.size(archive), percent));
+        SealedTar.Reader sealed = new SealedTar.Reader(expanded);
+        TarReader entries = new TarReader(sealed, new ArchiveBudget(UnpackOptions.BACKUP))) {
+      while (entries.next().isPresent()) {
+        // Reading an entry checks it.
+      }
+      return sealed
+          .result()
+          .orElseThrow(
+              () ->
+                  new InvalidInput(
+                      "backup '"
+                          + archive
+                          + "' is damaged: it does not match its SHA-256 digest. Use another backup or another copy of it"));
+    } catch (IOException failed) {
+      throw unreadable(archive, failed);
+    }
+  }
+
+  private static InvalidInput unreadable(Path archive, IOException failed) throws IOException {
+    if (failed instanceof InterruptedIOException || Thread.currentThread().isInterrupted()) {
+      throw failed;
+    }
+    return new InvalidInput("cannot read backup '" + archive + "': " + failed.getMessage());
+  }
+
+  private static InputStream reporting(InputStream file, long bytes, IntConsumer percent) {
+    return new BlockInput() {
+      private long done;
+
+      @Override
+      public int read(byte[] into, int offset, int length) throws IOException {
+        int count = file.read(into, offset, length);
+        done += Math.max(0, count);
+        percent.accept((int) (done * PERCENT / Math.max(1, bytes)));
+        return count;
+      }
+    };
+  }
+
+  /** Why backups leave out the mount point; empty if they include it. */
+  public static Optional<String> exclusion(MountPoint mount) {
+    if (mount.hostPath().isPresent()) {
+      return Optional.of("not a storage volume");
+    }
+    return mount.backup() ? Optional.empty() : Optional.of("it does not have backup=1");
+  }
+}

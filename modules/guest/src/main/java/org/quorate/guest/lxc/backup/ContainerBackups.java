@@ -1,0 +1,279 @@
+package org.quorate.guest.lxc.backup;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.guest.BackupOptions;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.GuestLocker;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.backup.job.BackupRunner;
+import org.quorate.guest.blocks.DurableWrites;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.guest.lxc.files.ContainerStore;
+import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
+import org.quorate.guest.lxc.rootfs.RootCopy;
+import org.quorate.guest.lxc.snapshot.SnapshotSections;
+import org.quorate.guest.lxc.snapshot.SnapshotVolumes;
+import org.quorate.guest.lxc.volume.Access;
+import org.quorate.guest.lxc.volume.ContainerMounts;
+import org.quorate.guest.lxc.volume.MountedTree;
+import org.quorate.model.ByteSize;
+import org.quorate.model.GuestType;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.RunningOperation;
+import org.quorate.storage.BackupName;
+import org.quorate.storage.Content;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.archive.BackupArchive;
+import org.quorate.storage.directory.DirectoryFiles;
+import org.quorate.storage.directory.PartialFile;
+import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeChains;
+
+/**
+ * Creates backup archives of containers. A stopped one is read directly; a running one from a
+ * snapshot, or from a copy whose second pass is made while it is frozen.
+ */
+public record ContainerBackups(
+    ContainerStore store,
+    Storages storages,
+    GuestLocker locker,
+    Journal journal,
+    ContainerProcesses processes,
+    ContainerMounts mounts,
+    SnapshotVolumes snapshots,
+    BackupCleanup cleanup)
+    implements BackupRunner.Archiver {
+  @Override
+  public boolean copiesFiles() {
+    return true;
+  }
+
+  /**
+   * Backs up a container's configuration and a point-in-time copy of its files. The archive gets
+   * its name only after it has been read back and verified.
+   *
+   * @param now on this node's clock; names the backup
+   */
+  @Override
+  public VolumeId take(VmId vmid, BackupOptions options, LocalDateTime now, Progress progress)
+      throws IOException, InterruptedException {
+    DirectoryFiles files = storages.files(options.storage());
+    try (PartialFile file = files.receive(Content.BACKUP, freeName(files, options, vmid, now))) {
+      progress.line("creating archive '" + file.id() + "'");
+      Locked locked = lock(vmid);
+      try (RunningOperation running = locked.running()) {
+        try {
+          ContainerConfig saved = saved(vmid, locked.config(), progress);
+          save(
+              vmid,
+              new ArchiveWriter(saved, options, now.toEpochSecond(ZoneOffset.UTC), file),
+              running,
+              progress);
+        } finally {
+          end(running, progress);
+        }
+      }
+      if (ContainerArchive.verify(file.path(), progress) != BackupArchive.Verification.VERIFIED) {
+        throw new IOException(
+            "the archive differs from what was written: check storage '" + options.storage() + "'");
+      }
+      file.keep();
+      // Older backups may be pruned next, so the new name has to be durable too.
+      Path archive = storages.path(file.id());
+      try (DurableWrites named = DurableWrites.toNew(archive.toString())) {
+        named.confirm();
+      }
+      progress.line("archive file size: " + ByteSize.text(Files.size(archive)));
+      return file.id();
+    }
+  }
+
+  /** Retention tells backups apart by their time, so another compression is no other name. */
+  private static String freeName(
+      DirectoryFiles files, BackupOptions options, VmId vmid, LocalDateTime now)
+      throws IOException {
+    Set<BackupName> taken = new HashSet<>();
+    files
+        .list(Content.BACKUP)
+        .forEach(file -> BackupName.parse(file.id().name()).ifPresent(taken::add));
+    for (LocalDateTime time = now; ; time = time.plusSeconds(1)) {
+      BackupName name = new BackupName(GuestType.CONTAINER.apiName(), vmid, time.withNano(0));
+      if (!taken.contains(name)) {
+        return name + ArchiveWriter.suffix(options);
+      }
+    }
+  }
+
+  private record Locked(ContainerConfig config, RunningOperation running) {}
+
+  private Locked lock(VmId vmid) throws IOException, InterruptedException {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      ContainerConfig config = store.require(vmid);
+      ConfigLock.requireUnlocked(vmid, config, false);
+      RunningOperation running = journal.begin(BackupCleanup.KIND.of(vmid.toString()));
+      boolean locked = false;
+      try {
+        store.write(vmid, config.with("lock", ConfigLock.BACKUP));
+        locked = true;
+        return new Locked(config, running);
+      } finally {
+        if (!locked) { // the write may have taken effect, so the record stays
+          running.close();
+        }
+      }
+    }
+  }
+
+  /** What is left over is the recovery's, and does not make the archive useless. */
+  private void end(RunningOperation running, Progress progress) {
+    try {
+      if (Uninterruptible.get(() -> cleanup.cleanUp(running.operation(), progress))) {
+        running.finish();
+      } else {
+        progress.warn("the container stays locked until this node has quorum");
+      }
+    } catch (IOException | Refused | InvalidInput later) {
+      progress.warn(
+          "cannot clean up after the backup, which is tried again: " + later.getMessage());
+    }
+  }
+
+  /** The current state alone, with the size that a restore needs for each volume. */
+  private ContainerConfig saved(VmId vmid, ContainerConfig config, Progress progress)
+      throws IOException {
+    if (config.rootfs().flatMap(MountPoint::volume).isEmpty()) {
+      throw new Refused(
+          "cannot back up CT "
+              + vmid
+              + ": its rootfs is not a storage volume. Back up that path on the host");
+    }
+    ContainerConfig saved = SnapshotSections.plain(config);
+    for (MountPoint mount : config.mountPoints()) {
+      String what = " mount point " + mount.key() + " ('" + mount.path() + "')";
+      Optional<String> reason = ContainerArchive.exclusion(mount);
+      if (reason.isPresent()) {
+        progress.line("excluding" + what + ": " + reason.get());
+        continue;
+      }
+      Volume volume =
+          storages
+              .find(VolumeId.parse(mount.source()))
+              .orElseThrow(
+                  () -> new Refused(mount.key() + ": '" + mount.source() + "' does not exist"));
+      new VolumeChains(storages).require(VolumeChains.Operation.BACK_UP, volume.id());
+      progress.line("including" + what);
+      if (!mount.size().equals(Optional.of(volume.size()))) {
+        saved = saved.with(mount.withSize(volume.size()));
+      }
+    }
+    return saved;
+  }
+
+  private void save(VmId vmid, ArchiveWriter archive, RunningOperation running, Progress progress)
+      throws IOException, InterruptedException {
+    if (!processes.isRunning(vmid)) {
+      progress.line("backup mode: stop");
+      pack(vmid, archive, Access.READ, progress);
+      return;
+    }
+    if (!archive.options().files().suspend()) {
+      SortedMap<String, VolumeId> volumes = new TreeMap<>();
+      archive.included().forEach(mount -> volumes.put(mount.key(), mount.volume().orElseThrow()));
+      Optional<String> obstacle = snapshots.obstacle(volumes);
+      if (obstacle.isEmpty()) {
+        progress.line("backup mode: snapshot");
+        snapshot(vmid, volumes);
+        pack(vmid, archive, Access.snapshot(SnapshotSections.BACKUP), progress);
+        return;
+      }
+      progress.line("mode snapshot is not possible: " + obstacle.get());
+    }
+    progress.line("backup mode: suspend");
+    archive.write(copy(vmid, archive, running, progress), List.of(), progress);
+  }
+
+  private void pack(VmId vmid, ArchiveWriter archive, Access access, Progress progress)
+      throws IOException, InterruptedException {
+    try (MountedTree tree = mount(vmid, archive, access, progress)) {
+      List<String> below =
+          archive.included().stream()
+              .filter(mount -> !mount.isRoot())
+              .map(MountPoint::path)
+              .toList();
+      archive.write(tree.root(), below, progress);
+    }
+  }
+
+  private MountedTree mount(VmId vmid, ArchiveWriter archive, Access access, Progress progress)
+      throws IOException, InterruptedException {
+    return mounts.mount(
+        vmid, BackupCleanup.USE, archive.config().idMap(), archive.included(), access, progress);
+  }
+
+  /** The snapshot's section tells any node what to delete, also after a failover. */
+  private void snapshot(VmId vmid, SortedMap<String, VolumeId> volumes)
+      throws IOException, InterruptedException {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      ContainerConfig config = cleanup.withoutSnapshot(vmid, store.require(vmid));
+      ContainerConfig begun =
+          SnapshotSections.prepared(config, SnapshotSections.BACKUP, "vzdump backup snapshot");
+      for (String key : config.mountedVolumes().keySet()) {
+        if (!volumes.containsKey(key)) {
+          begun = begun.withoutSnapshotOption(SnapshotSections.BACKUP, key);
+        }
+      }
+      store.write(vmid, begun);
+      for (VolumeId volume : volumes.values()) {
+        snapshots.delete(volume, SnapshotSections.BACKUP); // left by 'pct delsnapshot --force'
+      }
+      snapshots.takeAll(vmid, volumes.values(), SnapshotSections.BACKUP);
+    }
+  }
+
+  /** Returns the root of the copy. */
+  private Path copy(VmId vmid, ArchiveWriter archive, RunningOperation running, Progress progress)
+      throws IOException, InterruptedException {
+    TemporaryCopy temporary =
+        TemporaryCopy.choose(
+            vmid,
+            archive.options().files().temporaryDirectory(),
+            archive.file().path().resolveSibling(""),
+            progress);
+    running.update(record -> record.withAllocated(List.of(temporary.directory())));
+    Path root = temporary.create();
+    List<String> excludes = archive.excludes();
+    archive
+        .included()
+        .forEach(mount -> excludes.add((mount.isRoot() ? "" : mount.path()) + "/lost+found"));
+    try (MountedTree tree = mount(vmid, archive, Access.LIVE, progress)) {
+      RootCopy copy = new RootCopy(tree.root(), root, archive.config().idMap(), excludes);
+      progress.line("copying the running container to '" + temporary.directory() + "'");
+      copy.approximate(archive.options().bytesPerSecond());
+      long start = System.nanoTime();
+      snapshots.freeze().whileProcessesFrozen(vmid, copy::complete);
+      progress.line(
+          "the container was frozen for "
+              + Duration.ofNanos(System.nanoTime() - start).toMillis()
+              + " ms");
+    }
+    return root;
+  }
+}

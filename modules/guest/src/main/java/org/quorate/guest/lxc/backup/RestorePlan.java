@@ -1,0 +1,189 @@
+package org.quorate.guest.lxc.backup;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.guest.lxc.config.RootOnly;
+import org.quorate.guest.lxc.snapshot.SnapshotSections;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.VolumeId;
+
+/**
+ * What a restore makes of an archive's configuration, and of the container that it replaces. No
+ * volume that an archive or an option names is ever written to: files go only into new volumes.
+ *
+ * @param saved the archive's configuration
+ * @param old the configuration that is replaced; empty if there is none
+ * @param options override the archive's, in their normal form
+ */
+record RestorePlan(
+    VmId vmid, ContainerConfig saved, ContainerConfig old, Map<String, String> options) {
+  /** For a volume whose size the archive does not state. */
+  private static final DiskSize DEFAULT_SIZE = DiskSize.parse("4G");
+
+  private static final BigDecimal GIB = BigDecimal.valueOf(1L << 30);
+
+  /** The digits that {@code STORAGE:SIZE} takes; it rounds up to whole MiB. */
+  private static final int DECIMALS = 9;
+
+  /**
+   * The part of the archive's configuration that is used. With a rootfs option, no mount point is.
+   */
+  ContainerConfig inherited() {
+    ContainerConfig config = SnapshotSections.plain(saved);
+    SortedMap<String, String> values = new TreeMap<>(config.values());
+    values
+        .keySet()
+        .removeIf(
+            key ->
+                options.containsKey(key)
+                    || (options.containsKey(MountPoint.ROOTFS) && MountPoint.isKey(key)));
+    return config.withValues(values);
+  }
+
+  /** Refuses what only root@pam may take from an archive. */
+  void requireHarmless() {
+    List<String> found = new ArrayList<>(RootOnly.inConfig(inherited()));
+    if (!options.containsKey("unprivileged") && !saved.isUnprivileged()) {
+      found.add("a privileged container (--unprivileged 1 converts it)");
+    }
+    if (!found.isEmpty()) {
+      throw new Refused(
+          "only root@pam can restore this backup, because it has " + String.join(", ", found));
+    }
+  }
+
+  /**
+   * The configuration with each volume to create as {@code STORAGE:SIZE}.
+   *
+   * @param target the storage for a volume that was on the given one
+   */
+  ContainerConfig config(UnaryOperator<StorageId> target) {
+    ContainerConfig config = inherited();
+    for (MountPoint mount : config.mountPoints()) {
+      if (mount.hostPath().isEmpty() && !stays(mount)) {
+        StorageId was =
+            mount
+                .volume()
+                .map(VolumeId::storage)
+                .orElseGet(() -> mount.newVolume().orElseThrow().storage());
+        BigDecimal bytes = BigDecimal.valueOf(mount.size().orElse(DEFAULT_SIZE).bytes());
+        String size =
+            bytes.divide(GIB, DECIMALS, RoundingMode.FLOOR).stripTrailingZeros().toPlainString();
+        config = config.with(mount.withSource(target.apply(was) + ":" + size));
+      }
+    }
+    for (Map.Entry<String, String> option : options.entrySet()) {
+      if (ContainerConfig.isUnusedKey(option.getKey()) || option.getKey().equals("lock")) {
+        throw new InvalidInput(
+            "option '"
+                + option.getKey()
+                + "' cannot be set by a restore: use 'pct set' afterwards");
+      }
+      config = config.withOption(option.getKey(), option.getValue());
+    }
+    if (config.rootfs().flatMap(MountPoint::newVolume).isEmpty()) {
+      throw new InvalidInput(
+          "cannot restore CT "
+              + vmid
+              + ": its rootfs must be a new volume. Specify --rootfs STORAGE:SIZE");
+    }
+    for (MountPoint mount : config.mountPoints()) {
+      if (mount.volume().filter(volume -> !owns(volume)).isPresent()) {
+        throw new InvalidInput(
+            mount.key()
+                + ": a restore cannot attach '"
+                + mount.source()
+                + "'. Specify STORAGE:SIZE, or attach it afterwards with 'pct set'");
+      }
+    }
+    return config;
+  }
+
+  /**
+   * Whether the container still has the volume that the backup left out. A volume that is backed up
+   * at another mount point only has its name.
+   */
+  private boolean stays(MountPoint mount) {
+    return !mount.backup()
+        && mount.volume().filter(this::owns).isPresent()
+        && readable(old).stream()
+            .noneMatch(
+                other ->
+                    other.backup()
+                        && !other.key().equals(mount.key())
+                        && other.volume().equals(mount.volume()));
+  }
+
+  private boolean owns(VolumeId volume) {
+    return oldVolumes().contains(volume);
+  }
+
+  /** All volumes that the replaced container owns. */
+  List<VolumeId> oldVolumes() {
+    return old.volumes().stream()
+        .filter(volume -> volume.owner().filter(vmid::equals).isPresent())
+        .toList();
+  }
+
+  /** A damaged line must not prevent the restore that repairs it; its volume is kept. */
+  private static List<MountPoint> readable(ContainerConfig config) {
+    List<MountPoint> readable = new ArrayList<>();
+    for (String key : config.values().keySet()) {
+      try {
+        config.mountPoint(key).ifPresent(readable::add);
+      } catch (InvalidInput damaged) {
+        // It counts as not backed up.
+      }
+    }
+    return readable;
+  }
+
+  /** Whether the archive has the files of a mount point. */
+  boolean hasFilesOf(MountPoint mount) {
+    return mount.isRoot()
+        || readable(saved).stream()
+            .anyMatch(one -> one.backup() && one.path().equals(mount.path()));
+  }
+
+  /**
+   * The volumes to free: those whose files the archive replaces. A volume without {@code backup=1}
+   * is in no backup, so it always stays.
+   */
+  Set<VolumeId> replacedBy(ContainerConfig restored) {
+    Set<VolumeId> replaced = new TreeSet<>();
+    for (MountPoint mount : readable(old)) {
+      boolean filled =
+          restored
+              .mountPoint(mount.key())
+              .filter(now -> now.path().equals(mount.path()))
+              .flatMap(MountPoint::volume)
+              .isPresent();
+      if (filled && mount.backup() && hasFilesOf(mount)) {
+        mount.volume().filter(this::owns).ifPresent(replaced::add);
+      }
+    }
+    replaced.removeAll(restored.volumes());
+    return replaced;
+  }
+
+  /** The configuration to write: old volumes that are neither attached nor freed become unused. */
+  ContainerConfig withRemainingVolumes(ContainerConfig restored) {
+    List<VolumeId> remaining = new ArrayList<>(oldVolumes());
+    remaining.removeAll(replacedBy(restored));
+    return SnapshotSections.keeping(vmid, restored, remaining);
+  }
+}

@@ -1,0 +1,80 @@
+package org.quorate.guest.lxc.backup;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Quoted;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Program;
+
+/**
+ * The directory that a backup in mode suspend copies a container's files to.
+ *
+ * @param directory exists only between {@link #create} and {@link #remove}
+ */
+record TemporaryCopy(Path directory) {
+  private static final String PREFIX = "vzdumptmp-";
+  private static final Path FALLBACK = Path.of("/var/tmp");
+
+  /** Network file systems refuse or lose owners, ACLs and extended attributes. */
+  private static final Set<String> LOCAL =
+      Set.of("btrfs", "ext2", "ext3", "ext4", "f2fs", "tmpfs", "xfs", "zfs");
+
+  TemporaryCopy {
+    if (!directory.isAbsolute() || !String.valueOf(directory.getFileName()).startsWith(PREFIX)) {
+      throw new InvalidInput("'" + directory + "' is not the temporary directory of a backup");
+    }
+  }
+
+  /**
+   * Chooses the place: {@code tmpdir}, else beside the archive, else in {@code /var/tmp}.
+   *
+   * @param dump the archive's directory
+   */
+  static TemporaryCopy choose(VmId vmid, Optional<String> tmpdir, Path dump, Progress progress)
+      throws IOException {
+    String name = PREFIX + vmid + "-" + UUID.randomUUID();
+    if (tmpdir.isPresent()) {
+      if (tmpdir.get().startsWith("/") && Files.isDirectory(Path.of(tmpdir.get()))) {
+        return new TemporaryCopy(Path.of(tmpdir.get(), name));
+      }
+      progress.warn(
+          "option 'tmpdir' has no effect: '"
+              + Quoted.of(tmpdir.get())
+              + "' is not the absolute path of a directory");
+    }
+    return new TemporaryCopy(
+        (LOCAL.contains(Files.getFileStore(dump).type()) ? dump : FALLBACK).resolve(name));
+  }
+
+  /**
+   * Creates it for root alone, because the copy has the container's setuid programs.
+   *
+   * @return where the tree goes
+   */
+  Path create() throws IOException {
+    return Files.createDirectory(
+            directory,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")))
+        .resolve("rootfs");
+  }
+
+  /** rm(1) follows no link, and copes with paths longer than PATH_MAX. */
+  void remove() throws IOException, InterruptedException {
+    Program.Result result =
+        Program.of(List.of("rm", "-rf", "--one-file-system", "--", directory.toString()))
+            .endWithDaemon()
+            .run(Program.NO_LIMIT);
+    if (result.exitCode() != 0) {
+      throw new IOException(
+          "cannot remove the temporary copy '" + directory + "': " + Quoted.of(result.errors()));
+    }
+  }
+}

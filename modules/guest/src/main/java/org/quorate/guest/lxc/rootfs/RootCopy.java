@@ -1,0 +1,89 @@
+package org.quorate.guest.lxc.rootfs;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.quorate.guest.lxc.config.IdMap;
+
+/**
+ * Keeps a directory in step with a container's tree. rsync is confined as tar is, since a running
+ * container can replace a directory by a link while it is being read.
+ */
+public final class RootCopy {
+  /** rsync's exit codes when files could not be read, and when files vanished. */
+  private static final int PARTIAL = 23;
+
+  private static final int VANISHED = 24;
+  private static final int KIB = 1024;
+
+  private final Path root;
+  private final Path copy;
+  private final IdMap ids;
+  private final List<String> options = new ArrayList<>();
+
+  /**
+   * Creates the directory.
+   *
+   * @param root a tree in which only the volumes to copy are mounted
+   * @param copy in a directory that only root can enter
+   * @param excludes patterns; one that begins with {@code /} or {@code ./} is anchored at the root
+   */
+  public RootCopy(Path root, Path copy, IdMap ids, List<String> excludes) throws IOException {
+    this.root = root;
+    this.copy = Files.createDirectory(copy);
+    this.ids = ids;
+    Files.setAttribute(copy, "unix:uid", (int) ids.rootUid());
+    Files.setAttribute(copy, "unix:gid", (int) ids.rootGid());
+    options.addAll(
+        List.of(
+            "rsync",
+            "--archive",
+            "--hard-links",
+            "--acls",
+            "--xattrs",
+            "--sparse",
+            "--numeric-ids",
+            "--delete",
+            "--modify-window=-1", // nanoseconds: a file may change twice within a second
+            "--filter=+x user.*",
+            "--filter=+x security.capability",
+            "--filter=-x *"));
+    if (!ids.isIdentity()) {
+      options.add("--no-devices");
+    }
+    excludes.forEach(pattern -> options.add("--filter=- " + pattern.replaceFirst("^\\./", "/")));
+  }
+
+  /**
+   * Copies the tree while it changes; files that cannot be read are left to {@link #complete}.
+   *
+   * @param bytesPerSecond the bandwidth limit; 0 for none
+   */
+  public void approximate(long bytesPerSecond) throws IOException, InterruptedException {
+    run(Math.ceilDiv(bytesPerSecond, KIB), Set.of(0, PARTIAL, VANISHED));
+  }
+
+  /** Copies what differs from the tree, which must not change meanwhile. */
+  public void complete() throws IOException, InterruptedException {
+    run(0, Set.of(0));
+  }
+
+  private void run(long kibPerSecond, Set<Integer> accepted)
+      throws IOException, InterruptedException {
+    List<String> argv = new ArrayList<>(options);
+    argv.addAll(List.of("--quiet", "--bwlimit=" + kibPerSecond, "/guest/", "/copy/"));
+    try (StreamProcess rsync = ConfinedTar.confine(root, Optional.of(copy), ids, argv)) {
+      int code = rsync.await();
+      if (!accepted.contains(code)) {
+        throw new IOException(
+            "cannot copy the container's files to '%s' (exit code %d): %s. Check that rsync is installed, and choose a local directory with enough space with --tmpdir"
+                .formatted(
+                    copy, code, String.join("; ", rsync.messages().stream().limit(3).toList())));
+      }
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package org.quorate.guest.lxc.snapshot;
+
+import java.io.IOException;
+import java.time.Duration;
+import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
+import org.quorate.guest.lxc.volume.ContainerMounts;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.container.ContainerCgroup;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.Recovery.Outcome;
+import org.quorate.operations.journal.RunningOperation;
+
+/** Keeps a running container from writing for a moment, and thaws it even if the daemon dies. */
+public record ContainerFreeze(
+    ContainerProcesses processes, ContainerMounts mounts, Journal journal) {
+  private static final String RUNNING = "running";
+
+  /** The container was frozen by {@code pct suspend} before, and stays so. */
+  private static final String SUSPENDED = "suspended";
+
+  /** The subject is the container's ID. The phase is the state to return to. */
+  public static final OperationKind KIND =
+      OperationKind.untilReboot("container-freeze", RUNNING, SUSPENDED)
+          .retriedEvery(Duration.ofSeconds(1));
+
+  /** Processes stop at once, unless they wait for storage or a FUSE server. */
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  /** Runs the action while the processes are frozen, and fails unless they were until its end. */
+  public void whileProcessesFrozen(VmId vmid, Uninterruptible.Action action)
+      throws IOException, InterruptedException {
+    ContainerCgroup cgroup = processes.cgroup(vmid);
+    Operation record = KIND.of(vmid.toString()).inPhase(cgroup.isFrozen() ? SUSPENDED : RUNNING);
+    try (RunningOperation frozen = journal.begin(record)) {
+      try {
+        cgroup.freeze(LIMIT);
+        action.run();
+        if (!cgroup.isRunning() || !cgroup.isFrozen()) {
+          throw new IOException(
+              "CT " + vmid + " was stopped or resumed while it was being copied: try again");
+        }
+      } finally {
+        Uninterruptible.run(() -> thaw(record));
+        frozen.finish();
+      }
+    }
+  }
+
+  /**
+   * Runs the action while the volumes are clean and unchanged, whether the container runs or not.
+   */
+  void whileVolumesFrozen(VmId vmid, Uninterruptible.Action action)
+      throws IOException, InterruptedException {
+    if (!processes.isRunning(vmid)) {
+      action.run();
+      return;
+    }
+    whileProcessesFrozen(
+        vmid,
+        () -> {
+          mounts.freeze(vmid);
+          action.run();
+        });
+  }
+
+  private void thaw(Operation record) throws IOException, InterruptedException {
+    VmId vmid = VmId.parse(record.subject());
+    try {
+      mounts.thaw(vmid);
+    } finally {
+      if (record.phase().equals(RUNNING)) {
+        processes.cgroup(vmid).thaw();
+      }
+    }
+  }
+
+  /** Recovers {@link #KIND}. It needs neither quorum nor the container's lock. */
+  public Outcome recover(Operation operation, Progress progress)
+      throws IOException, InterruptedException {
+    thaw(operation);
+    progress.line("CT " + operation.subject() + " is thawed");
+    return Outcome.DONE;
+  }
+}

@@ -1,0 +1,3 @@
+/** Snapshots of containers. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.guest.lxc.snapshot;

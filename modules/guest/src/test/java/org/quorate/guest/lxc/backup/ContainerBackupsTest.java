@@ -1,0 +1,244 @@
+package org.quorate.guest.lxc.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.guest.StartOptions;
+import org.quorate.guest.backup.job.BackupDefaults;
+import org.quorate.guest.backup.job.BackupReport;
+import org.quorate.guest.backup.job.BackupRequest;
+import org.quorate.guest.backup.job.BackupRunner;
+import org.quorate.guest.lxc.config.IdMap;
+import org.quorate.guest.lxc.rootfs.RootCopy;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.storage.archive.BackupArchive.Verification;
+import org.quorate.testing.Suite;
+
+@Tag(Suite.CONTAINERS)
+class ContainerBackupsTest extends WithCopyNode {
+  private List<String> entries(Path archive) throws IOException {
+    return CopyNode.sh(directory, "tar --numeric-owner -tf " + archive).lines().toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0,.tar,32M", "zstd,.tar.zst,0T", "gzip,.tar.gz,32M", "lzo,.tar.lzo,0T"})
+  void aStoppedContainerIsArchivedInTheLayoutOfVzdumpAndRestored(
+      String compress, String suffix, String size) throws Exception {
+    node.container("store", size, "mp1: store:vm-7000-disk-2,mp=/scratch,size=" + size + "\n");
+    node.inTree(
+        CT,
+        "mkdir -p var/cache; touch tmp/junk scratch/big var/cache/a old.log; ln note hard; truncate -s 1G sparse"
+            + "; chown -R 100000:100000 tmp scratch/big var old.log sparse etc");
+    Path archive = node.backUp(Map.of("compress", compress, "exclude-path", "/var/cache/\0*.log"));
+
+    assertThat(archive).hasFileName("vzdump-lxc-900500-2026_12_19-18_00_00" + suffix);
+    assertThat(entries(archive))
+        .startsWith("./etc/vzdump/pct.conf", "./")
+        .contains("./note", "./data/note", "./scratch/")
+        .doesNotContain(
+            "./tmp/junk", "./scratch/big", "./var/cache/a", "./old.log", "./lost+found/");
+    assertThat(CopyNode.sh(directory, "tar --numeric-owner -tvf " + archive + " ./note ./hard"))
+        .contains(" 33/34 ");
+    assertThat(ContainerArchive.verify(archive, Progress.SILENT)).isEqualTo(Verification.VERIFIED);
+    assertThat(ContainerArchive.config(archive).text()).isEqualTo(node.config(CT).text());
+
+    node.restore(archive, OTHER, false, Map.of());
+    assertThat(node.notes(OTHER)).isEqualTo("first first");
+    assertThat(
+            node.inTree(
+                OTHER,
+                "stat -c %u:%g:%h note; stat -c %s sparse; ls -A etc | grep -c vzdump || true"))
+        .isEqualTo("100033:100034:2\n1073741824\n0");
+    assertThat(node.log)
+        .contains("WARN: mp1 ('/scratch') is not in the backup: its new volume is empty");
+    node.assertClean();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "pool,32M,snapshot,snapshot",
+    "pool,0T,snapshot,snapshot",
+    "store,32M,snapshot,suspend",
+    "pool,0T,suspend,suspend"
+  })
+  void aRunningContainerIsArchivedWithItsUnwrittenDataAndKeepsRunning(
+      String storage, String size, String asked, String used) throws Exception {
+    Path host = Files.createDirectory(directory.resolve("host"));
+    Files.writeString(host.resolve("secret"), "of the host");
+    node.container(storage, size, "mp1: " + host + ",mp=/host\n");
+    node.start();
+    node.inTree(
+        CT,
+        "echo second >note; echo second >data/note; echo new >data/new; chown 100000:100000 data/new");
+    Path archive = node.backUp(Map.of("mode", asked, "compress", "zstd"));
+
+    assertThat(node.log)
+        .contains("backup mode: " + used)
+        .noneMatch(line -> line.startsWith("WARN"));
+    assertThat(node.containers.driver().running(CT)).isTrue();
+    assertThat(node.config(CT).snapshots()).isEmpty();
+    assertThat(entries(archive)).contains("./data/new").doesNotContain("./host/secret");
+    node.assertClean();
+    node.restore(archive, OTHER, false, Map.of());
+    assertThat(node.notes(OTHER)).isEqualTo("second second");
+    assertThat(node.inTree(OTHER, "stat -c %u:%g note")).isEqualTo("100033:100034");
+  }
+
+  @Test
+  void theSecondPassCopiesWhatChangedSinceTheFirst() throws Exception {
+    Path tree = Files.createDirectory(directory.resolve("tree"));
+    CopyNode.sh(
+        tree,
+        "echo one >same-size; touch gone; ln -s /etc link; touch -d '@1000.1' same-size; chown -hR 100000:100000 .");
+    Files.setAttribute(tree.resolve("same-size"), "user:mark", new byte[] {7});
+    Path to = directory.resolve("copy");
+    RootCopy copy = new RootCopy(tree, to, IdMap.UNPRIVILEGED, List.of());
+    copy.approximate(0);
+    CopyNode.sh(tree, "echo two >same-size; rm gone; touch -d '@1000.2' same-size");
+    copy.complete();
+    assertThat(CopyNode.names(to)).containsExactly("link", "same-size");
+    assertThat(to.resolve("link")).isSymbolicLink();
+    assertThat(to.resolve("same-size")).hasContent("two");
+    assertThat((byte[]) Files.getAttribute(to.resolve("same-size"), "user:mark"))
+        .containsExactly(7);
+  }
+
+  @Test
+  void aSuspendedContainerStaysSuspendedAndARelativeTmpdirIsOnlyAWarning() throws Exception {
+    node.container("store", "0T", "");
+    node.start();
+    node.containers.driver().pause(CT);
+    node.backUp(Map.of("tmpdir", "relative"));
+    assertThat(node.log).anyMatch(line -> line.startsWith("WARN: option 'tmpdir' has no effect"));
+    assertThat(node.wiring.run.processes.cgroup(CT).isFrozen()).isTrue();
+  }
+
+  @Test
+  void aContainerThatEndsDuringTheCopyLeavesNoArchive() throws Exception {
+    node.container("store", "32M", "");
+    node.start();
+    Path tmpdir = Files.createDirectory(directory.resolve("tmp"));
+    node.hook =
+        step -> {
+          if (step.startsWith("copying the running container to '" + tmpdir)) {
+            Uninterruptible.run(
+                () -> node.wiring.run.processes.cgroup(CT).kill(Duration.ofSeconds(30)));
+          }
+        };
+    assertThatThrownBy(() -> node.backUp(Map.of("tmpdir", tmpdir.toString())))
+        .hasMessageContaining("CT 900500");
+    assertThat(directory.resolve("store/dump")).isEmptyDirectory();
+    assertThat(tmpdir).isEmptyDirectory();
+    node.assertClean();
+  }
+
+  @Test
+  void anotherContainerStopsWhileAnArchiveIsWrittenAndTheBackupCanBeCancelled() throws Exception {
+    node.container("store", "32M", "");
+    node.cloneIt(Optional.empty(), Optional.empty());
+    node.containers.driver().start(OTHER, StartOptions.DEFAULT, Progress.SILENT);
+    FutureTask<Path> backup = new FutureTask<>(() -> node.backUp(Map.of("bwlimit", "16")));
+    Thread task = Thread.ofVirtual().start(backup);
+    try {
+      await()
+          .until(
+              () ->
+                  ProcessHandle.current()
+                      .descendants()
+                      .anyMatch(one -> one.info().command().orElse("").endsWith("/tar")));
+      node.containers.driver().stop(OTHER, false, Progress.SILENT);
+      assertThat(backup).isNotDone();
+    } finally {
+      task.interrupt();
+      task.join();
+    }
+    assertThat(directory.resolve("store/dump")).isEmptyDirectory();
+    node.assertClean();
+  }
+
+  @Test
+  void aFullStorageFailsTheBackupAndLeavesNothing() throws Exception {
+    node.container("store", "0T", "");
+    CopyNode.sh(directory, "mkdir -p store/dump; mount -t tmpfs -o size=64k small store/dump");
+    try {
+      for (String compress : List.of("0", "zstd")) {
+        assertThatThrownBy(() -> node.backUp(Map.of("compress", compress)))
+            .hasMessageContaining("No space left");
+        assertThat(directory.resolve("store/dump")).isEmptyDirectory();
+      }
+    } finally {
+      CopyNode.sh(directory, "umount -l store/dump");
+    }
+    node.assertClean();
+  }
+
+  @Test
+  void aJobBacksUpBothKindsOfGuestInModeStopWithNotesRetentionAndAReport() throws Exception {
+    node.container("store", "0T", "");
+    node.start();
+    node.guests.creation().create(new VmId(900_499), Map.of("name", "vm"), Progress.SILENT);
+    List<BackupReport> reports = new ArrayList<>();
+    BackupRunner runner =
+        new BackupRunner(
+            List.of(
+                new BackupRunner.Source(node.guests.driver(), node.guests.backups()::take),
+                new BackupRunner.Source(node.containers.driver(), node.containers.backups())),
+            node.storages,
+            CopyNode.NODE,
+            _ -> false,
+            _ -> List.of(),
+            () -> "demo",
+            InstantSource.fixed(CopyNode.NOW.atZone(ZoneId.systemDefault()).toInstant()),
+            () -> BackupDefaults.NONE,
+            (report, _) -> reports.add(report));
+    for (String mode : List.of("snapshot", "stop")) {
+      node.log.clear();
+      BackupRequest request =
+          BackupRequest.of(
+              Map.of(
+                  "all",
+                  "1",
+                  "storage",
+                  "store",
+                  "mode",
+                  mode,
+                  "prune-backups",
+                  "keep-last=1",
+                  "stdexcludes",
+                  "1"));
+      runner.run(request, runner.here(request), _ -> true, node);
+    }
+    assertThat(node.log)
+        .contains("INFO: Starting Backup of VM 900500 (lxc)", "INFO: backup mode: stop")
+        .noneMatch(line -> line.contains("has no effect"));
+    assertThat(node.containers.driver().running(CT)).isTrue();
+    assertThat(CopyNode.names(directory.resolve("store/dump")))
+        .filteredOn(name -> name.endsWith(".tar"))
+        .containsExactly(
+            "vzdump-lxc-900500-2026_12_19-18_00_01.tar",
+            "vzdump-qemu-900499-2026_12_19-18_00_01.tar");
+    assertThat(directory.resolve("store/dump/vzdump-lxc-900500-2026_12_19-18_00_01.tar.notes"))
+        .hasContent("web");
+    assertThat(reports.getLast().guests())
+        .extracting(BackupReport.GuestResult::name)
+        .containsExactly("vm", "web");
+  }
+}
