@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.cli.quorate.CheckGuestsCommand;
+import org.quorate.testing.SharedData;
 import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -72,6 +73,62 @@ class CheckGuestsTest {
     Map<Integer, String> found = obstacles("trixie");
     assertThat(found).containsOnlyKeys(102, 103, 105, 106, 200);
     assertThat(found.get(102)).contains("efitype=4m,import-from=");
+  }
+
+  @Test
+  void aContainerIsCheckedWithItsPendingChanges() throws IOException {
+    String root = "rootfs: tank:subvol-201-disk-0\n";
+    file(
+        "nodes/a/lxc/201.conf",
+        root + "mp0: /absent/here,mp=/a\nmemory: 1\n[pve:pending]\nmemory: 64\n");
+    file("nodes/a/lxc/202.conf", root + "net0: name=eth0,bridge=tenant\n");
+    file("nodes/a/lxc/203.conf", root + "lxc.idmap: u 0 100000 9\nlxc.idmap: u 1 1000 1\n");
+    file(
+        "nodes/a/lxc/204.conf",
+        root + "lxc.hook.autodev: /a\n[pve:pending]\nlxc.environment.runtime: A=b\n");
+    Map<Integer, String> found = obstacles("13");
+    assertThat(found).doesNotContainKey(201);
+    assertThat(found.get(200)).contains("'rootfs' is missing");
+    assertThat(found.get(202)).contains("SDN");
+    assertThat(found.get(203)).contains("overlap");
+    assertThat(found.get(204)).contains("env cannot be combined");
+  }
+
+  @Test
+  void aContainersFileIsRecognizedOutsideItsDirectory() throws IOException {
+    file("few/200.conf", "hostname: web\nrootfs: tank:subvol-200-disk-0\ntty: 9\n");
+    assertThat(run("copy/few", "--release", "13")).isEqualTo(1);
+    assertThat(out.toString(UTF_8))
+        .containsPattern("200 web +cannot start")
+        .contains("'tty' cannot be '9'");
+  }
+
+  @Test
+  void thisHostLacksWhatAContainerNames() throws IOException {
+    file(
+        "few/200.conf",
+        """
+        dev0: /dev/absent-device
+        mp0: /absent/source,mp=/a
+        net0: name=eth0,bridge=absent0
+        rootfs: tank:subvol-200-disk-0
+        lxc.include: /absent/include
+        lxc.mount.entry: /absent/needed a none bind,create=file
+        lxc.mount.entry: /absent/optional b none bind,optional,create=file
+        """);
+    assertThat(run("copy/few")).isEqualTo(1);
+    assertThat(out.toString(UTF_8))
+        .contains(
+            "/dev/absent-device", "/absent/source", "absent0", "/absent/include", "/absent/needed")
+        .doesNotContain("/absent/optional");
+  }
+
+  @Test
+  void everyPublishedContainerCanStartOnDebian() {
+    assertThat(run(SharedData.path("ct-configs").toString(), "--release", "13"))
+        .as(out.toString(UTF_8))
+        .isZero();
+    assertThat(out.toString(UTF_8)).containsPattern("200 guest200 +ok");
   }
 
   @Test

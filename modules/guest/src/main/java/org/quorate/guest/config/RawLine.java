@@ -18,6 +18,10 @@ public record RawLine(String key, String value) {
   private static final Pattern START =
       Pattern.compile("\\h*+(?i:lxc)(\\.[A-Za-z0-9_.-]++)\\h*+[:=]\\h*+");
 
+  /** The keys whose values are fields separated by spaces. */
+  private static final Pattern FIELDS =
+      Pattern.compile("lxc\\.(id_?map|(apparmor|cap|cgroup2?|mount)\\..*)");
+
   public RawLine {
     value = trimmed(value);
     if (!KEY.matcher(key).matches() || !isOneLine(value)) {
@@ -37,9 +41,11 @@ public record RawLine(String key, String value) {
     // Some keys have capitals, such as lxc.cgroup2.hugetlb.2MB.max; LXC's own parts have none.
     String name = start.group(1);
     boolean kernels = name.matches("\\.(cgroup2?|sysctl)\\..*");
+    String key = "lxc" + (kernels ? name : name.toLowerCase(Locale.ROOT));
+    String value = line.substring(start.end());
+    // These lines are often copied from web pages, and LXC separates fields at plain spaces only.
     return Optional.of(
-        new RawLine(
-            "lxc" + (kernels ? name : name.toLowerCase(Locale.ROOT)), line.substring(start.end())));
+        new RawLine(key, FIELDS.matcher(key).matches() ? value.replace('\u00a0', ' ') : value));
   }
 
   /** Also removes the non-breaking spaces of text that was copied from a web page. */

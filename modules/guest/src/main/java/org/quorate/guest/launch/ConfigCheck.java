@@ -19,8 +19,12 @@ import org.quorate.guest.config.Net;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.ContainerNet;
+import org.quorate.guest.lxc.config.Environment;
 import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.guest.lxc.launch.HostPath;
 import org.quorate.guest.lxc.launch.HostSupport;
+import org.quorate.guest.lxc.launch.LxcConfig;
+import org.quorate.guest.lxc.launch.LxcHost;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.qemu.DebianRelease;
@@ -35,6 +39,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.container.ContainerCgroup;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
@@ -95,10 +100,11 @@ public final class ConfigCheck {
     List<Path> nodes = entries(directory.resolve("nodes"), "*");
     List<Finding> findings = new ArrayList<>();
     for (Path node : nodes.isEmpty() ? List.of(directory) : nodes) {
-      for (Path place : List.of(node, node.resolve(GuestType.VM.directory()))) {
-        for (Path file : configurations(place)) {
-          findings.add(machine(vmid(file), file));
-        }
+      for (Path file : configurations(node)) {
+        findings.add(isContainer(file) ? container(vmid(file), file) : machine(vmid(file), file));
+      }
+      for (Path file : configurations(node.resolve(GuestType.VM.directory()))) {
+        findings.add(machine(vmid(file), file));
       }
       for (Path file : configurations(node.resolve(GuestType.CONTAINER.directory()))) {
         findings.add(container(vmid(file), file));
@@ -158,13 +164,15 @@ public final class ConfigCheck {
           HostSupport.THIS_HOST
               .obstacles(config)
               .forEach(obstacle -> obstacles.add(obstacle.text()));
-          config
-              .mountPoints()
-              .forEach(
-                  mount ->
-                      mount.hostPath().ifPresent(path -> hostPath(mount.key(), path, obstacles)));
-          config.devices().forEach(device -> hostPath(device.key(), device.path(), obstacles));
+          HostPath.in(config, LxcHost.read(ContainerCgroup.ROOT)).stream()
+              .filter(HostPath::isMissing)
+              .map(
+                  path ->
+                      path.obstacle(
+                          "does not exist on this host: provide it, or delete the option"))
+              .forEach(obstacle -> obstacles.add(obstacle.text()));
         }
+        LxcConfig.requireSafeHooks(config.withEnvironment(nextEnvironment(stored)));
       }
     } catch (InvalidInput wrong) {
       obstacles.add(String.valueOf(wrong.getMessage()));
@@ -174,10 +182,22 @@ public final class ConfigCheck {
     return new Finding(vmid, name, "", obstacles.stream().distinct().toList());
   }
 
-  private static void hostPath(String key, String path, List<String> obstacles) {
-    if (!Files.exists(Path.of(path))) {
-      obstacles.add(
-          key + ": '" + path + "' does not exist on this host: provide it, or delete the option");
+  private static List<String> nextEnvironment(ContainerConfig config) {
+    return config.pendingEnvironment().isEmpty() && !config.pending().concerns(Environment.KEY)
+        ? config.environment()
+        : config.pendingEnvironment();
+  }
+
+  /**
+   * Outside of qemu-server and lxc, only the content tells the type: no VM has a {@code rootfs}.
+   */
+  private static boolean isContainer(Path file) {
+    try {
+      return ContainerConfig.parse(ReadLimit.DEFAULT.readBytes(file))
+          .get(MountPoint.ROOTFS)
+          .isPresent();
+    } catch (IOException unreadable) {
+      return false; // its finding says why
     }
   }
 

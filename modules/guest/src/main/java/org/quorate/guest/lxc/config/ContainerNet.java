@@ -22,7 +22,7 @@ public record ContainerNet(int index, PropertyString properties) {
   /** The name becomes part of file names and of lines in the container's network configuration. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,14}");
 
-  private static final List<String> KNOWN =
+  static final List<String> KNOWN =
       List.of(
           "name",
           "bridge",
@@ -180,6 +180,9 @@ public record ContainerNet(int index, PropertyString properties) {
   /** The stored form of a new value. */
   ContainerNet normal() {
     read().requireOnly(KNOWN);
+    if (name().equals("lo")) {
+      throw read().wrong("name", "that is the loopback interface, use a name such as eth" + index);
+    }
     return new ContainerNet(index, properties.with("type", "veth")).sorted();
   }
 

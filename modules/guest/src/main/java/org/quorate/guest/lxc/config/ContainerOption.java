@@ -122,7 +122,7 @@ public record ContainerOption(String name, int family, Kind kind) {
       }
       case "features" -> {
         Features.parse(text);
-        yield only(key, PropertyString.parse(text, "feature"), Features.KNOWN);
+        yield only(key, Features.properties(text), Features.KNOWN);
       }
       case "startup" -> {
         Startup.parse(text);

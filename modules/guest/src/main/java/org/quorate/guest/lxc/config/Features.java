@@ -2,6 +2,8 @@ package org.quorate.guest.lxc.config;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
 /**
@@ -31,7 +33,7 @@ public record Features(
 
   /** Unknown features are ignored. */
   public static Features parse(String text) {
-    PropertyString given = PropertyString.parse(text, "feature");
+    PropertyString given = properties(text);
     String types =
         new Properties(KEY, given)
             .matching("mount", TYPES, "separate file system types with ';'")
@@ -43,6 +45,18 @@ public record Features(
         given.flag("mknod", false),
         given.flag("force_rw_sys", false),
         Pattern.compile("[; ]").splitAsStream(types).filter(type -> !type.isEmpty()).toList());
+  }
+
+  /** Refuses a word without a value, such as {@code nesting}, which would switch nothing on. */
+  static PropertyString properties(String text) {
+    for (String part : text.split(",", -1)) {
+      if (!part.isBlank() && !part.contains("=")) {
+        throw new InvalidInput(
+            "features: '%s' has no value: use the format nesting=1,mount=nfs;cifs"
+                .formatted(Quoted.of(part.strip())));
+      }
+    }
+    return PropertyString.parse(text, "feature");
   }
 
   /** The features that only root may change. */

@@ -46,7 +46,13 @@ public record MountPoint(String key, PropertyString properties) {
   private static final Pattern NEW = Pattern.compile("([^:/]+):([0-9]+(?:\\.[0-9]+)?)");
   private static final List<String> MOUNT_OPTIONS =
       List.of("discard", "lazytime", "noatime", "nodev", "noexec", "nosuid");
-  private static final Pattern ID_MAP = Pattern.compile("[A-Za-z0-9:; -]{1,4096}");
+  private static final Pattern WITH_UNIT = Pattern.compile("(?:[^:/]+:)?[0-9.]+ ?(?i:[KMGT]i?B?)");
+  private static final String ID_RANGE = " *[ug]:[0-9]{1,10}:[0-9]{1,10}:[1-9][0-9]{0,9} *";
+
+  /** The kernel takes 340 ranges of each kind. */
+  private static final Pattern ID_MAP =
+      Pattern.compile("passthrough|" + ID_RANGE + "(?:;" + ID_RANGE + "){0,679}+");
+
   private static final List<String> OF_ROOT =
       List.of(VOLUME, "acl", "idmap", "mountoptions", "quota", "replicate", "ro", "shared", "size");
   private static final List<String> OF_OTHERS =
@@ -73,6 +79,9 @@ public record MountPoint(String key, PropertyString properties) {
       throw read.missing(VOLUME, "STORAGE:SIZE");
     } else if (source.startsWith("/")) {
       read.path(VOLUME, source);
+    } else if (WITH_UNIT.matcher(source).matches()) {
+      throw read.wrong(
+          VOLUME, "use STORAGE:SIZE with the size in GiB and no unit, such as local:8");
     } else if (newVolume(source).isEmpty()) {
       VolumeId.parse(source);
     }
@@ -83,7 +92,8 @@ public record MountPoint(String key, PropertyString properties) {
       }
     }
     properties.get("size").ifPresent(DiskSize::parse);
-    read.matching("idmap", ID_MAP, "see the option's format in the documentation");
+    read.matching(
+        "idmap", ID_MAP, "use passthrough, or entries such as u:1000:1005:1 separated by ';'");
     if (!MOUNT_OPTIONS.containsAll(mountOptions(properties))) {
       throw read.wrong(
           "mountoptions", "separate any of " + String.join(", ", MOUNT_OPTIONS) + " with ';'");
@@ -249,7 +259,7 @@ public record MountPoint(String key, PropertyString properties) {
 
   /** The stored form of a new value: the source first, then the properties by name. */
   MountPoint normal() {
-    read().requireOnly(isRoot() ? OF_ROOT : OF_OTHERS);
+    read().requireOnly(known(key));
     PropertyString sorted = PropertyString.empty(VOLUME);
     for (String name : OF_OTHERS) {
       Optional<String> value =
@@ -259,6 +269,11 @@ public record MountPoint(String key, PropertyString properties) {
       }
     }
     return new MountPoint(key, sorted);
+  }
+
+  /** The properties of {@code rootfs} or {@code mpN}. */
+  static List<String> known(String key) {
+    return key.equals(ROOTFS) ? OF_ROOT : OF_OTHERS;
   }
 
   private long depth() {

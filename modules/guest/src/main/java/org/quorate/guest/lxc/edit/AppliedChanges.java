@@ -36,10 +36,12 @@ record AppliedChanges(ContainerConfig config, SortedSet<VolumeId> freed, List<St
       }
       config = PendingOptions.applied(config, key);
     }
+    List<VolumeId> named = new ArrayList<>(config.mountedVolumes().values());
     for (Map.Entry<String, VolumeId> unused : config.unusedVolumes().entrySet()) {
-      if (has(config.mountedVolumes().values(), unused.getValue())) {
+      if (has(named, unused.getValue())) {
         config = config.without(unused.getKey());
       }
+      named.add(unused.getValue());
     }
     SortedSet<VolumeId> freed = new TreeSet<>();
     List<String> notes = new ArrayList<>();

@@ -101,6 +101,14 @@ public record ContainerEdit(
       if (mount.kind() == MountPoint.Kind.NEW) {
         MountPoint made = volumes.allocate(vmid, mount, config.idMap(), recorder, progress);
         complete.put(mount.key(), ContainerOption.normal(mount.key(), made.toString()));
+        if (mount
+            .size()
+            .filter(given -> !given.equals(mount.newVolume().orElseThrow().size()))
+            .isPresent()) {
+          progress.line(
+              "%s: 'size' has no effect on a new volume: its size in GiB is the number in '%s'"
+                  .formatted(mount.key(), mount.source()));
+        }
       } else if (mount.kind() == MountPoint.Kind.VOLUME) {
         complete.put(
             mount.key(),

@@ -87,7 +87,7 @@ public final class LxcConfig {
     config.nets().forEach(this::network);
     config.environment().forEach(variable -> set("lxc.environment", variable));
     raw.forEach(line -> set(line.key(), line.value()));
-    protectHooks(raw);
+    protectHooks();
     supervision();
     return new Result(text.toString(), List.copyOf(warnings));
   }
@@ -224,12 +224,23 @@ public final class LxcConfig {
     return "/bin/sh " + Shell.quoted(script);
   }
 
-  /** A variable such as LD_PRELOAD would let whoever sets {@code env} run code on the host. */
-  private void protectHooks(List<RawLine> raw) {
+  private void protectHooks() {
+    requireSafeHooks(config);
+    if (!config.environment().isEmpty()) {
+      HOOKS_WITH_ENVIRONMENT.forEach(hook -> set(hook, ""));
+    }
+  }
+
+  /**
+   * A variable such as LD_PRELOAD would let whoever sets {@code env} run code on the host.
+   *
+   * @throws InvalidInput if a hook would get the variables
+   */
+  public static void requireSafeHooks(ContainerConfig config) {
     if (config.environment().isEmpty()) {
       return;
     }
-    for (RawLine line : raw) {
+    for (RawLine line : config.rawLines()) {
       if (HOOKS_WITH_ENVIRONMENT.contains(line.key()) && !line.value().isEmpty()) {
         throw new InvalidInput(
             ("env cannot be combined with '%s', which would run on the host with these variables:"
@@ -237,7 +248,6 @@ public final class LxcConfig {
                 .formatted(line.key()));
       }
     }
-    HOOKS_WITH_ENVIRONMENT.forEach(hook -> set(hook, ""));
   }
 
   private void supervision() {

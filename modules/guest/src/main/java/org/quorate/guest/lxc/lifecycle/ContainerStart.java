@@ -13,6 +13,7 @@ import org.quorate.guest.Ownership;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.config.IgnoredSettings;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.launch.LaunchFiles;
@@ -96,6 +97,7 @@ public record ContainerStart(
       throw new InvalidInput(
           ownership.notStarted(vmid) + ": " + String.join("; ", config.invalidOptions()));
     }
+    IgnoredSettings.in(config).forEach(ignored -> progress.line("WARN: " + ignored));
     // The script may be what mounts a bind mount's source, or creates the bridge or the device.
     try {
       cleanup.hooks().run(vmid, config, HookScript.Phase.PRE_START, progress);

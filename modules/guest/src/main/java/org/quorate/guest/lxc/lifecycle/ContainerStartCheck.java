@@ -1,8 +1,6 @@
 package org.quorate.guest.lxc.lifecycle;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,16 +12,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartObstacle.Kind;
-import org.quorate.guest.config.RawLine;
 import org.quorate.guest.lifecycle.StartCheck;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.ContainerNet;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.launch.ContainerNetwork;
+import org.quorate.guest.lxc.launch.HostPath;
 import org.quorate.guest.lxc.launch.HostSupport;
 import org.quorate.guest.lxc.launch.LxcHost;
-import org.quorate.guest.lxc.launch.RawLines;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
@@ -44,19 +41,12 @@ public final class ContainerStartCheck {
   /** Quorum, the lock, the hook script twice, and the wait of ext4's multi-mount protection. */
   private static final Duration PREPARATION = Duration.ofSeconds(270);
 
-  /** A path that must exist, and the option that names it. */
-  private record Need(Kind kind, String option, String path) {
-    StartObstacle obstacle(String problem) {
-      return new StartObstacle(kind, option, option + ": '" + path + "' " + problem);
-    }
-  }
-
   private final GuestSettings settings;
   private final ContainerStore store;
   private final Storages storages;
   private final ContainerProcesses processes;
   private final ContainerNetwork network;
-  private final BoundedQueries<List<Need>, List<Need>> paths = new BoundedQueries<>();
+  private final BoundedQueries<List<HostPath>, List<HostPath>> paths = new BoundedQueries<>();
 
   public ContainerStartCheck(
       GuestSettings settings,
@@ -151,20 +141,16 @@ public final class ContainerStartCheck {
           .ifPresent(
               why -> found.add(new StartObstacle(Kind.BRIDGE, net.bridge().orElse(""), why)));
     }
-    List<Need> needs = needs(config);
+    List<HostPath> needs = HostPath.in(config, LxcHost.read(processes.cgroups()));
     if (needs.isEmpty()) {
       return found;
     }
     if (fresh) {
       paths.forget(needs);
     }
-    Optional<List<Need>> absent =
+    Optional<List<HostPath>> absent =
         paths
-            .start(
-                needs,
-                needs,
-                LIMIT,
-                () -> needs.stream().filter(need -> !Files.exists(Path.of(need.path()))).toList())
+            .start(needs, needs, LIMIT, () -> needs.stream().filter(HostPath::isMissing).toList())
             .get();
     if (absent.isPresent()) {
       absent.get().forEach(need -> found.add(need.obstacle("does not exist on this node")));
@@ -173,45 +159,5 @@ public final class ContainerStartCheck {
           needs.getFirst().obstacle("or another host path of the container does not respond"));
     }
     return found;
-  }
-
-  private List<Need> needs(ContainerConfig config) throws IOException {
-    List<Need> needs = new ArrayList<>();
-    for (MountPoint mount : config.mountPoints()) {
-      mount.hostPath().ifPresent(path -> needs.add(new Need(Kind.DEVICE, mount.key(), path)));
-    }
-    config
-        .devices()
-        .forEach(device -> needs.add(new Need(Kind.DEVICE, device.key(), device.path())));
-    if (config.features().fuse()) {
-      needs.add(new Need(Kind.DEVICE, "features", "/dev/fuse"));
-    }
-    for (RawLine line :
-        RawLines.translated(config.rawLines(), LxcHost.read(processes.cgroups()), ignored -> {})) {
-      need(line).ifPresent(needs::add);
-    }
-    return needs;
-  }
-
-  private static Optional<Need> need(RawLine line) {
-    String key = line.key();
-    if (line.value().isEmpty()) {
-      return Optional.empty();
-    }
-    if (key.matches("lxc\\.(include|seccomp\\.profile|mount\\.fstab)")) {
-      return Optional.of(new Need(Kind.MACHINE, key, line.value()));
-    }
-    if (key.matches("lxc\\.net\\.[0-9]+\\.link")) {
-      return Optional.of(new Need(Kind.DEVICE, key, "/sys/class/net/" + line.value()));
-    }
-    String[] fields = line.value().split("\\s+", -1);
-    if (key.equals("lxc.mount.entry") && fields.length > 3 && fields[0].startsWith("/")) {
-      List<String> options = List.of(fields[3].split(",", -1));
-      if (!options.contains("optional")
-          && (options.contains("bind") || options.contains("rbind"))) {
-        return Optional.of(new Need(Kind.DEVICE, key, fields[0].replace("\\040", " ")));
-      }
-    }
-    return Optional.empty();
   }
 }

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.config.LineNotice;
 import org.quorate.testing.property.ForAll;
@@ -105,6 +106,45 @@ class ContainerConfigTest {
     assertThat(config.problems()).isNotEmpty();
   }
 
+  @Test
+  void nonBreakingSpacesSeparateTheFieldsOfARawLineButStayInAVariable() {
+    String text =
+        "lxc.idmap: u 0 200000 65536\nlxc.idmap: g 0 200000 65536\nlxc.cgroup2.devices.allow: c 10:200 rwm\nlxc.environment.runtime: A=b c\n"
+            .replace(' ', '\u00a0');
+    ContainerConfig config = ContainerConfig.parse(text);
+    assertThat(config.idMap().rootUid()).isEqualTo(200_000);
+    assertThat(config.rawLines().get(2).value()).isEqualTo("c 10:200 rwm");
+    assertThat(config.environment()).containsExactly("A=b\u00a0c");
+    assertThat(config.withEnvironment(List.of()).text())
+        .isEqualTo(text.substring(0, text.indexOf("lxc.environment")));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "memroy: 64|option 'memroy' has no effect",
+        "env: A=secret|option 'env' has no effect in the file",
+        "mp0: /srv,mp=/srv,bakup=1|mp0: unknown property 'bakup'",
+        "rootfs: /srv,backup=0|rootfs: unknown property 'backup'",
+        "mp0: /srv,mp=/srv # secret|mp0: '#' is read as part of a path",
+        "net0: name=eth0,vlan=5|net0: unknown property 'vlan'",
+        "dev0: /dev/kvm,group=5|dev0: unknown property 'group'",
+        "features: nestng=1|features: unknown property 'nestng'",
+        "lxc.environment.runtime: secret|use NAME=value",
+        "[pve:pending]~lxc.cap.drop:|'lxc.cap.drop' has no effect in [pve:pending]"
+      })
+  void aSettingWithoutEffectSaysSoAndIsNoError(String lines, String message) {
+    ContainerConfig config = ContainerConfig.parse(lines.replace('~', '\n') + "\n");
+    assertThat(IgnoredSettings.in(config))
+        .singleElement()
+        .asString()
+        .contains(message)
+        .doesNotContain("secret");
+    assertThat(config.invalidOptions()).isEmpty();
+  }
+
   @Property
   void anyBytesAreWrittenBackUnchanged(@ForAll byte[] bytes) {
     assertThat(ContainerConfig.parse(bytes).bytes()).isEqualTo(bytes);
@@ -117,6 +157,7 @@ class ContainerConfigTest {
     assertThat(config.memoryBytes()).isPositive();
     assertThat(config.volumes()).doesNotContainNull();
     assertThat(RootOnly.inConfig(config)).isNotEmpty();
+    assertThat(IgnoredSettings.in(config)).noneMatch(line -> line.contains("\n"));
     if (config.invalidOptions().isEmpty()) {
       assertThat(
               List.of(

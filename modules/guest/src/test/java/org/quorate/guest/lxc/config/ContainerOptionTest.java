@@ -3,11 +3,17 @@ package org.quorate.guest.lxc.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.model.InvalidInput;
+import org.quorate.testing.Checkout;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Generator;
 import org.quorate.testing.property.Generators;
@@ -37,6 +43,7 @@ class ContainerOptionTest {
       net0|ip=dhcp,bridge=vmbr0,name=eth0|name=eth0,bridge=vmbr0,ip=dhcp,type=veth
       nameserver|192.0.2.1,192.0.2.2|192.0.2.1 192.0.2.2
       onboot|yes|1
+      mp0|/a,mp=a,idmap=u:0:5:1;g:0:5:1|/a,mp=/a,idmap=u:0:5:1;g:0:5:1
       features|''|''
       """)
   void valuesAreStoredInOneForm(String key, String given, String stored) {
@@ -56,6 +63,11 @@ class ContainerOptionTest {
       mp0|local:8,mp=/
       mp0|local:8,mp=/a/../..
       mp0|local:8,mp=/a,mountoptions=suid
+      mp0|local:8,mp=/a,idmap=container
+      mp0|local:8,mp=/a,idmap=u:1:2
+      rootfs|local:8G
+      net0|name=lo
+      features|nesting
       mp256|local:8,mp=/a
       rootfs|local:8,mp=/a
       net0|bridge=vmbr0
@@ -71,6 +83,22 @@ class ContainerOptionTest {
     assertThatThrownBy(() -> ContainerOption.normal(key, value))
         .isInstanceOf(InvalidInput.class)
         .hasMessageContaining(key);
+  }
+
+  @Test
+  void theReferenceListsEveryOptionAndProperty() throws IOException {
+    String page = Files.readString(Checkout.ROOT.resolve("docs/reference/container-options.md"));
+    List<String> names = new ArrayList<>();
+    ContainerOption.all()
+        .forEach(option -> names.add(option.name() + (option.family() > 0 ? "N" : "")));
+    List.of(MountPoint.known("mp0"), ContainerNet.KNOWN, Device.KNOWN, Features.KNOWN)
+        .forEach(names::addAll);
+    assertThat(
+            page.lines()
+                .filter(line -> line.startsWith("| `"))
+                .map(line -> line.split("\\|", -1)[1])
+                .collect(Collectors.joining()))
+        .contains(names.stream().map(name -> "`" + name + "`").toList());
   }
 
   @Property

@@ -26,6 +26,9 @@ class PublishedContainersTest {
     assertThat(files).isNotEmpty();
     for (Path file : files) {
       verify(file.toString(), Files.readString(file));
+      assertThat(IgnoredSettings.in(ContainerConfig.parse(Files.readString(file))))
+          .as("%s", file)
+          .isEmpty();
     }
   }
 

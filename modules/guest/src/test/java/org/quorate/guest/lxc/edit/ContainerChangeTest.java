@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
+import org.quorate.testing.SharedData;
 
 class ContainerChangeTest implements Hotplug {
   private static final String THIRD = "store:900300/vm-900300-disk-2.raw";
@@ -118,6 +120,47 @@ class ContainerChangeTest implements Hotplug {
     assertThat(Arrays.copyOfRange(image, 1080, 1082))
         .as("ext4's magic")
         .containsExactly(0x53, 0xef);
+  }
+
+  @Test
+  void aSizeThatIsNotTheVolumesSaysSo() throws Exception {
+    apply(
+        ConfigChange.set(
+            Map.of("mp0", DATA + ",mp=/data,size=9G", "mp1", "store:0.02,mp=/new,size=9G")));
+    assertThat(node.config().text()).doesNotContain("9G");
+    assertThat(node.log)
+        .anyMatch(line -> line.startsWith("mp0: 'size' has no effect on an existing volume"))
+        .anyMatch(line -> line.startsWith("mp1: 'size' has no effect on a new volume"));
+  }
+
+  @Test
+  void everyPublishedFileTakesAChangeAndItsReversal() throws Exception {
+    List<Path> files;
+    try (Stream<Path> all = Files.list(SharedData.path("ct-configs"))) {
+      files = all.filter(file -> file.toString().endsWith(".conf")).sorted().toList();
+    }
+    assertThat(files).isNotEmpty();
+    running = true;
+    for (Path file : files) {
+      VmId vmid = VmId.parse(file.getFileName().toString().replace(".conf", ""));
+      Path copy =
+          Files.writeString(
+              node.path("pve/nodes/node1/lxc/" + vmid + ".conf"), Files.readString(file));
+      ContainerConfig before = node.wiring.store.require(vmid);
+      changes.set(
+          vmid,
+          new ConfigChange(
+              Map.of("tty", "5"), List.of(), List.of(), Optional.of(before.digest()), true, false),
+          node);
+      assertThat(node.wiring.store.require(vmid).pending().values())
+          .as("%s", file)
+          .containsEntry("tty", "5");
+      changes.set(
+          vmid,
+          new ConfigChange(Map.of(), List.of(), List.of("tty"), Optional.empty(), true, false),
+          node);
+      assertThat(Files.readString(copy).strip()).as("%s", file).isEqualTo(before.text().strip());
+    }
   }
 
   @Test

@@ -2,6 +2,7 @@ package org.quorate.guest.lxc.edit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.quorate.guest.lxc.edit.EditedNode.CT;
 import static org.quorate.guest.lxc.edit.EditedNode.DATA;
 import static org.quorate.guest.lxc.edit.EditedNode.ROOT;
@@ -10,6 +11,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -22,19 +25,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
-import org.quorate.guest.lxc.config.IdMap;
-import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.lxc.setup.Credentials;
-import org.quorate.guest.lxc.volume.Access;
-import org.quorate.operations.journal.Operation;
-import org.quorate.operations.journal.Recovery;
+import org.quorate.model.container.ContainerCgroup;
+import org.quorate.model.process.Program;
 import org.quorate.testing.BusyboxTemplate;
 import org.quorate.testing.Suite;
 
 /** Creates, changes and destroys real containers. */
 @Tag(Suite.CONTAINERS)
 class CreatedContainerTest {
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
   private EditedNode node;
   private Containers containers;
 
@@ -79,6 +82,36 @@ class CreatedContainerTest {
 
   private void set(Map<String, String> values) throws Exception {
     containers.changes().set(CT, ConfigChange.set(values), node);
+  }
+
+  private void revert(String... keys) throws Exception {
+    containers
+        .changes()
+        .set(
+            CT,
+            new ConfigChange(Map.of(), List.of(), List.of(keys), Optional.empty(), false, false),
+            node);
+  }
+
+  private void restart() throws Exception {
+    containers.driver().stop(CT, false, node);
+    containers.driver().start(CT, StartOptions.DEFAULT, node);
+  }
+
+  /** Runs a program in the container. */
+  private String exec(String... command) throws Exception {
+    List<String> all =
+        new ArrayList<>(
+            List.of(
+                "lxc-attach", "-P", node.wiring.paths.lxc().toString(), "-n", CT.toString(), "--"));
+    all.addAll(List.of(command));
+    return run(all);
+  }
+
+  private static String run(List<String> command) throws Exception {
+    Program.Result result = Program.run(command, LIMIT);
+    assertThat(result.exitCode()).as(result.errors()).isZero();
+    return result.output() + result.errors();
   }
 
   private Path inside(String path) throws IOException {
@@ -126,8 +159,7 @@ class CreatedContainerTest {
     containers.changes().set(CT, ConfigChange.delete("net0", "mp0"), node);
     assertThat(inside("").resolveSibling("net/dev")).content().doesNotContain("eth7");
 
-    containers.driver().stop(CT, false, node);
-    containers.driver().start(CT, StartOptions.DEFAULT, node);
+    restart();
     assertThat(node.config().text())
         .contains("hostname: web", "unused0: " + DATA)
         .doesNotContain("pending");
@@ -157,29 +189,177 @@ class CreatedContainerTest {
   }
 
   @Test
-  void recoveryUnmountsAndFreesTheVolumeOfAnInterruptedCreation() throws Exception {
-    try (NewVolumes made = node.wiring.edit.newVolumes.ofNew(CT, "create", CT)) {
-      MountPoint root =
-          node.wiring
-              .edit
-              .options
-              .volumes()
-              .allocate(
-                  CT,
-                  MountPoint.parse("rootfs", "store:0.02"),
-                  IdMap.UNPRIVILEGED,
-                  made::add,
-                  node);
-      var unused =
-          node.wiring
-              .edit
-              .creation
-              .mounts()
-              .mount(CT, "create", IdMap.UNPRIVILEGED, List.of(root), Access.WRITE, node);
+  void limitsReachTheCgroupAndARevertedChangeNeverTakesEffect() throws Exception {
+    create("busybox.tar.zst", Map.of("hostname", "first", "memory", "64", "swap", "0"), false);
+    containers.driver().start(CT, StartOptions.DEFAULT, node);
+    ContainerCgroup cgroup = node.wiring.run.processes.cgroup(CT);
+    boolean v2 = ContainerCgroup.isUnified(cgroup.root());
+    for (long mib : List.of(256L, 32L)) { // cgroup v1 needs another order for each direction
+      set(Map.of("memory", Long.toString(mib), "cpulimit", "0.25", "cpuunits", "50", "cores", "1"));
+      assertThat(cgroup.read(v2 ? "memory.max" : "memory.limit_in_bytes"))
+          .contains(Long.toString(mib << 20));
     }
-    for (Operation left : node.wiring.node.journal().list(OrphanedVolumes.KIND)) {
-      assertThat(node.wiring.edit.orphans.recover(left, node)).isEqualTo(Recovery.Outcome.DONE);
+    assertThat(cgroup.read(v2 ? "cpu.max" : "cpu.cfs_quota_us").orElseThrow()).startsWith("25000");
+    assertThat(cgroup.read(v2 ? "cpu.weight" : "cpu.shares")).contains("50");
+    assertThat(inside("").resolveSibling("status"))
+        .content()
+        .containsPattern("Cpus_allowed_list:\\s+[0-9]+\n");
+    containers.changes().set(CT, ConfigChange.delete("cpulimit"), node);
+    assertThat(cgroup.read(v2 ? "cpu.max" : "cpu.cfs_quota_us").orElseThrow())
+        .startsWith(v2 ? "max" : "-1");
+
+    assertThat(
+            exec(
+                "sh",
+                "-c",
+                "mount -t tmpfs ram /tmp && dd if=/dev/zero of=/tmp/used bs=1M count=20"))
+        .contains("20+0 records out");
+    set(Map.of("memory", "16", "hostname", "second"));
+    assertThat(node.config().pending().values()).containsOnlyKeys("memory", "hostname");
+    assertThat(node.log).anyMatch(line -> line.contains("more than the new limit"));
+    revert("memory", "hostname");
+    restart();
+    assertThat(exec("hostname")).isEqualTo("first\n");
+    assertThat(node.config().memoryBytes()).isEqualTo(32L << 20);
+  }
+
+  @Test
+  void anInterfaceMovesBetweenBridgesAndWaitsForOneThatIsMissing() throws Exception {
+    create("busybox.tar.zst", Map.of(), false);
+    containers.driver().start(CT, StartOptions.DEFAULT, node);
+    Path port = Path.of("/sys/class/net/veth" + CT + "i0");
+    List<String> bridges = List.of("editbr0", "editbr1");
+    try {
+      for (String bridge : bridges) {
+        run(List.of("ip", "link", "add", bridge, "up", "type", "bridge"));
+        set(Map.of("net0", "name=eth0,bridge=" + bridge));
+        assertThat(port.resolve("master").toRealPath()).hasFileName(bridge);
+      }
+      assertThat(exec("ip", "link", "show", "eth0"))
+          .containsIgnoringCase(node.config().nets().getFirst().mac().orElseThrow().toString());
+      set(Map.of("net0", "name=eth0,bridge=absent0"));
+      assertThat(node.config().pending().values()).containsOnlyKeys("net0");
+      assertThat(port.resolve("master").toRealPath()).hasFileName("editbr1");
+      containers.changes().set(CT, ConfigChange.delete("net0"), node);
+      assertThat(port).doesNotExist();
+      assertThat(node.config().text()).doesNotContain("net0");
+    } finally {
+      for (String bridge : bridges) {
+        var unused = Program.run(List.of("ip", "link", "delete", bridge), LIMIT);
+      }
     }
+  }
+
+  @Test
+  void aBindMountIsPluggedInAndItsSourceOutlivesTheContainer() throws Exception {
+    Path file =
+        Files.writeString(Files.createDirectory(node.path("share")).resolve("file"), "kept");
+    create("busybox.tar.zst", Map.of(), false);
+    containers.driver().start(CT, StartOptions.DEFAULT, node);
+    set(
+        Map.of(
+            "mp0",
+            node.path("share") + ",mp=/srv/share,ro=1",
+            "mp1",
+            node.path("absent") + ",mp=/absent"));
+    assertThat(exec("cat", "/srv/share/file")).isEqualTo("kept");
+    assertThat(node.config().pending().values()).containsOnlyKeys("mp1");
+    containers.removal().destroy(CT, false, false, true, () -> {}, node);
+    assertThat(file).hasContent("kept");
+  }
+
+  @Test
+  void aVolumeWhoseHotplugWasNotRecordedIsNeitherMountedTwiceNorFreed() throws Exception {
+    create("busybox.tar.zst", Map.of(), false);
+    containers.driver().start(CT, StartOptions.DEFAULT, node);
+    set(Map.of("mp0", "store:0.02,mp=/data"));
+    // The file as a daemon leaves it that dies between the mount and the write.
+    ContainerConfig made = node.config();
+    node.wiring.store.write(
+        CT,
+        made.without("mp0").withPending(made.pending().with("mp0", made.get("mp0").orElseThrow())));
+    revert("mp0");
+    assertThatThrownBy(() -> containers.changes().set(CT, ConfigChange.delete("unused0"), node))
+        .hasMessageContaining("stop the container first");
+    node.assertNoOrphanAndNoLoss();
+    set(Map.of("mp1", DATA + ",mp=/again"));
+    assertThat(node.config().pending().values()).containsOnlyKeys("mp1");
+    restart();
+    assertThat(inside("/again/lost+found")).exists();
+    assertThat(node.config().unusedVolumes()).isEmpty();
+  }
+
+  @Test
+  void aStartNamesTheSettingsWithoutEffect() throws Exception {
+    create("busybox.tar.zst", Map.of(), false);
+    node.wiring.store.write(CT, node.config().with("memroy", "64"));
+    containers.driver().start(CT, StartOptions.DEFAULT, node);
+    assertThat(node.log).anyMatch(line -> line.startsWith("WARN: option 'memroy' has no effect"));
+  }
+
+  @Test
+  void aPowerCutAtAnyStepOfACreationLeavesAWholeContainerOrNothing(@TempDir Path copies)
+      throws Exception {
+    PowerCuts cuts = new PowerCuts(node, copies);
+    create("busybox.tar.zst", Map.of("mp0", "store:0.02,mp=/data"), false);
+    assertThat(cuts.recoveredFiles()).containsExactly("", node.config().text());
+  }
+
+  @Test
+  void aPowerCutAtAnyStepOfAReplacementLeavesTheOldOrTheNewContainer(@TempDir Path copies)
+      throws Exception {
+    node.existing("");
+    String old = node.config().text();
+    PowerCuts cuts = new PowerCuts(node, copies);
+    create("busybox.tar.zst", Map.of(), true);
+    assertThat(cuts.recoveredFiles()).containsExactly(old, node.config().text());
+  }
+
+  /** A daemon that creates the container so slowly that it can be killed while it unpacks. */
+  static final class SlowDaemon {
+    public static void main(String[] arguments) throws Exception {
+      EditedNode node = new EditedNode(Path.of(arguments[0]));
+      node.wiring.edit.creation.create(
+          new CreationRequest(
+              CT,
+              "store:vztmpl/busybox.tar.zst",
+              Map.of("rootfs", "store:0.05"),
+              Optional.empty(),
+              Credentials.NONE,
+              false,
+              false,
+              50_000),
+          node);
+    }
+  }
+
+  @Test
+  void recoveryUnmountsAndFreesTheVolumeOfADaemonThatWasKilledWhileUnpacking() throws Exception {
+    Process daemon =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--enable-native-access=ALL-UNNAMED",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                SlowDaemon.class.getName(),
+                node.path("").toString())
+            .redirectErrorStream(true)
+            .redirectOutput(node.path("daemon.log").toFile())
+            .start();
+    try {
+      await("tar runs")
+          .until(
+              () ->
+                  daemon
+                      .descendants()
+                      .anyMatch(child -> child.info().command().orElse("").endsWith("/tar")));
+    } finally {
+      daemon.destroyForcibly().waitFor();
+    }
+    assertThat(node.config().text()).isEqualTo("lock: create\n");
+    assertThat(Path.of("/proc/self/mountinfo")).content().contains(node.path("").toString());
+    node.recover();
     assertThat(node.log)
         .contains("the incomplete CT 900300 and its disk '" + ROOT + "' were removed");
     assertThat(node.wiring.store.local()).isEmpty();

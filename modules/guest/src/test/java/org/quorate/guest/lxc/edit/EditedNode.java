@@ -1,5 +1,7 @@
 package org.quorate.guest.lxc.edit;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -18,6 +20,8 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.Quorum;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.Recovery;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
@@ -33,6 +37,11 @@ final class EditedNode implements Progress {
 
   /** Set by tests: the cluster rejects writes of containers' files. */
   boolean readOnly;
+
+  /**
+   * Set by tests: runs before and after each write of a configuration, and at each line of the log.
+   */
+  Runnable atEachStep = () -> {};
 
   private final Path dir;
 
@@ -58,7 +67,9 @@ final class EditedNode implements Progress {
               throw new NoQuorumException(
                   GuestType.CONTAINER, vmid, new AccessDeniedException(vmid + ".conf"));
             }
+            atEachStep.run();
             super.write(vmid, config);
+            atEachStep.run();
           }
         };
     wiring = new ContainerWiring(vms.containers.node, store);
@@ -96,9 +107,28 @@ final class EditedNode implements Progress {
         .toList();
   }
 
+  /** Recovers the recorded allocations, as a daemon does at its start. */
+  void recover() throws IOException, InterruptedException {
+    for (Operation left : wiring.node.journal().list(OrphanedVolumes.KIND)) {
+      assertThat(wiring.edit.orphans.recover(left, this)).isEqualTo(Recovery.Outcome.DONE);
+    }
+    assertThat(wiring.node.journal().list(OrphanedVolumes.KIND)).isEmpty();
+  }
+
+  /** Fails unless the volumes that exist are exactly those that the configuration names. */
+  void assertNoOrphanAndNoLoss() throws IOException {
+    List<String> named =
+        wiring.store.read(CT).stream()
+            .flatMap(config -> config.volumes().stream())
+            .map(VolumeId::toString)
+            .toList();
+    assertThat(volumes()).as("the volumes in %s", dir).containsExactlyInAnyOrderElementsOf(named);
+  }
+
   @Override
   public void line(String text) {
     log.add(text);
+    atEachStep.run();
   }
 
   @Override

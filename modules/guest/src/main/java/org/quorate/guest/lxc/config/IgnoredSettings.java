@@ -1,0 +1,86 @@
+package org.quorate.guest.lxc.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.quorate.guest.config.RawLine;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.config.PropertyString;
+
+/**
+ * What a file that was edited by hand, or written by a later release, says in readable lines that
+ * do not have the intended effect. None of it prevents a start.
+ */
+public final class IgnoredSettings {
+  /** Written by snapshots and rollbacks; no command sets them. */
+  private static final Set<String> OF_SNAPSHOTS = Set.of("parent", "snapstate", "snaptime");
+
+  private static final Pattern COMMENT = Pattern.compile("\\h#");
+
+  private IgnoredSettings() {}
+
+  /** One sentence for each, with the remedy. Values are not quoted: they may be secrets. */
+  public static List<String> in(ContainerConfig config) {
+    List<String> found = new ArrayList<>();
+    config.values().forEach((key, value) -> found.addAll(inOption(key, value)));
+    for (RawLine line : config.rawLines()) {
+      if (line.key().equals(Environment.RAW_KEY) && !Environment.isVariable(line.value())) {
+        found.add("a line '" + Environment.RAW_KEY + "' has no effect: use NAME=value");
+      }
+    }
+    for (RawLine line : config.pendingRawLines()) {
+      if (!line.key().equals(Environment.RAW_KEY)) {
+        found.add(
+            "'%s' has no effect in [pve:pending]: move it above the first section"
+                .formatted(Quoted.of(line.key())));
+      }
+    }
+    return found.stream().distinct().toList();
+  }
+
+  private static List<String> inOption(String key, String value) {
+    if (key.equals(Environment.KEY)) {
+      return List.of(
+          "option 'env' has no effect in the file: set it with 'pct set', or write lines '%s: NAME=value'"
+              .formatted(Environment.RAW_KEY));
+    }
+    if (ContainerOption.of(key).isEmpty() && !OF_SNAPSHOTS.contains(key)) {
+      return List.of(
+          "option '%s' has no effect: it is not a container option. Correct or delete it"
+              .formatted(Quoted.of(key)));
+    }
+    List<String> found = new ArrayList<>();
+    for (String property : unknownProperties(key, value)) {
+      found.add(
+          "%s: unknown property '%s' has no effect: correct or remove it"
+              .formatted(key, Quoted.of(property)));
+    }
+    if (MountPoint.isKey(key) && COMMENT.matcher(value).find()) {
+      found.add(key + ": '#' is read as part of a path: put a comment on a line of its own");
+    }
+    return found;
+  }
+
+  private static List<String> unknownProperties(String key, String value) {
+    try {
+      if (MountPoint.isKey(key)) {
+        return unknown(PropertyString.parse(value, "volume"), MountPoint.known(key));
+      } else if (ContainerNet.isKey(key)) {
+        return unknown(PropertyString.parse(value, "name"), ContainerNet.KNOWN);
+      } else if (Device.isKey(key)) {
+        return unknown(PropertyString.parse(value, "path"), Device.KNOWN);
+      } else if (key.equals(Features.KEY)) {
+        return unknown(Features.properties(value), Features.KNOWN);
+      }
+    } catch (InvalidInput invalid) {
+      // ContainerConfig.invalidOptions names it.
+    }
+    return List.of();
+  }
+
+  private static List<String> unknown(PropertyString given, List<String> known) {
+    return given.asMap().keySet().stream().filter(name -> !known.contains(name)).toList();
+  }
+}
