@@ -2,6 +2,7 @@ package org.quorate.model;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -38,6 +39,11 @@ public enum GuestType {
   /** The type in an HA resource ID: {@code vm} or {@code ct}. */
   public String serviceType() {
     return serviceType;
+  }
+
+  /** {@code VM} or {@code CT}. */
+  public String label() {
+    return label;
   }
 
   /** A guest's name in messages: {@code VM 100} or {@code CT 100}. */
@@ -78,6 +84,16 @@ public enum GuestType {
   /** The type of an HA resource; empty if the resource is not a guest. */
   public static Optional<GuestType> of(ServiceId sid) {
     return Arrays.stream(values()).filter(type -> type.matches(sid)).findFirst();
+  }
+
+  /** The type with this {@link #apiName}; empty for any other value, such as {@code node}. */
+  public static Optional<GuestType> ofApiName(String name) {
+    return Arrays.stream(values()).filter(type -> type.apiName.equals(name)).findFirst();
+  }
+
+  /** The type of the guest that a row of {@code /cluster/resources} describes. */
+  public static GuestType ofRow(Map<?, ?> row) {
+    return ofApiName(String.valueOf(row.get("type"))).orElse(VM);
   }
 
   /** Whether a path relative to /etc/pve is in one of the node's directories of guests. */

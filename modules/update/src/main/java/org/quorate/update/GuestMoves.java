@@ -2,18 +2,26 @@ package org.quorate.update;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.quorate.model.GuestType;
 
 /** Empties a node, and gives it its guests back. Used for one step of {@link UpdateMachine}. */
 final class GuestMoves {
   /** Concurrent migrations share the network. */
   private static final int AT_ONCE = 2;
+
+  /** The most guests that a message names. */
+  private static final int NAMED = 10;
 
   /** HA returns its own guests when the maintenance mode ends. */
   private static final long HA_RETURN_MS = 20_000;
@@ -57,7 +65,7 @@ final class GuestMoves {
       UpdateFacts.Destination to = destinations.get(vmid);
       if (facts.failure(vmid).isPresent() && !guest.busy()) {
         errors.add(
-            "VM " + vmid + " could not be migrated or shut down: " + facts.failure(vmid).get());
+            guest.label() + " could not be migrated or shut down: " + facts.failure(vmid).get());
       } else if (guest.busy() || facts.isPending(vmid) || to == null) {
         continue;
       } else if (to.obstacle().isEmpty()) {
@@ -67,24 +75,25 @@ final class GuestMoves {
         }
       } else if (migrated.contains(vmid)) {
         // It could migrate when the node's turn began, so the obstacle may pass.
-        held.add("VM " + vmid + " cannot migrate now: " + to.obstacle());
+        held.add(guest.label() + " cannot migrate now: " + to.obstacle());
       } else if (mayStop) {
         stopped.add(vmid);
         stopping.put(vmid, nowMs);
         wanted.add(new UpdateCommand.ShutDown(vmid, node.node()));
       } else {
-        errors.add("VM " + vmid + " cannot migrate: " + to.obstacle());
+        errors.add(guest.label() + " cannot migrate: " + to.obstacle());
       }
     }
+    List<Integer> hereIds = here.stream().map(UpdateFacts.GuestFacts::vmid).toList();
+    List<Integer> leaving = new ArrayList<>(hereIds);
+    leaving.addAll(restarting(node, guest -> !hereIds.contains(guest.vmid()), errors));
     if (!errors.isEmpty()) {
       return new Result(node, "", errors);
     }
     commands.addAll(wanted);
     return new Result(
         node.withGuests(migrated, stopped).withStopping(stopping),
-        held.isEmpty()
-            ? waiting(here.stream().map(UpdateFacts.GuestFacts::vmid).toList(), "to leave")
-            : held.getFirst(),
+        held.isEmpty() ? waiting(leaving, "to leave") : held.getFirst(),
         errors);
   }
 
@@ -101,7 +110,8 @@ final class GuestMoves {
       }
       if (!guest.busy() && facts.failure(vmid).isPresent()) {
         errors.add(
-            "VM %d stays on node %s: %s".formatted(vmid, guest.node(), facts.failure(vmid).get()));
+            "%s stays on node %s: %s"
+                .formatted(guest.label(), guest.node(), facts.failure(vmid).get()));
         continue;
       }
       away.add(vmid);
@@ -112,6 +122,8 @@ final class GuestMoves {
         commands.add(new UpdateCommand.Migrate(vmid, guest.node(), node.node()));
       }
     }
+    var unused =
+        restarting(node, guest -> !guest.busy(), errors); // a busy one is in the list already
     return new Result(node, waiting(away, "to return"), errors);
   }
 
@@ -129,7 +141,8 @@ final class GuestMoves {
         continue;
       }
       if (facts.failure(vmid).isPresent()) {
-        errors.add("VM %d was not started again: %s".formatted(vmid, facts.failure(vmid).get()));
+        errors.add(
+            "%s was not started again: %s".formatted(guest.label(), facts.failure(vmid).get()));
         continue;
       }
       stopped.add(vmid);
@@ -156,12 +169,53 @@ final class GuestMoves {
     return stopping;
   }
 
-  private static String waiting(Collection<Integer> guests, String action) {
-    return guests.isEmpty()
-        ? ""
-        : "VM "
-            + guests.stream().limit(10).map(String::valueOf).collect(Collectors.joining(", "))
-            + (guests.size() > 10 ? " and more " : " ")
-            + action;
+  /** {@code VM 100, 101 and CT 200 to leave}; empty text without guests. */
+  private String waiting(Collection<Integer> guests, String action) {
+    if (guests.isEmpty()) {
+      return "";
+    }
+    Map<Integer, GuestType> types = new HashMap<>();
+    facts.guests().forEach(guest -> types.put(guest.vmid(), guest.type()));
+    Map<GuestType, StringJoiner> names = new EnumMap<>(GuestType.class);
+    guests.stream()
+        .limit(NAMED)
+        .forEach(
+            vmid ->
+                names
+                    .computeIfAbsent(
+                        types.getOrDefault(vmid, GuestType.VM),
+                        type -> new StringJoiner(", ", type.label() + " ", ""))
+                    .add(vmid.toString()));
+    return names.values().stream().map(String::valueOf).collect(Collectors.joining(" and "))
+        + (guests.size() > NAMED ? " and more " : " ")
+        + action;
+  }
+
+  /**
+   * A restart migration moves the configuration first, and may then fail to start the container.
+   *
+   * @param unseen selects the guests that the caller has not dealt with
+   * @param errors receives those whose start has failed
+   * @return those whose migration has not ended
+   */
+  private List<Integer> restarting(
+      NodeProgress node, Predicate<UpdateFacts.GuestFacts> unseen, List<String> errors) {
+    List<Integer> restarting = new ArrayList<>();
+    for (UpdateFacts.GuestFacts guest : facts.guests()) {
+      int vmid = guest.vmid();
+      if (guest.type() != GuestType.CONTAINER
+          || !node.migrated().contains(vmid)
+          || !unseen.test(guest)) {
+        continue;
+      }
+      if (guest.busy() && facts.isPending(vmid)) {
+        restarting.add(vmid);
+      } else if (!guest.running() && facts.failure(vmid).isPresent()) {
+        errors.add(
+            "%s does not run on node %s after its migration: %s"
+                .formatted(guest.label(), guest.node(), facts.failure(vmid).get()));
+      }
+    }
+    return restarting;
   }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.model.GuestType;
 
 /** What {@link UpdateMachine} observes. It asks only for what it needs. */
 public interface UpdateFacts {
@@ -12,7 +13,13 @@ public interface UpdateFacts {
    *
    * @param busy whether it is locked, paused or migrating, or HA is changing its state
    */
-  record GuestFacts(int vmid, String node, boolean running, boolean busy, boolean managed) {}
+  record GuestFacts(
+      GuestType type, int vmid, String node, boolean running, boolean busy, boolean managed) {
+    /** Its name in messages: {@code VM 100} or {@code CT 100}. */
+    String label() {
+      return type.label() + " " + vmid;
+    }
+  }
 
   /** Where a running guest can go: exactly one of the two is not empty. */
   record Destination(String node, String obstacle) {}
@@ -29,6 +36,15 @@ public interface UpdateFacts {
   Optional<AgentStatus> agent(String node);
 
   List<GuestFacts> guests();
+
+  /** The type of a guest; one that no longer exists counts as a VM. */
+  default GuestType type(int vmid) {
+    return guests().stream()
+        .filter(guest -> guest.vmid() == vmid)
+        .map(GuestFacts::type)
+        .findFirst()
+        .orElse(GuestType.VM);
+  }
 
   /** For each guest that runs on the node and is not busy. */
   Map<Integer, Destination> destinations(String node);

@@ -220,7 +220,8 @@ public final class UpdateMachine {
               } else if (run.options().stopGuests()) {
                 migrated.remove(vmid);
               } else {
-                obstacles.add("VM " + vmid + " cannot migrate: " + to.obstacle());
+                obstacles.add(
+                    facts.type(vmid).label() + " " + vmid + " cannot migrate: " + to.obstacle());
               }
             });
     facts.guests().stream()
@@ -228,9 +229,7 @@ public final class UpdateMachine {
         .forEach(
             guest ->
                 obstacles.add(
-                    "VM "
-                        + guest.vmid()
-                        + " is locked, paused or migrating (see 'quorate update plan')"));
+                    guest.label() + " is locked, paused or migrating (see 'quorate update plan')"));
     return obstacles.isEmpty()
         ? node.withGuests(migrated, node.stopped()).in(Step.EVACUATE, nowMs)
         : await(node, String.join("; ", obstacles));
@@ -316,8 +315,7 @@ public final class UpdateMachine {
         .findFirst()
         .map(
             guest ->
-                "VM "
-                    + guest.vmid()
+                guest.label()
                     + ", which was started on the emptied node, to be migrated or stopped")
         .orElse(awaited);
   }

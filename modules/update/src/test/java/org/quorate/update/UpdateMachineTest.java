@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.model.GuestType;
 import org.quorate.update.apt.PackageChange;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -30,6 +31,8 @@ class UpdateMachineTest {
   private final List<UpdateCommand> commands = new ArrayList<>();
   private UpdateRun run =
       UpdateRun.begin("1", OPTIONS, "b", List.of("a", "b"), 0, Optional.empty());
+  private final Set<Integer> pending = new HashSet<>();
+  private final Map<Integer, String> failures = new HashMap<>();
   private long nowMs;
 
   private final class Facts implements UpdateFacts {
@@ -60,12 +63,12 @@ class UpdateMachineTest {
 
     @Override
     public boolean isPending(int vmid) {
-      return false;
+      return pending.contains(vmid);
     }
 
     @Override
     public Optional<String> failure(int vmid) {
-      return Optional.empty();
+      return Optional.ofNullable(failures.get(vmid));
     }
 
     @Override
@@ -126,7 +129,7 @@ class UpdateMachineTest {
 
   @Test
   void aGuestThatCouldMigrateIsNotShutDownForAPassingObstacle() {
-    guests.add(new UpdateFacts.GuestFacts(100, "a", true, false, false));
+    guests.add(new UpdateFacts.GuestFacts(GuestType.VM, 100, "a", true, false, false));
     destinations.put(100, new UpdateFacts.Destination("b", ""));
     steps(3);
     destinations.put(100, new UpdateFacts.Destination("", "b is busy"));
@@ -141,10 +144,30 @@ class UpdateMachineTest {
 
   @Test
   void aLockedGuestHoldsItsNodeUpBeforeItIsEmptied() {
-    guests.add(new UpdateFacts.GuestFacts(100, "a", false, true, false));
+    guests.add(new UpdateFacts.GuestFacts(GuestType.VM, 100, "a", false, true, false));
     steps(5);
     assertThat(run.current().orElseThrow().waitingFor()).contains("VM 100 is locked");
     assertThat(commands).isEmpty();
+  }
+
+  @Test
+  void aContainerThatDoesNotStartAfterItsRestartMigrationFailsTheRun() {
+    guests.add(new UpdateFacts.GuestFacts(GuestType.CONTAINER, 200, "a", true, false, false));
+    destinations.put(200, new UpdateFacts.Destination("b", ""));
+    steps(5);
+    assertThat(commands).contains(new UpdateCommand.Migrate(200, "a", "b"));
+
+    guests.set(0, new UpdateFacts.GuestFacts(GuestType.CONTAINER, 200, "b", false, true, false));
+    pending.add(200);
+    steps(3);
+    assertThat(run.current().orElseThrow().waitingFor()).isEqualTo("CT 200 to leave");
+
+    guests.set(0, new UpdateFacts.GuestFacts(GuestType.CONTAINER, 200, "b", false, false, false));
+    pending.clear();
+    failures.put(200, "no such bridge");
+    steps(1);
+    assertThat(run.reason())
+        .endsWith("CT 200 does not run on node b after its migration: no such bridge");
   }
 
   @ParameterizedTest

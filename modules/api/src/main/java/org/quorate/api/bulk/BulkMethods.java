@@ -54,7 +54,7 @@ public final class BulkMethods implements MethodSet {
 
   @Override
   public List<Method> methods() {
-    BulkRights rights = new BulkRights(guests.driver()::local);
+    BulkRights rights = new BulkRights(actions::local);
     return List.of(
         method(
             "startall",
@@ -73,7 +73,9 @@ public final class BulkMethods implements MethodSet {
             "Hibernate the node's running VMs; they resume at their next start.",
             chosen()
                 .optional(
-                    "to-disk", Type.BOOLEAN, "Suspend to disk (default: 1); 0 only pauses the VMs")
+                    "to-disk",
+                    Type.BOOLEAN,
+                    "Suspend to disk (default: 1); 0 only pauses the VMs, and freezes the containers")
                 .optional(
                     "statestorage",
                     Type.STORAGE,
@@ -83,9 +85,10 @@ public final class BulkMethods implements MethodSet {
             this::suspendAll),
         method(
             "migrateall",
-            "Migrate the node's VMs to other nodes; running VMs are live-migrated.",
+            "Migrate the node's guests to other nodes; running VMs are live-migrated, and running containers restarted.",
             chosen()
-                .optional("target", Type.NODE, "Target node (default: a suitable node for each VM)")
+                .optional(
+                    "target", Type.NODE, "Target node (default: a suitable node for each guest)")
                 .optional("maxworkers", WORKERS, "Alias of max-workers")
                 .optional(
                     "with-local-disks",

@@ -2,8 +2,10 @@ package org.quorate.api.bulk;
 
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -151,14 +153,21 @@ public final class ClusterShutdownMethods implements MethodSet {
     SortedMap<NodeName, Boolean> online = new TreeMap<>();
     info.nodes().forEach(node -> online.put(node.name(), node.member()));
     online.put(info.node(), true);
-    GuestType type = configs.type();
     SortedMap<VmId, NodeName> homes = configs.everywhere();
     Map<VmId, Startup> startups = new HashMap<>();
-    homes.forEach(
-        (vmid, node) -> startups.put(vmid, ShutdownOrder.startup(tree, type, node, vmid)));
+    Set<VmId> containers = new HashSet<>();
+    for (Map.Entry<VmId, NodeName> home : homes.entrySet()) {
+      VmId vmid = home.getKey();
+      GuestType type = GuestType.VM;
+      if (tree.exists(GuestType.CONTAINER.configPath(home.getValue(), vmid))) {
+        type = GuestType.CONTAINER;
+        containers.add(vmid);
+      }
+      startups.put(vmid, ShutdownOrder.startup(tree, type, home.getValue(), vmid));
+    }
     OrderFile order = OrderFile.parse(tree.read(OrderFile.PATH).orElse(""));
     return new ClusterShutdown.Inventory(
-        info.node(), online, type, homes, startups, dependencies(order));
+        info.node(), online, containers, homes, startups, dependencies(order));
   }
 
   static List<StartDependency> dependencies(OrderFile order) {

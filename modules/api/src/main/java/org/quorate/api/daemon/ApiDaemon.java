@@ -146,7 +146,7 @@ public final class ApiDaemon implements AutoCloseable {
         new StatusPublisher(
             node.scheduler(),
             node.clusterFs(),
-            state.with(new LocalGuestStates(guests.driver(), guests.misplaced(), metrics.store())));
+            state.with(new LocalGuestStates(guests, metrics.store())));
     publishing.set(publisher);
     localGuests.recoverWhenMounted(node.scheduler(), settings.etcPve());
     bulk.schedule(update::isEmptied);
@@ -221,7 +221,7 @@ public final class ApiDaemon implements AutoCloseable {
         https.look();
       }
       case ClusterEvent.Changed(String path, long version) -> {
-        if (path.startsWith(GuestType.VM.configDirectory(node.name()) + "/")) {
+        if (GuestType.isConfigOf(node.name(), path)) {
           publisher.wake(); // a guest that migrates here counts as stopped until it is published
         }
         if (path.isEmpty() || path.endsWith(".pem") || path.endsWith(".key")) {

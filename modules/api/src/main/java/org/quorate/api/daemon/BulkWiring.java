@@ -2,6 +2,7 @@ package org.quorate.api.daemon;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.host.command.HostCommands;
 import org.quorate.host.system.HaAbsence;
+import org.quorate.model.GuestType;
 import org.quorate.model.kernel.SystemCalls;
 
 /** Builds the actions on many guests: bulk actions, the start at boot and the cluster shutdown. */
@@ -40,8 +42,8 @@ final class BulkWiring {
     guests = guestWiring.guests();
     actions =
         new BulkActions(
-            guests.driver(),
-            new VmEvacuation(guests, configs::datacenterCfg),
+            List.of(guests.driver(), guests.containers().driver()),
+            Map.of(GuestType.VM, new VmEvacuation(guests, configs::datacenterCfg)),
             guests.ownership(),
             new HaBulkControl(ha, new HaAbsence(commands)),
             configs::datacenterCfg);

@@ -21,6 +21,7 @@ import org.quorate.guest.watch.NicWatch;
 import org.quorate.guest.watch.PauseReporter;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.watchdog.Protection;
+import org.quorate.model.GuestType;
 import org.quorate.model.kernel.SystemCalls;
 import org.quorate.operations.schedule.Scheduler;
 import org.quorate.storage.node.Storages;
@@ -86,7 +87,10 @@ final class GuestWiring {
   void schedule(Runnable statusChanged) {
     Scheduler scheduler = node.scheduler();
     ClusterLog log = node.clusterLog();
-    new MisplacedGuestAlarm(node.name(), log::error).watch(scheduler, guests.misplaced());
+    new MisplacedGuestAlarm(GuestType.VM, node.name(), log::error)
+        .watch(scheduler, guests.misplaced()::find);
+    new MisplacedGuestAlarm(GuestType.CONTAINER, node.name(), log::error)
+        .watch(scheduler, guests.containers().misplaced()::find);
     AutoBallooning.watch(scheduler, guests.machines(), nodeConfig());
     new NicWatch(log::error).watch(scheduler, guests.nics());
     new PauseReporter(log::error, log::info).watch(scheduler, guests.pauses(), statusChanged);

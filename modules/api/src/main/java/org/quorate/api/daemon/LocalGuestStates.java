@@ -2,41 +2,57 @@ package org.quorate.api.daemon;
 
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.cluster.status.GuestStates;
 import org.quorate.clusterfs.client.status.GuestState;
-import org.quorate.guest.GuestDriver;
 import org.quorate.guest.GuestStatus;
-import org.quorate.guest.runtime.MisplacedGuests;
+import org.quorate.guest.lxc.lifecycle.ContainerStatus;
+import org.quorate.guest.vm.Guests;
 import org.quorate.metrics.store.MetricStore;
+import org.quorate.model.GuestType;
 import org.quorate.model.VmId;
 
 /** Reads the status of this node's guests for the publisher, and records it in their metrics. */
-record LocalGuestStates(GuestDriver driver, MisplacedGuests misplaced, MetricStore history)
-    implements GuestStates {
+record LocalGuestStates(Guests guests, MetricStore history) implements GuestStates {
 
   @Override
   public Map<VmId, Map<String, Object>> now() throws IOException, InterruptedException {
     Map<VmId, Map<String, Object>> out = new TreeMap<>();
-    for (GuestStatus guest : driver.list()) {
-      if (guest.run().isEmpty() && guest.reason().isPresent()) {
-        out.put(
-            guest.vmid(), Map.of("status", guest.word(), GuestState.REASON, guest.reason().get()));
-      }
-      guest
-          .run()
-          .ifPresent(
-              run -> {
-                Map<String, Object> row = row(guest, run);
-                out.put(guest.vmid(), row);
-                history.guest(guest.vmid(), metrics(guest, row));
-              });
+    for (GuestStatus vm : guests.driver().list()) {
+      add(out, GuestType.VM, vm, Map.of());
     }
+    for (ContainerStatus container : guests.containers().status().all()) {
+      add(out, GuestType.CONTAINER, container.guest(), Map.of("disk", container.diskBytes()));
+    }
+
     // The node that owns their configuration must not start them while they run here.
-    misplaced.find().keySet().forEach(vmid -> out.put(vmid, Map.of("status", "running")));
+    for (var misplaced :
+        List.of(guests.misplaced().find(), guests.containers().misplaced().find())) {
+      misplaced.keySet().forEach(vmid -> out.put(vmid, Map.of("status", "running")));
+    }
     return out;
+  }
+
+  /**
+   * @param more the metrics that only guests of this type have
+   */
+  private void add(
+      Map<VmId, Map<String, Object>> out,
+      GuestType type,
+      GuestStatus guest,
+      Map<String, Object> more) {
+    if (guest.run().isPresent()) {
+      Map<String, Object> row = row(guest, guest.run().get());
+      row.putAll(more);
+      out.put(guest.vmid(), row);
+      history.guest(type, guest.vmid(), metrics(guest, row));
+    } else if (guest.reason().isPresent()) {
+      out.put(
+          guest.vmid(), Map.of("status", guest.word(), GuestState.REASON, guest.reason().get()));
+    }
   }
 
   private static Map<String, Object> row(GuestStatus guest, GuestStatus.Run run) {
@@ -68,7 +84,7 @@ record LocalGuestStates(GuestDriver driver, MisplacedGuests misplaced, MetricSto
         "mem", (key, used) -> Math.min(((Number) used).longValue(), guest.maxMemoryBytes()));
     out.put("maxcpu", guest.cpus());
     out.put("maxmem", guest.maxMemoryBytes());
-    out.put("disk", 0);
+    out.putIfAbsent("disk", 0);
     out.put("maxdisk", guest.maxDiskBytes());
     return out;
   }

@@ -41,7 +41,7 @@ final class MetricsWiring implements AutoCloseable {
                 node.name(),
                 new RemoteMetrics(node.members()::others, node.https()),
                 name -> withHostMetrics(resources.of(name), host),
-                (vmid, option) -> guests.config(vmid).get(option).orElse(""),
+                (vmid, option) -> option(guests, vmid, option),
                 () ->
                     Map.of(
                         "service.name",
@@ -82,6 +82,13 @@ final class MetricsWiring implements AutoCloseable {
   @Override
   public void close() {
     metrics.store().close();
+  }
+
+  /** Refused for a guest that this node does not have. */
+  private static String option(Guests guests, VmId vmid, String key) throws IOException {
+    var container = guests.containers().configs().read(vmid);
+    return (container.isPresent() ? container.get().get(key) : guests.config(vmid).get(key))
+        .orElse("");
   }
 
   /** An unmounted /etc/pve shows no guests, which must not be taken as fact. */

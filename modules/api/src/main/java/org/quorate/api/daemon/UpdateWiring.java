@@ -41,6 +41,7 @@ final class UpdateWiring {
                 apt.host(),
                 () ->
                     guests.driver().runningHere().isEmpty()
+                        && guests.containers().driver().runningHere().isEmpty()
                         && node.tasks().active().stream().noneMatch(UpdateWiring::mustFinish),
                 node.clusterFs()::statusSet),
             health.cluster(),

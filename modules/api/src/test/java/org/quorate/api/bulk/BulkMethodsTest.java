@@ -45,6 +45,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.host.system.HaAbsence;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
@@ -95,8 +96,8 @@ class BulkMethodsTest {
 
   private BulkActions actions(BooleanSupplier haAbsent, Supplier<String> datacenter) {
     return new BulkActions(
-        guests.driver(),
-        new VmEvacuation(guests, datacenter),
+        List.of(guests.driver(), guests.containers().driver()),
+        Map.of(GuestType.VM, new VmEvacuation(guests, datacenter)),
         guests.ownership(),
         new HaBulkControl(new Ha(), haAbsent),
         datacenter);

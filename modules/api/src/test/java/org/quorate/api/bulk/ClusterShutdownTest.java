@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -19,7 +21,6 @@ import org.quorate.api.TasksAtOnce;
 import org.quorate.guest.Startup;
 import org.quorate.guest.bulk.shutdown.ClusterShutdown;
 import org.quorate.ha.order.OrderFile;
-import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -31,6 +32,7 @@ class ClusterShutdownTest {
   private final Map<VmId, NodeName> homes = new HashMap<>();
   private final Map<VmId, Startup> startups = new HashMap<>();
   private Consumer<String> onRequest = request -> {};
+  private final Set<VmId> containers = new HashSet<>();
   private String rules = "";
 
   private static NodeName node(int id) {
@@ -59,7 +61,7 @@ class ClusterShutdownTest {
         new ClusterShutdown.Inventory(
             node(1),
             new TreeMap<>(Map.of(node(1), true, node(2), true, node(3), false)),
-            GuestType.VM,
+            containers,
             homes,
             startups,
             ClusterShutdownMethods.dependencies(OrderFile.parse(rules)));
@@ -77,6 +79,22 @@ class ClusterShutdownTest {
             throw new ApiException(status, "refused");
           }
         };
+  }
+
+  @Test
+  void containersTakeTheirPlaceInTheOrderAndInTheRules() throws Exception {
+    guest(100, 1, "");
+    guest(200, 2, "");
+    guest(201, 1, "");
+    containers.addAll(Set.of(new VmId(200), new VmId(201)));
+    rules = "start-order: web\n\tresources ct:200\n\tafter vm:100,ct:201\n";
+
+    shutDown();
+
+    assertThat(log).contains("stage 1 of 2: CT 200", "stage 2 of 2: VM 100; CT 201");
+    assertThat(asked)
+        .containsSubsequence(
+            "POST node2 quorate/shutdown 200", "POST node1 quorate/shutdown 100,201");
   }
 
   @Test

@@ -39,6 +39,7 @@ import org.quorate.api.rest.TestNode;
 import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.metrics.query.GuestHistory;
 import org.quorate.metrics.store.MetricStore;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
@@ -86,7 +87,7 @@ class ForwardingTest {
 
   @Test
   void aGuestThatMovedHereBringsItsHistory() throws IOException {
-    metrics.guest(new VmId(100), Map.of("cpu", 0.5));
+    metrics.guest(GuestType.VM, new VmId(100), Map.of("cpu", 0.5));
     try (MetricStore here =
         MetricStore.open(directory.resolve("one"), Set::of, InstantSource.system())) {
       RrdMethods methods = new RrdMethods(here, history(here));

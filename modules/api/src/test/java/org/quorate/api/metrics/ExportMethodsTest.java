@@ -20,6 +20,7 @@ import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.metrics.query.MetricExport;
 import org.quorate.metrics.store.MetricStore;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
@@ -54,7 +55,7 @@ class ExportMethodsTest {
 
   private @Nullable Object export(Caller caller, Map<String, String> parameters) {
     try (MetricStore history = MetricStore.open(directory, Set::of, CLOCK)) {
-      history.guest(new VmId(100), Map.of("cpu", 0.25));
+      history.guest(GuestType.VM, new VmId(100), Map.of("cpu", 0.25));
       ExportMethods methods =
           new ExportMethods(
               new MetricExport(

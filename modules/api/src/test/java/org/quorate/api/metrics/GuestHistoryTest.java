@@ -18,6 +18,7 @@ import org.quorate.api.NodeForwarder;
 import org.quorate.metrics.query.GuestHistory;
 import org.quorate.metrics.rrd.Timeframe;
 import org.quorate.metrics.store.MetricStore;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -33,7 +34,7 @@ class GuestHistoryTest {
   @BeforeEach
   void runsHereSinceAMinute() {
     history = MetricStore.open(directory, Set::of, () -> Instant.ofEpochSecond(NOW));
-    history.guest(GUEST, Map.of("cpu", 0.25));
+    history.guest(GuestType.VM, GUEST, Map.of("cpu", 0.25));
   }
 
   @AfterEach

@@ -18,6 +18,7 @@ import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.OutputFormat;
+import org.quorate.model.GuestType;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -113,10 +114,14 @@ public final class UpdateCommands {
                                   + Rows.text(one, "new"))));
       for (Map<?, ?> guest : Rows.of(node.get("guests"))) {
         out.println(
-            "     VM "
+            "     "
+                + GuestType.ofRow(guest).label()
+                + " "
                 + Rows.text(guest, "vmid")
                 + switch (Rows.text(guest, "action")) {
                   case "migrate" -> " migrates live, and returns";
+                  case "restart-migrate" ->
+                      " needs a restart migration: it is down while it leaves, and again while it returns";
                   case "stop" -> " is shut down and started again: " + Rows.text(guest, "reason");
                   default -> " cannot migrate: " + Rows.text(guest, "reason");
                 });

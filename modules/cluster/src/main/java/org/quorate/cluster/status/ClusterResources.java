@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -78,6 +79,9 @@ public final class ClusterResources {
     for (Pool pool : pools.get()) {
       pool.guests().forEach(id -> poolOf.put(id, pool.name()));
     }
+    Map<NodeName, Boolean> reporting = new HashMap<>();
+    Predicate<NodeName> listsContainers =
+        node -> reporting.computeIfAbsent(node, _ -> published.reports(node, GuestType.CONTAINER));
     GuestRowCache rows = new GuestRowCache(known);
     List<Map<String, Object>> out = new ArrayList<>();
     for (Guest guest : guests.all()) {
@@ -87,11 +91,11 @@ public final class ClusterResources {
               ? UNKNOWN
               : states
                   .computeIfAbsent(guest.node(), published::states)
-                  .getOrDefault(id, Map.of("status", silent(guest)));
+                  .getOrDefault(id, Map.of("status", silent(guest, listsContainers)));
       String haState = haStates.get(guest.type().serviceType() + ":" + id);
       String pool = poolOf.get(id);
       out.add(
-          guest.type() == GuestType.VM
+          guest.type() == GuestType.VM || guest.config().containerCores() > 0
               ? rows.row(guest, state, haState, pool, () -> guestRow(guest, state, haState, pool))
               : guestRow(guest, state, haState, pool));
     }
@@ -99,9 +103,11 @@ public final class ClusterResources {
     return out;
   }
 
-  /** A node reports only its VMs; other software runs its containers. */
-  private static String silent(Guest guest) {
-    return guest.type() == GuestType.VM ? "stopped" : "unknown";
+  /** The status of a guest that its node does not list; earlier releases list no containers. */
+  private static String silent(Guest guest, Predicate<NodeName> listsContainers) {
+    return guest.type() == GuestType.VM || listsContainers.test(guest.node())
+        ? "stopped"
+        : "unknown";
   }
 
   /** A container without a limit has all processors of its node. */
@@ -131,7 +137,10 @@ public final class ClusterResources {
     out.put("maxcpu", cores(guest));
     out.put("maxmem", config.memoryBytes());
     out.put(
-        "maxdisk", guest.type() == GuestType.VM ? vmDiskBytes.applyAsLong(config.settings()) : 0L);
+        "maxdisk",
+        guest.type() == GuestType.VM
+            ? vmDiskBytes.applyAsLong(config.settings())
+            : config.containerRootBytes());
     for (String metric : METRICS) {
       out.put(metric, state.getOrDefault(metric, 0));
     }

@@ -107,11 +107,13 @@ public final class StatusPublisher {
       values.put(PublishedStatus.GUESTS, guests(guests, false));
       values.put(PublishedStatus.WAITING, guests(guests, true));
       values.put(PublishedStatus.MANY_GUESTS, manyGuests(guests));
+      values.put(PublishedStatus.CONTAINERS, JSON.writeValueAsBytes(true));
     } catch (IOException unreadable) {
       LOG.debug("cannot list the guests: {}", unreadable.getMessage());
       values.put(PublishedStatus.GUESTS, new byte[0]);
       values.put(PublishedStatus.WAITING, new byte[0]);
       values.put(PublishedStatus.MANY_GUESTS, new byte[0]);
+      values.put(PublishedStatus.CONTAINERS, new byte[0]);
     }
     return values;
   }

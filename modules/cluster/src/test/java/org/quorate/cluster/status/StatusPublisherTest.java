@@ -14,6 +14,7 @@ class StatusPublisherTest {
     assertThat(StatusPublisher.guestValues(Map::of).get(PublishedStatus.GUESTS))
         .asString(StandardCharsets.UTF_8)
         .isEqualTo("{}");
+    assertThat(StatusPublisher.guestValues(Map::of).get(PublishedStatus.CONTAINERS)).isNotEmpty();
   }
 
   @Test
@@ -25,7 +26,10 @@ class StatusPublisherTest {
             });
     assertThat(values)
         .containsOnlyKeys(
-            PublishedStatus.GUESTS, PublishedStatus.MANY_GUESTS, PublishedStatus.WAITING);
+            PublishedStatus.GUESTS,
+            PublishedStatus.MANY_GUESTS,
+            PublishedStatus.WAITING,
+            PublishedStatus.CONTAINERS);
     assertThat(values.values()).allSatisfy(value -> assertThat(value).isEmpty());
   }
 }

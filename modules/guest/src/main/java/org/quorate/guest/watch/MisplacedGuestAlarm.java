@@ -1,5 +1,6 @@
 package org.quorate.guest.watch;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -7,7 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.quorate.guest.runtime.MisplacedGuests;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.operations.schedule.Scheduler;
@@ -24,6 +25,13 @@ public final class MisplacedGuestAlarm {
   private static final Duration TELL_EVERY = Duration.ofMinutes(5);
   private static final Logger LOG = LoggerFactory.getLogger(MisplacedGuestAlarm.class);
 
+  /** Finds the misplaced guests of one type, each with the node that has its configuration. */
+  @FunctionalInterface
+  public interface Search {
+    SortedMap<VmId, Optional<NodeName>> find() throws IOException;
+  }
+
+  private final GuestType type;
   private final NodeName node;
   private final Consumer<String> clusterLog;
 
@@ -33,14 +41,15 @@ public final class MisplacedGuestAlarm {
   /** When each guest was reported, in monotonic time; removed when the problem is resolved. */
   private final Map<VmId, Long> toldNanos = new HashMap<>();
 
-  public MisplacedGuestAlarm(NodeName node, Consumer<String> clusterLog) {
+  public MisplacedGuestAlarm(GuestType type, NodeName node, Consumer<String> clusterLog) {
+    this.type = type;
     this.node = node;
     this.clusterLog = clusterLog;
   }
 
-  public void watch(Scheduler scheduler, MisplacedGuests misplaced) {
+  public void watch(Scheduler scheduler, Search misplaced) {
     scheduler.after(
-        "misplaced-guests",
+        type == GuestType.VM ? "misplaced-guests" : "misplaced-containers",
         LOOK_EVERY,
         LOOK_EVERY,
         () -> look(misplaced.find(), System.nanoTime()));
@@ -62,8 +71,7 @@ public final class MisplacedGuestAlarm {
 
   private void tell(VmId vmid, Optional<NodeName> owner) {
     String text =
-        "VM "
-            + vmid
+        type.label(vmid)
             + " is running on node '"
             + node
             + "', but "
@@ -74,10 +82,10 @@ public final class MisplacedGuestAlarm {
                             + other
                             + "': if it also runs there, its disks will be corrupted")
                 .orElse("its configuration no longer exists")
-            + "; stop it with 'qm shutdown "
-            + vmid
-            + "' or 'qm stop "
-            + vmid
+            + "; stop it with '"
+            + type.command("shutdown", vmid)
+            + "' or '"
+            + type.command("stop", vmid)
             + "' on '"
             + node
             + "'";

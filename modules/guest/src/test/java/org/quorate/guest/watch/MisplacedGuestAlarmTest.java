@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -18,7 +19,7 @@ class MisplacedGuestAlarmTest {
 
   private final List<String> told = new ArrayList<>();
   private final MisplacedGuestAlarm misplaced =
-      new MisplacedGuestAlarm(new NodeName("node2"), told::add);
+      new MisplacedGuestAlarm(GuestType.VM, new NodeName("node2"), told::add);
 
   private void look(long nowNanos, String... owners) {
     SortedMap<VmId, Optional<NodeName>> found = new TreeMap<>();
@@ -28,6 +29,20 @@ class MisplacedGuestAlarmTest {
           Optional.of(owners[i]).filter(owner -> !owner.isEmpty()).map(NodeName::new));
     }
     misplaced.look(found, nowNanos);
+  }
+
+  @Test
+  void aContainerIsNamedWithItsOwnCommands() {
+    var alarm = new MisplacedGuestAlarm(GuestType.CONTAINER, new NodeName("node2"), told::add);
+    SortedMap<VmId, Optional<NodeName>> found = new TreeMap<>();
+    found.put(new VmId(200), Optional.empty());
+    alarm.look(found, 0);
+    alarm.look(found, 1);
+    assertThat(told)
+        .singleElement()
+        .asString()
+        .startsWith("CT 200 is running")
+        .endsWith("'pct shutdown 200' or 'pct stop 200' on 'node2'");
   }
 
   @Test

@@ -224,6 +224,7 @@ public record HaChecks(
                   "qdevice/*",
                   "storages/*",
                   "ha/vm:*",
+                  "ha/ct:*",
                   "ha/daemon:*",
                   "ha/maintenance:*",
                   "ha/disarmed",

@@ -20,6 +20,7 @@ import org.quorate.ha.files.LedgerFile;
 import org.quorate.health.checks.ClusterFacts;
 import org.quorate.health.incident.Incident;
 import org.quorate.health.incident.IncidentFacts;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
@@ -98,6 +99,7 @@ final class ObservedCluster implements IncidentFacts {
               if (row != null && "running".equals(state.get("status"))) {
                 affected.add(
                     Incident.AffectedGuest.down(
+                        GuestType.ofRow(row),
                         Integer.parseInt(id),
                         Quoted.of(String.valueOf(row.get("name"))),
                         node,

@@ -1,7 +1,9 @@
 package org.quorate.health.incident;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
+import org.quorate.model.GuestType;
 
 /**
  * The unplanned loss of one or more nodes, and what became of their guests. Times are milliseconds
@@ -57,6 +59,7 @@ public record Incident(
    * @param dataLoss what it lost by starting from a replica; empty text if it did not
    */
   public record AffectedGuest(
+      GuestType type,
       int vmid,
       String name,
       String from,
@@ -66,12 +69,19 @@ public record Incident(
       long placedMs,
       long runningMs,
       String dataLoss) {
-    public static AffectedGuest down(int vmid, String name, String from, boolean managed) {
-      return new AffectedGuest(vmid, name, from, managed, Fate.DOWN, "", 0, 0, "");
+    /** Records of earlier releases have no type. */
+    public AffectedGuest {
+      type = Objects.requireNonNullElse(type, GuestType.VM);
+    }
+
+    public static AffectedGuest down(
+        GuestType type, int vmid, String name, String from, boolean managed) {
+      return new AffectedGuest(type, vmid, name, from, managed, Fate.DOWN, "", 0, 0, "");
     }
 
     AffectedGuest downAgain() {
-      return new AffectedGuest(vmid, name, from, managed, Fate.DOWN, "", placedMs, 0, dataLoss);
+      return new AffectedGuest(
+          type, vmid, name, from, managed, Fate.DOWN, "", placedMs, 0, dataLoss);
     }
 
     public boolean isDown() {
@@ -96,7 +106,7 @@ public record Incident(
         : nodes.stream().mapToLong(LostNode::provenMs).max().orElse(0);
   }
 
-  /** From the failure until its QEMU ran again; empty unless it was restarted. */
+  /** From the failure until it ran again; empty unless it was restarted. */
   public OptionalLong downtimeMs(AffectedGuest guest) {
     long lostMs =
         nodes.stream()

@@ -88,14 +88,15 @@ public record IncidentText(Incident incident, ZoneId zone) {
                       seconds(incident.downtimeMs(guest).orElse(0)));
           case KEPT_RUNNING -> "kept running on node " + guest.to();
           case REMOVED -> "was removed";
-          case ERROR -> "is in HA state 'error': see 'ha-manager why vm:" + guest.vmid() + "'";
+          case ERROR -> "is in HA state 'error': see 'ha-manager why " + service(guest) + "'";
           case DOWN ->
               guest.managed()
-                  ? "has not been recovered: see 'ha-manager why vm:" + guest.vmid() + "'"
+                  ? "has not been recovered: see 'ha-manager why " + service(guest) + "'"
                   : "is not managed by HA, and has not been seen running since";
         };
-    return "VM %d (%s) %s%s"
+    return "%s %d (%s) %s%s"
         .formatted(
+            guest.type().label(),
             guest.vmid(),
             guest.name(),
             outcome,
@@ -237,9 +238,14 @@ public record IncidentText(Incident incident, ZoneId zone) {
     return row;
   }
 
+  private static String service(Incident.AffectedGuest guest) {
+    return guest.type().serviceType() + ":" + guest.vmid();
+  }
+
   private Map<String, Object> row(Incident.AffectedGuest guest) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("vmid", guest.vmid());
+    row.put("type", guest.type().apiName());
     row.put("name", guest.name());
     row.put("ha", guest.managed() ? 1 : 0);
     row.put("from", guest.from());

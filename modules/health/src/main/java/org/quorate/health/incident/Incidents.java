@@ -234,6 +234,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
     IncidentFacts.GuestStatus status = facts.guest(guest.vmid(), lostMs).orElse(null);
     if (status == null) {
       return new Incident.AffectedGuest(
+          guest.type(),
           guest.vmid(),
           guest.name(),
           guest.from(),
@@ -259,6 +260,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
                 ? Incident.Fate.KEPT_RUNNING
                 : Incident.Fate.RESTARTED;
     return new Incident.AffectedGuest(
+        guest.type(),
         guest.vmid(),
         guest.name(),
         guest.from(),

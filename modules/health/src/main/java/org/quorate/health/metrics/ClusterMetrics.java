@@ -94,7 +94,7 @@ public record ClusterMetrics(
       resources(out, guests, shown);
       membership(out, info, report);
       backups(out, guests);
-      replication(out, shown);
+      replication(out, guests, shown);
       incidents(out);
     }
     return out.text();
@@ -287,7 +287,10 @@ public record ClusterMetrics(
         "cluster/" + cluster.info().cluster());
   }
 
-  private void replication(Exposition out, Predicate<Map<String, String>> shown) {
+  private void replication(
+      Exposition out, List<Map<String, Object>> guests, Predicate<Map<String, String>> shown) {
+    Map<String, String> ids = new HashMap<>();
+    guests.forEach(row -> ids.put(label(row, "vmid"), label(row, "id")));
     Set<String> seen = new HashSet<>(); // two nodes report a job while its guest migrates
     cluster
         .reported(NodeReport::replication)
@@ -302,7 +305,7 @@ public record ClusterMetrics(
                       "id",
                       job.id(),
                       "guest",
-                      "qemu/" + job.vmid(),
+                      ids.getOrDefault(job.vmid(), "qemu/" + job.vmid()),
                       "source",
                       "node/" + node,
                       "target",

@@ -46,6 +46,7 @@ import org.quorate.health.HealthReport;
 import org.quorate.health.HealthStatus;
 import org.quorate.health.incident.Incident;
 import org.quorate.health.node.NodeReport;
+import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
@@ -486,7 +487,7 @@ class ChecksTest {
     assertThat(incidentsAfterAMinute())
         .singleElement()
         .extracting(Incident::guests)
-        .isEqualTo(List.of(Incident.AffectedGuest.down(100, "web", "node2", true)));
+        .isEqualTo(List.of(Incident.AffectedGuest.down(GuestType.VM, 100, "web", "node2", true)));
   }
 
   private void fenceDevice(DeviceCheck.State state, int failures) throws IOException {

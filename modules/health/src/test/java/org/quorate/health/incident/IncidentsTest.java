@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.GuestStatus;
+import org.quorate.model.GuestType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -72,7 +73,9 @@ class IncidentsTest implements IncidentFacts {
     ran.put(
         node,
         Stream.of(vmids)
-            .map(vmid -> Incident.AffectedGuest.down(vmid, "vm" + vmid, node, vmid < 200))
+            .map(
+                vmid ->
+                    Incident.AffectedGuest.down(GuestType.VM, vmid, "vm" + vmid, node, vmid < 200))
             .toList());
     Stream.of(vmids).forEach(vmid -> guests.put(vmid, new GuestStatus(node, 0, false, 0, "")));
   }

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.quorate.model.GuestType;
 
 /**
  * The metrics of one object at one time, under the names that Proxmox VE's dashboards query.
@@ -46,18 +47,19 @@ public record Measurement(
               List.of("storages", node, storage),
               values(row, "maxdisk=total", "disk=used"));
         }
-        case "qemu" -> {
+        case "qemu", "lxc" -> {
+          GuestType type = GuestType.ofRow(row);
           String vmid = String.valueOf(row.get("vmid"));
           Map<String, String> tags = new LinkedHashMap<>();
-          tags.put("object", "qemu");
+          tags.put("object", type.apiName());
           tags.put("vmid", vmid);
           tags.put("nodename", node);
-          tags.put("host", String.valueOf(row.getOrDefault("name", "VM " + vmid)));
+          tags.put("host", String.valueOf(row.getOrDefault("name", type.label() + " " + vmid)));
           add(
               all,
               "system",
               tags,
-              List.of("qemu", vmid),
+              List.of(type.apiName(), vmid),
               values(row, GUEST.stream().map(one -> one + "=" + one).toArray(String[]::new)));
         }
         default -> {}

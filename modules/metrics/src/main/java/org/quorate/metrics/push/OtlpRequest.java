@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.model.GuestType;
 
 /** Builds an {@code ExportMetricsServiceRequest} of OTLP, with the names that Proxmox VE sends. */
 final class OtlpRequest {
@@ -32,16 +33,16 @@ final class OtlpRequest {
       node disk node_blockstat_used By
       node netin node_network_receive_total By
       node netout node_network_transmit_total By
-      qemu uptime vm_uptime s
-      qemu cpu vm_cpu %
-      qemu maxcpu vm_cpus 1
-      qemu mem vm_mem By
-      qemu maxmem vm_maxmem By
-      qemu maxdisk vm_maxdisk By
-      qemu netin vm_netin_total By
-      qemu netout vm_netout_total By
-      qemu diskread vm_diskread_total By
-      qemu diskwrite vm_diskwrite_total By
+      guest uptime vm_uptime s
+      guest cpu vm_cpu %
+      guest maxcpu vm_cpus 1
+      guest mem vm_mem By
+      guest maxmem vm_maxmem By
+      guest maxdisk vm_maxdisk By
+      guest netin vm_netin_total By
+      guest netout vm_netout_total By
+      guest diskread vm_diskread_total By
+      guest diskwrite vm_diskwrite_total By
       storage active storage_active 1
       storage shared storage_shared 1
       storage disk storage_used By
@@ -60,7 +61,7 @@ final class OtlpRequest {
     for (Metric metric : METRICS) {
       List<Map<String, Object>> points =
           rows.stream()
-              .filter(row -> metric.type().equals(row.get("type")))
+              .filter(row -> metric.type().equals(type(row)))
               .flatMap(row -> point(metric, row, now).stream())
               .toList();
       if (!points.isEmpty()) {
@@ -97,6 +98,12 @@ final class OtlpRequest {
                     List.of(Map.of("scope", Map.of("name", "quorate"), "metrics", metrics)))));
   }
 
+  /** VMs and containers share their metrics, which have the label {@code type}. */
+  private static String type(Map<String, Object> row) {
+    String type = String.valueOf(row.get("type"));
+    return GuestType.ofApiName(type).isPresent() ? "guest" : type;
+  }
+
   /** The total size of a storage is no counter. */
   private static boolean isCounter(Metric metric) {
     return metric.name().endsWith("_total") && !metric.type().equals("storage");
@@ -115,7 +122,7 @@ final class OtlpRequest {
     }
     Map<String, String> labels = new LinkedHashMap<>();
     for (String key :
-        metric.type().equals("qemu")
+        metric.type().equals("guest")
             ? List.of("node", "vmid", "name", "type")
             : List.of("node", "storage")) {
       if (row.containsKey(key)) {

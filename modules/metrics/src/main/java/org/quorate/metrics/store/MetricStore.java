@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import org.quorate.metrics.rrd.MetricKind;
 import org.quorate.metrics.rrd.Row;
 import org.quorate.metrics.rrd.Timeframe;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -37,7 +38,9 @@ public final class MetricStore implements AutoCloseable {
   /** A deleted guest may be restored. */
   private static final Duration KEPT_GONE = Duration.ofDays(7);
 
+  /** For containers too: a guest's series is found by its ID alone. */
   private static final String GUEST = "qemu-";
+
   private static final String STORAGE = "storage-";
   private static final Logger LOG = LoggerFactory.getLogger(MetricStore.class);
 
@@ -55,6 +58,9 @@ public final class MetricStore implements AutoCloseable {
   private final ExistingGuests living;
   private final InstantSource clock;
   private final Map<String, Series> all = new ConcurrentHashMap<>();
+
+  /** The type of each guest at its last sample, by the name of its series; removed with that. */
+  private final Map<String, GuestType> types = new ConcurrentHashMap<>();
 
   private MetricStore(Path directory, ExistingGuests living, InstantSource clock) {
     this.directory = directory;
@@ -91,7 +97,8 @@ public final class MetricStore implements AutoCloseable {
   }
 
   /** Records a sample of a running guest. */
-  public void guest(VmId vmid, Map<String, ?> sample) {
+  public void guest(GuestType type, VmId vmid, Map<String, ?> sample) {
+    types.put(guestFile(vmid), type);
     of(MetricKind.GUEST, guestFile(vmid)).add(clock.millis(), sample);
   }
 
@@ -121,7 +128,7 @@ public final class MetricStore implements AutoCloseable {
     for (String name : all.keySet()) {
       if (name.startsWith(GUEST)) {
         hours.put(
-            "qemu/" + name.substring(GUEST.length()),
+            types.getOrDefault(name, GuestType.VM).apiName() + "/" + name.substring(GUEST.length()),
             rows(MetricKind.GUEST, name, Timeframe.HOUR, false));
       } else if (name.startsWith(STORAGE)) {
         hours.put(
@@ -197,6 +204,7 @@ public final class MetricStore implements AutoCloseable {
         boolean gone = name.startsWith(GUEST) && !guests.contains(name);
         if (silent.compareTo(gone ? KEPT_GONE : KEPT_SILENT) > 0) {
           all.remove(name);
+          types.remove(name);
           Files.deleteIfExists(file);
         }
       }

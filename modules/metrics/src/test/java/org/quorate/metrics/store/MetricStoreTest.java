@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.metrics.rrd.Archive;
 import org.quorate.metrics.rrd.MetricKind;
 import org.quorate.metrics.rrd.Timeframe;
+import org.quorate.model.GuestType;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.testing.Seeds;
@@ -130,7 +131,7 @@ class MetricStoreTest {
     Path files = directory.resolve("rrd");
     MetricStore.ExistingGuests living = () -> Set.of(new VmId(101));
     try (MetricStore history = MetricStore.open(files, living, clock)) {
-      List.of(100, 101).forEach(id -> history.guest(new VmId(id), Map.of("cpu", 1)));
+      List.of(100, 101).forEach(id -> history.guest(GuestType.VM, new VmId(id), Map.of("cpu", 1)));
     }
     try (MetricStore history = MetricStore.open(files, living, clock)) {
       history.removeOld();

@@ -4,6 +4,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A read-only view of a guest's configuration: the main section without snapshots. Invalid values
@@ -15,6 +17,8 @@ import java.util.Optional;
 public record GuestConfig(Map<String, String> settings) {
   private static final long MEMORY_DEFAULT_MIB = 512;
   private static final long MIB = 1L << 20;
+  private static final Pattern SIZE =
+      Pattern.compile("(?:^|,)size=([0-9]{1,18}(?:\\.[0-9]{1,9})?)([KMGT]?)(?:,|$)");
 
   public GuestConfig {
     settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
@@ -55,6 +59,16 @@ public record GuestConfig(Map<String, String> settings) {
   /** A container's cores; 0 = all of the host's. */
   public long containerCores() {
     return number("cores", 0);
+  }
+
+  /** The size of a container's root volume; 0 if it has no limit. */
+  public long containerRootBytes() {
+    Matcher size = SIZE.matcher(get("rootfs", ""));
+    if (!size.find()) {
+      return 0;
+    }
+    int power = size.group(2).isEmpty() ? 0 : "KMGT".indexOf(size.group(2)) + 1;
+    return (long) Math.scalb(Double.parseDouble(size.group(1)), 10 * power);
   }
 
   /** From {@code memory: 2048} or {@code current=2048}. */

@@ -10,9 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.health.checks.ClusterFacts;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
 import org.quorate.update.Placement;
 import org.quorate.update.UpdateFacts;
 
@@ -42,16 +45,18 @@ final class Destinations {
   }
 
   static String whyBusy(Map<String, Object> row) {
-    long vmid = number(row, "vmid");
+    VmId vmid = new VmId((int) number(row, "vmid"));
+    GuestType type = GuestType.ofRow(row);
     Object state = row.getOrDefault(GuestState.QMP_STATUS, "running");
     if (row.containsKey("lock")) {
-      return "VM %d is locked (%s): wait for its task, or remove a stale lock with 'qm unlock %d'"
-          .formatted(vmid, row.get("lock"), vmid);
+      return "%s is locked (%s): wait for its task, or remove a stale lock with '%s'"
+          .formatted(type.label(vmid), row.get("lock"), type.command("unlock", vmid));
     }
     return "running".equals(row.get("status")) && !state.equals("running")
-        ? "VM %d is in state '%s': run 'qm resume %d', or stop it".formatted(vmid, state, vmid)
-        : "VM %d is in HA state '%s': wait until that has ended"
-            .formatted(vmid, row.get("hastate"));
+        ? "%s is in state '%s': run '%s', or stop it"
+            .formatted(type.label(vmid), state, type.command("resume", vmid))
+        : "%s is in HA state '%s': wait until that has ended"
+            .formatted(type.label(vmid), row.get("hastate"));
   }
 
   static long number(Map<String, Object> row, String key) {
@@ -84,7 +89,7 @@ final class Destinations {
         String why = held.get(Integer.toString(vmid));
         Optional<Placement.Candidate> candidate =
             why == null
-                ? ask(node, vmid, memory, required)
+                ? ask(node, GuestType.ofRow(row), vmid, memory, required)
                 : Optional.of(new Placement.Candidate(vmid, memory, required, Set.of(), why));
         candidate.ifPresent(candidates::add);
       }
@@ -93,8 +98,8 @@ final class Destinations {
   }
 
   /** Empty if the guest has left or begun to migrate meanwhile. */
-  private Optional<Placement.Candidate> ask(String node, int vmid, long memory, long required)
-      throws IOException {
+  private Optional<Placement.Candidate> ask(
+      String node, GuestType type, int vmid, long memory, long required) throws IOException {
     long nowMs = context.cluster().clock().millis();
     Asked known = answers.get(vmid);
     if (known != null
@@ -105,7 +110,7 @@ final class Destinations {
     }
     Object answer;
     try {
-      answer = context.nodes().get(node, "qemu/" + vmid + "/migrate", Map.of());
+      answer = context.nodes().get(node, type.apiName() + "/" + vmid + "/migrate", Map.of());
     } catch (IOException failed) {
       if (isSettledOn(node, vmid)) {
         throw failed;
@@ -114,11 +119,11 @@ final class Destinations {
     }
     Map<?, ?> told = answer instanceof Map<?, ?> map ? map : Map.of();
     Set<String> targets =
-        told.get("allowed_nodes") instanceof List<?> names
+        field(told, "allowed_nodes") instanceof List<?> names
             ? names.stream().map(String::valueOf).collect(Collectors.toSet())
             : Set.of();
     Set<String> reasons = new LinkedHashSet<>();
-    if (targets.isEmpty() && told.get("not_allowed_nodes") instanceof Map<?, ?> refused) {
+    if (targets.isEmpty() && field(told, "not_allowed_nodes") instanceof Map<?, ?> refused) {
       for (Object refusal : refused.values()) {
         if (refusal instanceof Map<?, ?> why && why.get("reasons") instanceof List<?> texts) {
           texts.forEach(text -> reasons.add(String.valueOf(text)));
@@ -135,6 +140,11 @@ final class Destinations {
         new Placement.Candidate(vmid, memory, required, targets, String.join("; ", reasons));
     answers.put(vmid, new Asked(node, candidate, nowMs));
     return Optional.of(candidate).filter(_ -> !targets.isEmpty() || isSettledOn(node, vmid));
+  }
+
+  /** The method for containers spells its keys with dashes. */
+  private static @Nullable Object field(Map<?, ?> answer, String key) {
+    return answer.get(answer.containsKey(key) ? key : key.replace('_', '-'));
   }
 
   private boolean isSettledOn(String node, int vmid) {

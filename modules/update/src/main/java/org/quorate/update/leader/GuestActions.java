@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.model.GuestType;
 import org.quorate.model.Upid;
 
 /** Starts the guests' tasks for one step of a run, and follows them. A new leader starts again. */
@@ -78,8 +79,14 @@ final class GuestActions {
         .filter(error -> !error.isEmpty());
   }
 
+  /** A VM migrates live, and a container with a restart. */
+  void migrate(GuestType type, int vmid, String from, String to) {
+    String running = type == GuestType.VM ? "online" : "restart";
+    start(type, vmid, from, "migrate", Map.of("target", to, running, "1"));
+  }
+
   /** Each guest gets one attempt in a step: being asked again means that it had no effect. */
-  void start(int vmid, String node, String method, Map<String, String> parameters) {
+  void start(GuestType type, int vmid, String node, String method, Map<String, String> parameters) {
     if (actions.containsKey(vmid)) {
       actions.put(
           vmid,
@@ -91,7 +98,8 @@ final class GuestActions {
           vmid,
           new Action(
               node,
-              String.valueOf(nodes.post(node, "qemu/" + vmid + "/" + method, parameters)),
+              String.valueOf(
+                  nodes.post(node, type.apiName() + "/" + vmid + "/" + method, parameters)),
               clock.millis(),
               ""));
     } catch (IOException refused) {

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.quorate.ceph.OsdFlags;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.update.AgentStatus;
@@ -61,6 +62,7 @@ final class LiveFacts implements UpdateFacts {
             row -> {
               int vmid = (int) Destinations.number(row, "vmid");
               return new GuestFacts(
+                  GuestType.ofRow(row),
                   vmid,
                   String.valueOf(row.get("node")),
                   "running".equals(row.get("status")),

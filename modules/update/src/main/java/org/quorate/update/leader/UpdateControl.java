@@ -6,6 +6,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.function.UnaryOperator;
 import org.quorate.health.Words;
 import org.quorate.health.node.NodeReport;
 import org.quorate.model.CalendarEvent;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -100,7 +102,10 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
                 || changes.stream().anyMatch(PackageChange::needsReboot));
     List<Map<String, Object>> guests = new ArrayList<>();
     if (reboot || !changes.isEmpty()) {
-      context.cluster().resources().guestRows().stream()
+      List<Map<String, Object>> rows = context.cluster().resources().guestRows();
+      Map<Long, GuestType> types = new HashMap<>();
+      rows.forEach(row -> types.put(Destinations.number(row, "vmid"), GuestType.ofRow(row)));
+      rows.stream()
           .filter(row -> node.equals(row.get("node")) && Destinations.isBusy(row))
           .forEach(row -> obstacles.add(Destinations.whyBusy(row)));
       new Destinations(context)
@@ -108,18 +113,22 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
           .forEach(
               (vmid, to) -> {
                 boolean moves = to.obstacle().isEmpty();
+                GuestType type = types.getOrDefault((long) vmid, GuestType.VM);
+                String migration = type == GuestType.VM ? "migrate" : "restart-migrate";
                 guests.add(
                     Map.of(
                         "vmid",
                         vmid,
+                        "type",
+                        type.apiName(),
                         "action",
-                        moves ? "migrate" : options.stopGuests() ? "stop" : "refuse",
+                        moves ? migration : options.stopGuests() ? "stop" : "refuse",
                         "reason",
                         to.obstacle()));
                 if (!moves && !options.stopGuests()) {
                   obstacles.add(
-                      "VM %d cannot migrate from node %s: %s. Add '--unmovable stop' to shut it down meanwhile"
-                          .formatted(vmid, node, to.obstacle()));
+                      "%s %d cannot migrate from node %s: %s. Add '--unmovable stop' to shut it down meanwhile"
+                          .formatted(type.label(), vmid, node, to.obstacle()));
                 }
               });
     }

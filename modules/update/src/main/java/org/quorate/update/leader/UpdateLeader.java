@@ -13,6 +13,7 @@ import org.quorate.model.Refused;
 import org.quorate.notifications.queue.NotificationQueue;
 import org.quorate.operations.schedule.Scheduler;
 import org.quorate.update.UpdateCommand;
+import org.quorate.update.UpdateFacts;
 import org.quorate.update.UpdateMachine;
 import org.quorate.update.UpdateRun;
 import org.quorate.update.agent.RunFile;
@@ -75,9 +76,8 @@ public final class UpdateLeader {
   private void lead(UpdateRun run) throws IOException {
     actions.refresh(step(run));
     Instant now = context.cluster().clock().instant();
-    UpdateMachine.Result result =
-        UpdateMachine.step(
-            run, new LiveFacts(context, run.options(), destinations, actions), now.toEpochMilli());
+    UpdateFacts facts = new LiveFacts(context, run.options(), destinations, actions);
+    UpdateMachine.Result result = UpdateMachine.step(run, facts, now.toEpochMilli());
     UpdateRun next = result.run();
     if (next.state().hasEnded()
         && !run.state().hasEnded()
@@ -98,7 +98,7 @@ public final class UpdateLeader {
                           .formatted(run.options().noun(), node.node(), node.step().word())));
     }
     for (UpdateCommand command : result.commands()) {
-      execute(command);
+      execute(command, facts);
     }
   }
 
@@ -117,15 +117,20 @@ public final class UpdateLeader {
         .equals(next);
   }
 
-  private void execute(UpdateCommand command) {
+  private void execute(UpdateCommand command, UpdateFacts facts) {
     try {
       switch (command) {
         case UpdateCommand.Migrate(int vmid, String from, String to) ->
-            actions.start(vmid, from, "migrate", Map.of("target", to, "online", "1"));
+            actions.migrate(facts.type(vmid), vmid, from, to);
         case UpdateCommand.ShutDown(int vmid, String node) ->
-            actions.start(vmid, node, "status/shutdown", Map.of("timeout", SHUTDOWN_SECONDS));
+            actions.start(
+                facts.type(vmid),
+                vmid,
+                node,
+                "status/shutdown",
+                Map.of("timeout", SHUTDOWN_SECONDS));
         case UpdateCommand.Start(int vmid, String node) ->
-            actions.start(vmid, node, "status/start", Map.of());
+            actions.start(facts.type(vmid), vmid, node, "status/start", Map.of());
         case UpdateCommand.SetMaintenance(String node, boolean enabled) ->
             context.ha().maintenance(new NodeName(node), enabled);
         case UpdateCommand.SetNoout(boolean set) ->

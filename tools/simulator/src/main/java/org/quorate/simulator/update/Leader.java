@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.GuestType;
 import org.quorate.update.AgentStatus;
 import org.quorate.update.UpdateCommand;
 import org.quorate.update.UpdateFacts;
@@ -115,6 +116,7 @@ final class Leader implements UpdateFacts {
         .map(
             guest ->
                 new GuestFacts(
+                    GuestType.VM,
                     guest.vmid,
                     guest.host.name,
                     guest.running,

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * Whether a guest of any node executes, as its node has published it.
  *
- * @param status {@code running} if it has a QEMU process, else {@code stopped}
+ * @param status {@code running} if it has a process, else {@code stopped}
  * @param qmpStatus {@code running}, {@code stopped}, {@code paused}, {@code io-error}, …; a node of
  *     an earlier release tells only the first two
  * @param reason why it does not execute, where that is known

@@ -14,7 +14,9 @@ import org.quorate.model.config.Flag;
  * @param startup the unparsed value of the option
  */
 record BootOptions(boolean onboot, boolean template, Optional<String> startup) {
-  static BootOptions read(GuestDriver driver, VmId vmid) throws IOException {
+  static BootOptions read(BulkGuest guest) throws IOException {
+    GuestDriver driver = guest.driver();
+    VmId vmid = guest.vmid();
     return new BootOptions(
         Flag.isOn(driver.option(vmid, "onboot").orElse("")),
         Flag.guards(driver.option(vmid, "template")),

@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import org.quorate.guest.BootQueue;
-import org.quorate.guest.GuestDriver;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.Startup;
@@ -35,7 +34,6 @@ public final class BootRounds {
   private static final Duration HOOK_RETRY = Duration.ofMinutes(1);
 
   private final BulkActions node;
-  private final GuestDriver driver;
   private final Ownership ownership;
   private final BootQueue queue;
   private final Progress log;
@@ -51,10 +49,12 @@ public final class BootRounds {
   /** When the start of each guest was last attempted. */
   private final Map<VmId, Long> triedNanos = new ConcurrentHashMap<>();
 
+  /** This node's guests; replaced before each round. */
+  private volatile Map<VmId, BulkGuest> local = Map.of();
+
   BootRounds(
       BulkActions node, BootQueue queue, Duration hold, Progress log, Consumer<String> clusterLog) {
     this.node = node;
-    this.driver = node.driver();
     this.ownership = node.ownership();
     this.queue = queue;
     this.log = log;
@@ -90,17 +90,26 @@ public final class BootRounds {
   /** The queued guests that are still this node's to start; the others leave the queue. */
   private SortedMap<VmId, Startup> due() throws IOException {
     SortedMap<VmId, Startup> due = new TreeMap<>();
+    try {
+      local = node.guests().local();
+    } catch (IOException | Refused unreadable) {
+      if (ownership.isPresent()) {
+        throw unreadable;
+      }
+      return due; // /etc/pve is restarting
+    }
     for (VmId vmid : queue.waiting().keySet()) {
       try {
-        BootOptions options = BootOptions.read(driver, vmid);
-        if (node.isWanted(vmid, options, GuestSelection.ALL) && !driver.running(vmid)) {
+        BootOptions options = BootOptions.read(guest(vmid));
+        if (node.isWanted(guest(vmid), options, GuestSelection.ALL)
+            && !guest(vmid).driver().running(vmid)) {
           due.put(vmid, startup(vmid, options));
         } else {
           queue.settle(vmid);
         }
       } catch (IOException | Refused | InvalidInput unreadable) {
         if (ownership.isPresent()) { // else /etc/pve is restarting
-          log.warn("skipping VM " + vmid + ": " + unreadable.getMessage());
+          log.warn("skipping " + guest(vmid).label() + ": " + unreadable.getMessage());
           queue.settle(vmid);
         }
       }
@@ -108,12 +117,16 @@ public final class BootRounds {
     return due;
   }
 
+  private BulkGuest guest(VmId vmid) {
+    return node.guests().of(vmid, local);
+  }
+
   private Startup startup(VmId vmid, BootOptions options) {
     try {
       return options.order();
     } catch (InvalidInput wrong) {
       if (logged.putIfAbsent(vmid, "") == null) {
-        log.warn("VM " + vmid + ": " + wrong.getMessage());
+        log.warn(guest(vmid).label() + ": " + wrong.getMessage());
       }
       return Startup.UNSAID;
     }
@@ -137,7 +150,7 @@ public final class BootRounds {
         return false;
       }
     } catch (IOException | RuntimeException failed) {
-      log.warn("VM " + vmid + ": " + failed.getMessage());
+      log.warn(guest(vmid).label() + ": " + failed.getMessage());
       queue.settle(vmid);
       return false;
     }
@@ -145,12 +158,12 @@ public final class BootRounds {
 
   private boolean isHookDue(VmId vmid) throws IOException {
     Long last = triedNanos.get(vmid);
-    return driver.option(vmid, "hookscript").isPresent()
+    return guest(vmid).driver().option(vmid, "hookscript").isPresent()
         && (last == null || System.nanoTime() - last >= HOOK_RETRY.toNanos());
   }
 
   private boolean isBlocked(VmId vmid) throws IOException, InterruptedException {
-    List<StartObstacle> obstacles = driver.startObstacles(vmid);
+    List<StartObstacle> obstacles = guest(vmid).driver().startObstacles(vmid);
     if (obstacles.isEmpty()) {
       return false;
     }
@@ -158,7 +171,7 @@ public final class BootRounds {
     String why = StartObstacle.text(obstacles);
     note(vmid, "waiting to start: " + why);
     if (queue.markReported(vmid)) {
-      clusterLog.accept("VM " + vmid + " (onboot) is waiting to start: " + why);
+      clusterLog.accept(guest(vmid).label() + " (onboot) is waiting to start: " + why);
     }
     return true;
   }
@@ -172,8 +185,12 @@ public final class BootRounds {
       }
       boolean awaited = holding && other.getValue().stream().allMatch(o -> o.kind().isTransient());
       // Its storage may have come up since its turn: then it goes first in the next round.
-      if (awaited || driver.startObstacles(other.getKey()).isEmpty()) {
-        note(vmid, "waiting to start: VM " + other.getKey() + " precedes it in the start order");
+      if (awaited || guest(other.getKey()).driver().startObstacles(other.getKey()).isEmpty()) {
+        note(
+            vmid,
+            "waiting to start: "
+                + guest(other.getKey()).label()
+                + " precedes it in the start order");
         return true;
       }
     }
@@ -189,7 +206,7 @@ public final class BootRounds {
     // Numbers such as free memory change constantly, and would flood the log.
     String kind = reason.replaceAll("[0-9]+ MiB", "");
     if (!kind.equals(logged.put(vmid, kind))) {
-      log.line("VM " + vmid + ": " + reason);
+      log.line(guest(vmid).label() + ": " + reason);
     }
   }
 
@@ -197,12 +214,11 @@ public final class BootRounds {
     if (queue.reason(vmid).isEmpty()) {
       return false;
     }
-    node.requireNoHaObstacle(vmid);
-    log.line("VM " + vmid + ": starting");
-    boolean started = driver.startQueued(vmid, new GuestProgress(log, vmid));
+    node.requireNoHaObstacle(guest(vmid));
+    log.line(guest(vmid).label() + ": starting");
+    boolean started = guest(vmid).driver().startQueued(vmid, new GuestProgress(log, guest(vmid)));
     log.line(
-        "VM "
-            + vmid
+        guest(vmid).label()
             + (started ? ": started" : ": already started or stopped by another operation"));
     return started;
   }

@@ -184,16 +184,16 @@ public final class BootStart {
   }
 
   private void enqueue() throws IOException {
-    for (VmId vmid : guests.driver().local()) {
-      if (isWanted(vmid)) {
-        queue.put(vmid, BootRounds.QUEUED);
+    for (BulkGuest guest : guests.guests().local().values()) {
+      if (isWanted(guest)) {
+        queue.put(guest.vmid(), BootRounds.QUEUED);
       }
     }
   }
 
-  private boolean isWanted(VmId vmid) {
+  private boolean isWanted(BulkGuest guest) {
     try {
-      return guests.isWanted(vmid, BootOptions.read(guests.driver(), vmid), GuestSelection.ALL);
+      return guests.isWanted(guest, BootOptions.read(guest), GuestSelection.ALL);
     } catch (IOException | Refused | InvalidInput unreadable) {
       return true; // the error is reported when the guest is started
     }

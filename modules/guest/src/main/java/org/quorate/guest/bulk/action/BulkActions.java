@@ -1,6 +1,8 @@
 package org.quorate.guest.bulk.action;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -12,11 +14,11 @@ import org.quorate.guest.Ownership;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.Startup;
 import org.quorate.guest.bulk.BulkScheduler;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
-import org.quorate.model.ServiceId;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
@@ -31,8 +33,8 @@ public final class BulkActions {
 
   private static final long POLL_MS = 50;
 
-  private final GuestDriver driver;
-  private final EvacuationDriver migrations;
+  private final NodeGuests guests;
+  private final Map<GuestType, EvacuationDriver> migrations;
   private final Ownership ownership;
   private final HaControl ha;
   private final Supplier<String> datacenter;
@@ -44,23 +46,29 @@ public final class BulkActions {
   private volatile boolean shutDown;
 
   /**
+   * @param drivers one for each type of guest
    * @param datacenter the text of datacenter.cfg
    */
   public BulkActions(
-      GuestDriver driver,
-      EvacuationDriver migrations,
+      List<GuestDriver> drivers,
+      Map<GuestType, EvacuationDriver> migrations,
       Ownership ownership,
       HaControl ha,
       Supplier<String> datacenter) {
-    this.driver = driver;
+    this.guests = new NodeGuests(List.copyOf(drivers));
     this.migrations = migrations;
     this.ownership = ownership;
     this.ha = ha;
     this.datacenter = datacenter;
   }
 
-  GuestDriver driver() {
-    return driver;
+  NodeGuests guests() {
+    return guests;
+  }
+
+  /** The guests of all types whose configuration is on this node. */
+  public Set<VmId> local() throws IOException {
+    return guests.local().keySet();
   }
 
   Ownership ownership() {
@@ -79,9 +87,9 @@ public final class BulkActions {
 
   /** Whether any guest would be started now. */
   boolean anyToStart() throws IOException {
-    for (VmId vmid : driver.local()) {
+    for (BulkGuest guest : guests.local().values()) {
       try {
-        if (isWanted(vmid, BootOptions.read(driver, vmid), GuestSelection.ALL)) {
+        if (isWanted(guest, BootOptions.read(guest), GuestSelection.ALL)) {
           return true;
         }
       } catch (IOException | Refused | InvalidInput unreadable) {
@@ -91,15 +99,12 @@ public final class BulkActions {
     return false;
   }
 
-  boolean isWanted(VmId vmid, BootOptions options, GuestSelection selection) throws IOException {
-    return selection.has(vmid)
+  boolean isWanted(BulkGuest guest, BootOptions options, GuestSelection selection)
+      throws IOException {
+    return selection.has(guest.vmid())
         && (selection.anyway() || options.onboot())
         && !options.template()
-        && !(selection.everything() && ha.controls(service(vmid)));
-  }
-
-  private ServiceId service(VmId vmid) {
-    return driver.type().service(vmid);
+        && !(selection.everything() && ha.controls(guest.service()));
   }
 
   /** Starts guests in their order; waits for quorum without a timeout. */
@@ -110,48 +115,44 @@ public final class BulkActions {
       ownership.await(log::line);
 
       SortedMap<VmId, Startup> wanted = new TreeMap<>();
+      SortedMap<VmId, BulkGuest> local = guests.local();
       selection.named().stream()
-          .filter(vmid -> !isHere(vmid))
+          .filter(vmid -> !local.containsKey(vmid))
           .forEach(vmid -> log.warn("VM " + vmid + " is not on this node"));
-      for (VmId vmid : driver.local()) {
+      for (BulkGuest guest : local.values()) {
         try {
-          BootOptions options = BootOptions.read(driver, vmid);
-          if (isWanted(vmid, options, selection) && !isRunning(vmid, selection, log)) {
-            wanted.put(vmid, startup(vmid, options, log));
+          BootOptions options = BootOptions.read(guest);
+          if (isWanted(guest, options, selection) && !isRunning(guest, selection, log)) {
+            wanted.put(guest.vmid(), startup(guest, options, log));
           }
         } catch (IOException | Refused | InvalidInput unreadable) {
-          log.warn("skipping VM " + vmid + ": " + unreadable.getMessage());
+          log.warn("skipping " + guest.label() + ": " + unreadable.getMessage());
         }
       }
       BulkRunner.run(
-          BulkScheduler.toStart(wanted, workers(selection)), vmid -> start(vmid, log), log);
+          BulkScheduler.toStart(wanted, workers(selection)),
+          vmid -> start(guests.of(vmid, local), log),
+          log);
     } finally {
       starting.remove(Thread.currentThread());
     }
   }
 
-  private boolean isHere(VmId vmid) {
-    try {
-      return driver.local().contains(vmid);
-    } catch (IOException unreadable) {
-      return true; // the next step reports the error
-    }
-  }
-
-  private boolean isRunning(VmId vmid, GuestSelection selection, Progress log) throws IOException {
-    boolean running = driver.running(vmid);
+  private boolean isRunning(BulkGuest guest, GuestSelection selection, Progress log)
+      throws IOException {
+    boolean running = guest.driver().running(guest.vmid());
     if (running && !selection.everything()) {
-      log.line("VM " + vmid + " already running");
+      log.line(guest.label() + " already running");
     }
     return running;
   }
 
   /** An invalid option is logged, and the guest is treated as if it had none. */
-  private static Startup startup(VmId vmid, BootOptions options, Progress log) {
+  private static Startup startup(BulkGuest guest, BootOptions options, Progress log) {
     try {
       return options.order();
     } catch (InvalidInput wrong) {
-      log.warn("VM " + vmid + ": " + wrong.getMessage());
+      log.warn(guest.label() + ": " + wrong.getMessage());
       return Startup.UNSAID;
     }
   }
@@ -164,7 +165,7 @@ public final class BulkActions {
   public void migrateAll(
       GuestSelection selection, Optional<NodeName> target, boolean copies, Progress log)
       throws IOException, InterruptedException {
-    new NodeEvacuation(driver, migrations, ha, copies)
+    new NodeEvacuation(guests, migrations, ha, copies)
         .run(selection, target, workers(selection), log);
   }
 
@@ -180,25 +181,25 @@ public final class BulkActions {
     }
   }
 
-  private boolean start(VmId vmid, Progress log) throws InterruptedException {
+  private boolean start(BulkGuest guest, Progress log) throws InterruptedException {
     return attempt(
-        vmid,
+        guest,
         log,
         () -> {
-          if (ha.controls(service(vmid))) {
-            ha.start(service(vmid));
-            log.line("VM " + vmid + ": requested HA start");
+          if (ha.controls(guest.service())) {
+            ha.start(guest.service());
+            log.line(guest.label() + ": requested HA start");
             return;
           }
-          requireNoHaObstacle(vmid);
-          log.line("VM " + vmid + ": starting");
-          startWithQuorum(vmid, log);
-          log.line("VM " + vmid + ": started");
+          requireNoHaObstacle(guest);
+          log.line(guest.label() + ": starting");
+          startWithQuorum(guest, log);
+          log.line(guest.label() + ": started");
         });
   }
 
-  void requireNoHaObstacle(VmId vmid) throws IOException {
-    var obstacle = ha.startObstacle(service(vmid));
+  void requireNoHaObstacle(BulkGuest guest) throws IOException {
+    var obstacle = ha.startObstacle(guest.service());
     if (obstacle.isPresent()) {
       throw new Refused(obstacle.get());
     }
@@ -210,11 +211,12 @@ public final class BulkActions {
   }
 
   /** Membership is unstable after a power loss, so starts refused for that reason are retried. */
-  private void startWithQuorum(VmId vmid, Progress log) throws IOException, InterruptedException {
+  private void startWithQuorum(BulkGuest guest, Progress log)
+      throws IOException, InterruptedException {
     while (true) {
       ownership.await(log::line);
       try {
-        driver.start(vmid, StartOptions.DEFAULT, new GuestProgress(log, vmid));
+        guest.driver().start(guest.vmid(), StartOptions.DEFAULT, new GuestProgress(log, guest));
         return;
       } catch (Refused refused) {
         if (ownership.isPresent()) {
@@ -225,16 +227,35 @@ public final class BulkActions {
   }
 
   /** The selected guests that run here; a selection of all excludes those that HA stops itself. */
-  private SortedMap<VmId, Startup> running(GuestSelection selection, Progress log)
+  private SortedMap<VmId, BulkGuest> running(GuestSelection selection, Progress log)
       throws IOException {
-    SortedMap<VmId, Startup> running = new TreeMap<>();
-    for (VmId vmid : driver.runningHere()) {
-      if (selection.has(vmid) && !(selection.everything() && isLeftToHa(vmid, log))) {
-        running.put(vmid, startupOf(vmid, log));
-      }
-    }
+    SortedMap<VmId, BulkGuest> running = guests.running();
+    running
+        .values()
+        .removeIf(
+            guest ->
+                !selection.has(guest.vmid()) || (selection.everything() && isLeftToHa(guest, log)));
     sayWhichDoNotRun(selection, running.keySet(), log);
     return running;
+  }
+
+  private interface Turn {
+    void take(BulkGuest guest, Startup startup) throws IOException, InterruptedException;
+  }
+
+  private void inReverseOrder(
+      SortedMap<VmId, BulkGuest> running, GuestSelection selection, Progress log, Turn turn)
+      throws InterruptedException {
+    SortedMap<VmId, Startup> order = new TreeMap<>();
+    running.forEach((vmid, guest) -> order.put(vmid, startupOf(guest, log)));
+    BulkRunner.run(
+        BulkScheduler.toShutDown(order, workers(selection)),
+        vmid -> {
+          BulkGuest guest = guests.of(vmid, running);
+          return attempt(
+              guest, log, () -> turn.take(guest, order.getOrDefault(vmid, Startup.UNSAID)));
+        },
+        log);
   }
 
   /** Shuts guests down in the reverse of their order. */
@@ -244,32 +265,33 @@ public final class BulkActions {
       shutDown = true;
       endStarts();
     }
-    SortedMap<VmId, Startup> running = running(selection, log);
-    BulkRunner.run(
-        BulkScheduler.toShutDown(running, workers(selection)),
-        vmid ->
-            shutDown(
-                vmid, running.getOrDefault(vmid, Startup.UNSAID), selection, seconds, force, log),
-        log);
+    inReverseOrder(
+        running(selection, log),
+        selection,
+        log,
+        (guest, startup) -> {
+          int limit = startup.downSeconds().orElse(seconds);
+          if (!selection.everything() && ha.controls(guest.service())) {
+            ha.stop(guest.service(), limit);
+            log.line(guest.label() + ": requested HA stop");
+          } else {
+            new GuestShutdown(guest, limit, force, log).run();
+          }
+        });
   }
 
   /** Shuts the named guests down, those under HA too, while HA is paused on this node. */
   public void shutDownDirectly(GuestSelection selection, int seconds, Progress log)
       throws IOException, InterruptedException {
     endStarts();
-    SortedMap<VmId, Startup> running = new TreeMap<>();
-    for (VmId vmid : driver.runningHere()) {
-      if (selection.has(vmid)) {
-        running.put(vmid, startupOf(vmid, log));
-      }
-    }
-    BulkRunner.run(
-        BulkScheduler.toShutDown(running, workers(selection)),
-        vmid -> {
-          int limit = running.getOrDefault(vmid, Startup.UNSAID).downSeconds().orElse(seconds);
-          return attempt(vmid, log, new GuestShutdown(driver, vmid, limit, true, log)::run);
-        },
-        log);
+    SortedMap<VmId, BulkGuest> running = guests.running();
+    running.keySet().removeIf(vmid -> !selection.has(vmid));
+    inReverseOrder(
+        running,
+        selection,
+        log,
+        (guest, startup) ->
+            new GuestShutdown(guest, startup.downSeconds().orElse(seconds), true, log).run());
   }
 
   /**
@@ -280,27 +302,23 @@ public final class BulkActions {
   public void suspendAll(
       GuestSelection selection, boolean toDisk, Optional<StorageId> storage, Progress log)
       throws IOException, InterruptedException {
-    SortedMap<VmId, Startup> running = running(selection, log);
-    BulkRunner.run(
-        BulkScheduler.toShutDown(running, workers(selection)),
-        vmid ->
-            attempt(
-                vmid,
-                log,
-                () -> {
-                  if (!toDisk) {
-                    driver.pause(vmid);
-                    log.line("VM " + vmid + ": paused");
-                    return;
-                  }
-                  if (ha.controls(service(vmid))) {
-                    throw new Refused(
-                        "HA would restart it: change its state with 'ha-manager set' first");
-                  }
-                  driver.hibernate(vmid, storage, new GuestProgress(log, vmid));
-                  log.line("VM " + vmid + ": suspended to disk");
-                }),
-        log);
+    inReverseOrder(
+        running(selection, log),
+        selection,
+        log,
+        (guest, _) -> {
+          if (!toDisk) {
+            guest.driver().pause(guest.vmid());
+            log.line(guest.label() + ": paused");
+          } else if (guest.driver().type() == GuestType.CONTAINER && selection.everything()) {
+            log.line("skipping " + guest.label() + ": a container cannot be hibernated");
+          } else if (ha.controls(guest.service())) {
+            throw new Refused("HA would restart it: change its state with 'ha-manager set' first");
+          } else {
+            guest.driver().hibernate(guest.vmid(), storage, new GuestProgress(log, guest));
+            log.line(guest.label() + ": suspended to disk");
+          }
+        });
   }
 
   private static void sayWhichDoNotRun(GuestSelection selection, Set<VmId> running, Progress log) {
@@ -317,62 +335,42 @@ public final class BulkActions {
   }
 
   /** Unknown without /etc/pve; the host is going down, and an ACPI shutdown is better than none. */
-  private boolean isLeftToHa(VmId vmid, Progress log) {
+  private boolean isLeftToHa(BulkGuest guest, Progress log) {
     try {
-      boolean steered = ha.controls(service(vmid)) && !ha.isAbsent();
+      boolean steered = ha.controls(guest.service()) && !ha.isAbsent();
       if (steered) {
-        log.line("skipping VM " + vmid + ": the HA shutdown policy applies to it");
+        log.line("skipping " + guest.label() + ": the HA shutdown policy applies to it");
       }
       return steered;
     } catch (IOException | Refused unknown) {
       log.warn(
-          "VM " + vmid + ": cannot determine whether it is managed by HA: " + unknown.getMessage());
+          guest.label()
+              + ": cannot determine whether it is managed by HA: "
+              + unknown.getMessage());
       return false;
     }
   }
 
-  private Startup startupOf(VmId vmid, Progress log) {
+  private Startup startupOf(BulkGuest guest, Progress log) {
     try {
-      return startup(vmid, BootOptions.read(driver, vmid), log);
+      return startup(guest, BootOptions.read(guest), log);
     } catch (IOException | Refused | InvalidInput unreadable) {
-      log.warn("VM " + vmid + ": cannot read its startup order: " + unreadable.getMessage());
+      log.warn(guest.label() + ": cannot read its startup order: " + unreadable.getMessage());
       return Startup.UNSAID;
     }
-  }
-
-  private boolean shutDown(
-      VmId vmid,
-      Startup startup,
-      GuestSelection selection,
-      int seconds,
-      boolean force,
-      Progress log)
-      throws InterruptedException {
-    int limit = startup.downSeconds().orElse(seconds);
-    return attempt(
-        vmid,
-        log,
-        () -> {
-          if (!selection.everything() && ha.controls(service(vmid))) {
-            ha.stop(service(vmid), limit);
-            log.line("VM " + vmid + ": requested HA stop");
-          } else {
-            new GuestShutdown(driver, vmid, limit, force, log).run();
-          }
-        });
   }
 
   private interface Attempt {
     void make() throws IOException, InterruptedException;
   }
 
-  private static boolean attempt(VmId vmid, Progress log, Attempt attempt)
+  private static boolean attempt(BulkGuest guest, Progress log, Attempt attempt)
       throws InterruptedException {
     try {
       attempt.make();
       return true;
     } catch (IOException | RuntimeException failed) {
-      log.warn("VM " + vmid + ": " + failed.getMessage());
+      log.warn(guest.label() + ": " + failed.getMessage());
       return false;
     }
   }

@@ -1,17 +1,16 @@
 package org.quorate.guest.bulk.action;
 
 import org.quorate.model.Progress;
-import org.quorate.model.VmId;
 
 /** One guest's messages in a shared task log. */
-record GuestProgress(Progress log, VmId vmid) implements Progress {
+record GuestProgress(Progress log, BulkGuest guest) implements Progress {
   @Override
   public void line(String text) {
-    log.line("VM " + vmid + ": " + text);
+    log.line(guest.label() + ": " + text);
   }
 
   @Override
   public void warn(String text) {
-    log.warn("VM " + vmid + ": " + text);
+    log.warn(guest.label() + ": " + text);
   }
 }

@@ -3,22 +3,26 @@ package org.quorate.guest.bulk.action;
 import java.io.IOException;
 import java.time.Duration;
 import org.quorate.guest.GuestDriver;
+import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /** Shuts down one guest for a host shutdown, which takes priority over other operations on it. */
-record GuestShutdown(GuestDriver driver, VmId vmid, int seconds, boolean force, Progress log) {
+record GuestShutdown(BulkGuest guest, int seconds, boolean force, Progress log) {
   private static final Duration RETRY = Duration.ofMillis(200);
 
   void run() throws IOException, InterruptedException {
-    log.line("VM " + vmid + ": ACPI shutdown requested, timeout " + seconds + " s");
+    GuestDriver driver = guest.driver();
+    VmId vmid = guest.vmid();
+    String request = driver.type() == GuestType.VM ? "ACPI shutdown" : "shutdown";
+    log.line(guest.label() + ": " + request + " requested, timeout " + seconds + " s");
     long began = System.nanoTime();
     Duration left = Duration.ofSeconds(seconds);
     boolean orderly;
     while (true) {
       try {
-        orderly = driver.shutdown(vmid, left, force, true, new GuestProgress(log, vmid));
+        orderly = driver.shutdown(vmid, left, force, true, new GuestProgress(log, guest));
         break;
       } catch (Refused busy) {
         // Another operation is running on the guest. It may finish in time, or the guest may
@@ -28,7 +32,7 @@ record GuestShutdown(GuestDriver driver, VmId vmid, int seconds, boolean force, 
           throw busy;
         }
         if (!driver.running(vmid)) {
-          log.line("VM " + vmid + " no longer runs on this node");
+          log.line(guest.label() + " no longer runs on this node");
           return;
         }
         Thread.sleep(RETRY);
@@ -36,9 +40,9 @@ record GuestShutdown(GuestDriver driver, VmId vmid, int seconds, boolean force, 
     }
     long took = Duration.ofNanos(System.nanoTime() - began).toSeconds();
     if (!orderly) {
-      log.warn("VM " + vmid + " did not shut down within " + seconds + " s: stopped by force");
+      log.warn(guest.label() + " did not shut down within " + seconds + " s: stopped by force");
     } else {
-      log.line("VM " + vmid + ": shut down after " + took + " s");
+      log.line(guest.label() + ": shut down after " + took + " s");
     }
   }
 }

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.quorate.guest.GuestDriver;
 import org.quorate.guest.Startup;
 import org.quorate.guest.bulk.BulkScheduler;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -19,12 +19,12 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 
 /**
- * Migrates a node's guests to other nodes: running guests live, stopped guests offline, and
- * HA-managed guests through a request to HA.
+ * Migrates a node's guests to other nodes: running VMs live, running containers with a restart,
+ * stopped guests offline, and HA-managed guests through a request to HA.
  */
 final class NodeEvacuation {
-  private final GuestDriver driver;
-  private final EvacuationDriver migrations;
+  private final NodeGuests guests;
+  private final Map<GuestType, EvacuationDriver> migrations;
   private final HaControl ha;
 
   /** Whether to copy the local disks of running guests. */
@@ -33,8 +33,12 @@ final class NodeEvacuation {
   /** How many guests each node was given by this task; changed by its threads. */
   private final Map<NodeName, Integer> given = new HashMap<>();
 
-  NodeEvacuation(GuestDriver driver, EvacuationDriver migrations, HaControl ha, boolean copies) {
-    this.driver = driver;
+  NodeEvacuation(
+      NodeGuests guests,
+      Map<GuestType, EvacuationDriver> migrations,
+      HaControl ha,
+      boolean copies) {
+    this.guests = guests;
     this.migrations = migrations;
     this.ha = ha;
 
@@ -48,7 +52,8 @@ final class NodeEvacuation {
   void run(GuestSelection selection, Optional<NodeName> target, int workers, Progress log)
       throws IOException, InterruptedException {
     SortedMap<VmId, Startup> leaving = new TreeMap<>();
-    for (VmId vmid : driver.local()) {
+    SortedMap<VmId, BulkGuest> local = guests.local();
+    for (VmId vmid : local.keySet()) {
       if (selection.has(vmid)) {
         leaving.put(vmid, Startup.UNSAID);
       }
@@ -56,36 +61,47 @@ final class NodeEvacuation {
     selection.named().stream()
         .filter(vmid -> !leaving.containsKey(vmid))
         .forEach(vmid -> log.warn("VM " + vmid + " is not on this node"));
-    BulkRunner.run(BulkScheduler.toStart(leaving, workers), vmid -> move(vmid, target, log), log);
-    long left = driver.local().stream().filter(selection::has).count();
-    String remaining = left == 1 ? "1 VM remains" : left + " VMs remain";
-    log.line((left == 0 ? "no VMs remain" : remaining) + " on this node");
+    BulkRunner.run(
+        BulkScheduler.toStart(leaving, workers),
+        vmid -> move(guests.of(vmid, local), target, log),
+        log);
+    List<BulkGuest> left =
+        guests.local().values().stream().filter(guest -> selection.has(guest.vmid())).toList();
+    String noun =
+        left.stream().allMatch(guest -> guest.driver().type() == GuestType.VM) ? "VM" : "guest";
+    String count = left.isEmpty() ? "no" : Integer.toString(left.size());
+    log.line(count + " " + noun + (left.size() == 1 ? " remains" : "s remain") + " on this node");
   }
 
-  private boolean move(VmId vmid, Optional<NodeName> target, Progress log)
+  private boolean move(BulkGuest leaving, Optional<NodeName> target, Progress log)
       throws InterruptedException {
     try {
-      EvacuationDriver.Candidate guest = migrations.candidate(vmid, copies);
-      NodeName to = target.isPresent() ? target.get() : choose(guest);
-      ServiceId sid = driver.type().service(vmid);
+      EvacuationDriver driver = migrations.get(leaving.driver().type());
+      if (driver == null) {
+        throw new Refused("this node cannot migrate guests of its type");
+      }
+      EvacuationDriver.Candidate guest = driver.candidate(leaving.vmid(), copies);
+      NodeName to = target.isPresent() ? target.get() : choose(driver, guest);
+      ServiceId sid = leaving.service();
       if (ha.controls(sid)) {
         ha.migrate(sid, to);
-        log.line("VM " + vmid + ": requested HA migration to node '" + to + "'");
+        log.line(leaving.label() + ": requested HA migration to node '" + to + "'");
         return true;
       }
-      guest.migrate(to, new GuestProgress(log, vmid));
+      guest.migrate(to, new GuestProgress(log, leaving));
       return true;
     } catch (IOException | RuntimeException stays) {
-      log.warn("VM " + vmid + " was not migrated: " + stays.getMessage());
+      log.warn(leaving.label() + " was not migrated: " + stays.getMessage());
       return false;
     }
   }
 
   /** Chooses the suitable node that has received the fewest guests. */
-  private NodeName choose(EvacuationDriver.Candidate guest) throws IOException {
+  private NodeName choose(EvacuationDriver driver, EvacuationDriver.Candidate guest)
+      throws IOException {
     List<NodeName> able = new ArrayList<>();
     List<String> why = new ArrayList<>();
-    for (NodeName node : migrations.targets()) {
+    for (NodeName node : driver.targets()) {
       List<String> reasons = guest.obstacles(node);
       if (reasons.isEmpty()) {
         able.add(node);

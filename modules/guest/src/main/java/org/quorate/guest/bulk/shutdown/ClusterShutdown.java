@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -33,17 +34,21 @@ public final class ClusterShutdown {
    * The cluster when the shutdown begins.
    *
    * @param online whether each node is a member
-   * @param type the type of all guests
+   * @param containers the guests that are not VMs
    * @param homes the node of each guest
    * @param rules HA's start order
    */
   public record Inventory(
       NodeName self,
       SortedMap<NodeName, Boolean> online,
-      GuestType type,
+      Set<VmId> containers,
       Map<VmId, NodeName> homes,
       Map<VmId, Startup> startups,
-      List<StartDependency> rules) {}
+      List<StartDependency> rules) {
+    GuestType type(VmId vmid) {
+      return containers.contains(vmid) ? GuestType.CONTAINER : GuestType.VM;
+    }
+  }
 
   private final Inventory cluster;
   private final ShutdownNodes nodes;
@@ -146,10 +151,9 @@ public final class ClusterShutdown {
   private void shutDownGuests() throws InterruptedException {
     Map<VmId, Startup> reachable = new HashMap<>(cluster.startups());
     reachable.keySet().removeIf(vmid -> paused.stream().noneMatch(node -> isOn(node, vmid)));
-    List<SortedSet<VmId>> stages = ShutdownOrder.stages(cluster.type(), reachable, cluster.rules());
+    List<SortedSet<VmId>> stages = ShutdownOrder.stages(cluster::type, reachable, cluster.rules());
     for (int stage = 0; stage < stages.size(); stage++) {
-      log.line(
-          "stage %d of %d: VM %s".formatted(stage + 1, stages.size(), list(stages.get(stage))));
+      log.line("stage %d of %d: %s".formatted(stage + 1, stages.size(), names(stages.get(stage))));
       SortedMap<NodeName, List<VmId>> byNode = new TreeMap<>();
       for (NodeName node : paused) {
         byNode.put(node, stages.get(stage).stream().filter(vmid -> isOn(node, vmid)).toList());
@@ -171,6 +175,18 @@ public final class ClusterShutdown {
         throw new InterruptedException();
       }
     }
+  }
+
+  /** {@code VM 100,101; CT 200}. */
+  private String names(SortedSet<VmId> guests) {
+    List<String> names = new ArrayList<>();
+    for (GuestType type : GuestType.values()) {
+      List<VmId> ofType = guests.stream().filter(vmid -> cluster.type(vmid) == type).toList();
+      if (!ofType.isEmpty()) {
+        names.add(type.label() + " " + list(ofType));
+      }
+    }
+    return String.join("; ", names);
   }
 
   private boolean isOn(NodeName node, VmId vmid) {

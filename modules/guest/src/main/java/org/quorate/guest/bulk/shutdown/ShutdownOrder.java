@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.quorate.guest.Startup;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
@@ -48,14 +49,16 @@ public final class ShutdownOrder {
    * @param rules without cycles
    */
   static List<SortedSet<VmId>> stages(
-      GuestType type, Map<VmId, Startup> guests, List<StartDependency> rules) {
+      Function<VmId, GuestType> types, Map<VmId, Startup> guests, List<StartDependency> rules) {
     ShutdownOrder order = new ShutdownOrder(rules);
-    guests.forEach((vmid, startup) -> order.guests.put(type.service(vmid), startup));
+    guests.forEach((vmid, startup) -> order.guests.put(types.apply(vmid).service(vmid), startup));
     SortedMap<Place, SortedSet<VmId>> stages =
         new TreeMap<>(
             Comparator.comparingLong(Place::order).thenComparingInt(Place::depth).reversed());
     for (VmId vmid : guests.keySet()) {
-      stages.computeIfAbsent(order.place(type.service(vmid)), any -> new TreeSet<>()).add(vmid);
+      stages
+          .computeIfAbsent(order.place(types.apply(vmid).service(vmid)), any -> new TreeSet<>())
+          .add(vmid);
     }
     return new ArrayList<>(stages.values());
   }
