@@ -18,8 +18,8 @@ import org.quorate.model.config.Flag;
  * bind mount)}; an empty list means that the usual privileges suffice. A value that cannot be
  * parsed counts as root's.
  *
- * <p>Making a privileged container needs {@code Sys.Modify} on {@code /} in addition: see {@link
- * #createsPrivileged} and {@link #isPrivileged}.
+ * <p>A privileged container is root's too: see {@link #createsPrivileged} and {@link
+ * #isPrivileged}.
  */
 public final class RootOnly {
   private RootOnly() {}

@@ -77,15 +77,26 @@ public record ContainerChange(
   }
 
   /**
-   * Applies the pending changes of a stopped container, whose lock is held.
+   * Applies the pending changes of a stopped container, whose lock is held, and gives a MAC address
+   * to each interface that was written without one.
    *
    * @return the configuration as it was written
    */
   public ContainerConfig applyPending(VmId vmid, ContainerConfig stored, Progress progress)
       throws IOException, InterruptedException {
-    if (PendingOptions.keys(stored).isEmpty()) {
-      return stored;
+    ContainerConfig applied =
+        PendingOptions.keys(stored).isEmpty() ? stored : writePending(vmid, stored, progress);
+    // LXC would choose another address at each start, and the container would lose its DHCP lease.
+    ContainerConfig addressed =
+        applied.invalidOptions().isEmpty() ? applied.withMacs(edit::newMac, false) : applied;
+    if (!addressed.values().equals(applied.values())) {
+      store.write(vmid, addressed);
     }
+    return addressed;
+  }
+
+  private ContainerConfig writePending(VmId vmid, ContainerConfig stored, Progress progress)
+      throws IOException, InterruptedException {
     NewVolumes fresh = newVolumes.of(vmid);
     write(vmid, stored, ConfigChange.set(Map.of()), Moment.STARTING, fresh, progress);
     try {

@@ -28,6 +28,8 @@ class ContainerOptionTest {
               .with("net1", "name=eth1,ip6=2001:db8::2/64,rate=1.5,mtu=1400,trunks=2;3")
               .with("entrypoint", "/bin/sh -c 'a b'")
               .with("env", "A=b")
+              .with("description", "Notes: 100%")
+              .with("mp5", "/srv,mp=/b,idmap=u:0:5:1;g:0:5:1")
               .with("startup", "order=1,up=2")
               .with("tags", "a;b")
               .with("timezone", "Europe/Paris")

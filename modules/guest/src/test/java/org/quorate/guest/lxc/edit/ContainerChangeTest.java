@@ -275,6 +275,19 @@ class ContainerChangeTest implements Hotplug {
   }
 
   @Test
+  void anInterfaceFromAnEditorGetsItsAddressAtTheFirstStart() throws Exception {
+    node.existing("net0: name=eth0,future=1\nnet1: hwaddr=02:00:00:00:00:0a,name=eth1\n");
+    restart();
+    String first = node.config().text();
+    assertThat(first)
+        .containsPattern("net0: name=eth0,future=1,hwaddr=BC:24:11:")
+        .contains("net1: hwaddr=02:00:00:00:00:0a,name=eth1\n");
+    node.readOnly = true;
+    restart();
+    assertThat(node.config().text()).isEqualTo(first);
+  }
+
+  @Test
   void aRunningContainerTakesWhatItCanAndTheRestWaitsForItsStart() throws Exception {
     running = true;
     failing.add("swap");

@@ -65,6 +65,15 @@ class ContainerRemovalTest {
   }
 
   @Test
+  void theRemainsOfABackupOnARemovedStorageDoNotPreventTheRemoval() throws Exception {
+    node.existing("\n[vzdump]\nmp1: gone:vm-900300-disk-0,mp=/a\nsnapstate: prepare\n");
+    destroy(false);
+    assertThat(node.log).anyMatch(line -> line.startsWith("warning: cannot free 'gone:"));
+    assertThat(node.volumes()).isEmpty();
+    assertThat(node.wiring.store.local()).isEmpty();
+  }
+
+  @Test
   void unreferencedVolumesGoOnRequest() throws Exception {
     node.existing("");
     node.image(STRAY);
