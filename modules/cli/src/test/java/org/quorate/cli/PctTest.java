@@ -77,6 +77,9 @@ resize 200 rootfs +4G | PUT CT/resize {disk=rootfs, size=+4G}
 move-volume 200 mp0 other --delete | POST CT/move_volume {delete=1, storage=other, volume=mp0}
 move_volume 200 mp0 --target-vmid 201 | POST CT/move_volume {target-vmid=201, volume=mp0}
 rescan --dryrun | POST /nodes/node1/quorate/container-rescan {dryrun=1}
+snapshot 200 one | POST CT/snapshot {snapname=one}
+rollback 200 one --start | POST CT/snapshot/one/rollback {start=1}
+clone 200 201 --full | POST CT/clone {full=1, newid=201}
 pull 200 /etc/a.conf a.conf | POST CT/quorate/pull {destination=/a.conf, path=/etc/a.conf}
 """)
   void aCommandIsOneCall(String line, String call) {

@@ -71,6 +71,12 @@ public final class ContainerMethods implements MethodSet {
             new CreationMethods(containers, haRules, registrations, speed),
             new PowerMethods(containers, haRules),
             new VolumeMethods(containers, speed),
+            new SnapshotMethods(containers, haRules),
+            new CloneMethods(
+                containers,
+                node -> guests.migrationConditions().others().contains(node),
+                registrations,
+                speed),
             new AccessMethods(containers, consoles));
   }
 

@@ -1,8 +1,10 @@
 package org.quorate.api.lxc;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.quorate.access.pool.PoolPlacement;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -14,6 +16,8 @@ import org.quorate.api.guests.FirstStart;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.guests.GuestTasks;
 import org.quorate.api.guests.PoolParameters;
+import org.quorate.guest.lxc.backup.ContainerRestores;
+import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.lxc.edit.CreationRequest;
 import org.quorate.ha.manage.commands.HaGuestRules;
@@ -21,6 +25,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.TaskBody;
+import org.quorate.storage.VolumeId;
 
 /** Creates a container from a template, or restores it from a backup. */
 record CreationMethods(
@@ -51,17 +56,42 @@ record CreationMethods(
     CreationRequest request =
         CreationParameters.creation(call, speed.of(call, "restore", storages));
     containers.creation().check(request);
-    return task(call, "vzcreate", log -> containers.creation().create(request, log));
+    return task(
+        call,
+        "vzcreate",
+        log -> {
+          containers.creation().create(request, log);
+          if (containers.config(call.vmid()).isTemplate()) {
+            containers.templates().convert(call.vmid(), log);
+          }
+        });
   }
 
   private Object restore(Call call) throws IOException {
-    throw new ApiException(501, "restoring a container is not supported yet");
+    VmId vmid = call.vmid();
+    ContainerRestores restores = containers.restores();
+    String named = call.string(CreationParameters.ARCHIVE);
+    Path archive = named.startsWith("/") ? Path.of(named) : restores.file(VolumeId.parse(named));
+    ContainerConfig planned =
+        restores.check(archive, vmid, CreationParameters.restore(call, 0, call.isRoot()));
+    long bytesPerSecond =
+        speed.of(call, "restore", CreationParameters.allocating(planned.values()));
+    ContainerRestores.Request request =
+        CreationParameters.restore(call, bytesPerSecond, call.isRoot());
+    Consumer<ContainerConfig> rights =
+        OptionRights.underLock(call, config -> rights().requireRestore(call, config));
+    return task(call, "vzrestore", log -> restores.restore(archive, vmid, request, rights, log));
   }
 
   /** Runs the work, then adds the container to its pool and to HA, and starts it. */
   private Object task(Call call, String type, TaskBody work) throws IOException {
     VmId vmid = call.vmid();
     FirstStart first = FirstStart.of(call);
+    if (call.flag("template", false) && (first.start() || first.managed())) {
+      throw ApiException.parameter(
+          first.start() ? "start" : "ha-managed",
+          "A template cannot be started: omit this option.");
+    }
     PoolPlacement pool =
         PoolParameters.read(
             call,

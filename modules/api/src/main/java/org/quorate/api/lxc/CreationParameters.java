@@ -11,6 +11,7 @@ import org.quorate.api.guests.AllocationRights;
 import org.quorate.api.guests.BandwidthLimit;
 import org.quorate.api.guests.FirstStart;
 import org.quorate.api.guests.PoolParameters;
+import org.quorate.guest.lxc.backup.ContainerRestores;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.edit.CreationRequest;
 import org.quorate.guest.lxc.setup.Credentials;
@@ -77,6 +78,18 @@ final class CreationParameters {
         overwrites(call),
         call.flag("ignore-unpack-errors", false),
         bytesPerSecond);
+  }
+
+  static ContainerRestores.Request restore(Call call, long bytesPerSecond, boolean byRoot) {
+    return new ContainerRestores.Request(
+        ContainerParameters.givenAtCreation(call),
+        storage(call),
+        overwrites(call),
+        call.flag("unique", false),
+        credentials(call),
+        call.flag("ignore-unpack-errors", false),
+        bytesPerSecond,
+        byRoot);
   }
 
   /** The storages on which these options allocate volumes. */

@@ -1,13 +1,20 @@
 package org.quorate.api.lxc;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.util.Optional;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.guests.AllocationRights;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.rights.VolumeRights;
+import org.quorate.guest.lxc.backup.ContainerRestores;
+import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.driver.Containers;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 
 /** The permission rules of the three ways to a new container: create, restore and clone. */
@@ -19,6 +26,31 @@ record CreationRights(Containers containers, GuestRegistrations registrations) {
                 + OptionRights.TEXT
                 + ", also for what a backup contains; [access to the template or backup](../guide/access.md#volumes), and Datastore.AllocateSpace on the target storages",
             this::requireCreate));
+  }
+
+  Permission copy() {
+    return AllocationRights.CLONE.and(
+        Permission.guarded(
+            "Datastore.AllocateSpace on the target storages; "
+                + OptionRights.TEXT
+                + ", for the clone's network interfaces and host resources",
+            call -> {
+              var unused = allocation().requireAllocation(call, VmId.parse(call.string("newid")));
+              requireClone(call, containers.config(call.vmid()));
+            }));
+  }
+
+  /**
+   * @param source the whole configuration, or the part that is copied
+   */
+  static void requireClone(Call call, ContainerConfig source) {
+    ContainerConfig copied =
+        call.optional("snapname").flatMap(source::atSnapshot).orElse(source.current());
+    OptionRights.of(call).requireCopy(copied);
+    Optional<StorageId> chosen = call.optional("storage").map(StorageId::new);
+    for (VolumeId volume : copied.mountedVolumes().values()) {
+      VolumeRights.requireSpace(call, chosen.orElse(volume.storage()));
+    }
   }
 
   private AllocationRights allocation() {
@@ -37,7 +69,44 @@ record CreationRights(Containers containers, GuestRegistrations registrations) {
           CreationParameters.ARCHIVE, "Only root can pass arbitrary filesystem paths.");
     }
     options.requireNew(ContainerParameters.givenAtCreation(call));
+    if (restores) {
+      requireBackup(call, VolumeId.parse(archive));
+      return;
+    }
     VolumeRights.require(call, VolumeId.parse(archive), new VolumeRights.Use.Template());
     CreationParameters.creation(call, 0).volumeOptions().forEach(options::requireVolume);
+  }
+
+  private void requireBackup(Call call, VolumeId backup) throws IOException {
+    ContainerRestores restores = containers.restores();
+    VolumeRights.require(
+        call,
+        backup,
+        new VolumeRights.Use.Backup(
+            () -> Files.getLastModifiedTime(restores.file(backup)).toInstant().getEpochSecond()));
+    // Planned as for root, so that a refusal comes from these rules and has their status.
+    requireRestore(
+        call,
+        restores.check(
+            restores.file(backup), call.vmid(), CreationParameters.restore(call, 0, true)));
+  }
+
+  /**
+   * @param planned the restored configuration, with its new volumes as {@code STORAGE:SIZE}
+   */
+  void requireRestore(Call call, ContainerConfig planned) {
+    OptionRights options = OptionRights.of(call);
+    options.requireCopy(planned);
+    planned.values().forEach(options::requireVolume);
+    try {
+      // A file without a root only reserves the ID.
+      containers
+          .configs()
+          .read(call.vmid())
+          .filter(present -> present.rootfs().isPresent())
+          .ifPresent(present -> options.requireReturn(present, planned));
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
   }
 }

@@ -85,6 +85,9 @@ record OptionRights(Call call, VmId vmid, String path) {
       refuse(List.of(PRIVILEGED));
     }
     options.forEach(this::requireOption);
+    if (Flag.isOn(options.getOrDefault("template", "0"))) {
+      call.require(path, "VM.Allocate");
+    }
   }
 
   /** For the configuration that a clone or a restore would get. */
@@ -113,7 +116,17 @@ record OptionRights(Call call, VmId vmid, String path) {
         RootOnly.inChange(
             present.current(),
             new ConfigChange(changed, removed, List.of(), Optional.empty(), false, false)));
-    if (!reserved(present).equals(reserved(saved))) {
+    // Both drop the pending changes.
+    List<String> pending =
+        Stream.concat(
+                present.pending().values().keySet().stream(), present.pending().deletes().stream())
+            .toList();
+    refuse(
+        RootOnly.inChange(
+            present,
+            new ConfigChange(Map.of(), List.of(), pending, Optional.empty(), false, false)));
+    if (!reserved(present.rawLines()).equals(reserved(saved.rawLines()))
+        || !reserved(present.pendingRawLines()).isEmpty()) {
       refuse(List.of("raw LXC lines"));
     }
     if (present.isUnprivileged() != saved.isUnprivileged()) {
@@ -131,8 +144,8 @@ record OptionRights(Call call, VmId vmid, String path) {
         });
   }
 
-  private static List<RawLine> reserved(ContainerConfig config) {
-    return config.rawLines().stream().filter(line -> !RootOnly.isHarmless(line)).toList();
+  private static List<RawLine> reserved(List<RawLine> lines) {
+    return lines.stream().filter(line -> !RootOnly.isHarmless(line)).toList();
   }
 
   /** The part of an interface that permissions depend on. */

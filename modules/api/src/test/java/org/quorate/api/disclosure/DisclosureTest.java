@@ -385,6 +385,8 @@ class DisclosureTest {
           List.of("config", "pending", "status/current", "interfaces", "start-check")) {
         forbidden(user, containers + "/101/" + view);
       }
+      forbidden(user, containers + "/101/snapshot");
+      forbidden(user, containers + "/101/snapshot/one/config");
     }
     assertThat(get(ADMIN, containers + "/101/config")).contains("env=A=CANARY");
   }

@@ -12,6 +12,9 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.api.AnyCalls;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Verb;
@@ -105,6 +108,9 @@ unprivileged: 1
     assertThat(saved.has("lxc")).isFalse();
     assertThat(saved.path("digest")).isEqualTo(node.get("/100/config").path("digest"));
     assertThat(node.refusal(ROOT, "GET /100/config", "snapshot=none")).contains("does not exist");
+    assertThat(node.get("/100/snapshot/old/config")).isEqualTo(saved);
+    assertThat(node.get("/100/snapshot").findValuesAsString("name"))
+        .containsExactly("old", "current");
   }
 
   @Test
@@ -197,5 +203,104 @@ unprivileged: 1
     assertThat(AnyCalls.defects(reading, node.pve, Seeds.ofRun(), 10))
         .as(Seeds.replay(getClass()))
         .isEmpty();
+  }
+
+  @Test
+  void aCloneIsCheckedAgainUnderTheLock() throws IOException {
+    String plain = "rootfs: local:101/subvol-101-disk-0.subvol,size=0T\nunprivileged: 1\n";
+    Files.createDirectories(node.store.resolve("images/101/subvol-101-disk-0.subvol"));
+    node.write(101, plain);
+    node.beforeTask = () -> node.write(101, plain + "lxc.apparmor.profile: unconfined\n");
+    var unused = node.call(ADMIN, "POST /101/clone", "newid=102");
+    assertThat(node.log)
+        .last()
+        .asString()
+        .contains("TASK ERROR", "only root@pam", "lxc.apparmor.profile");
+    assertThat(node.file(102)).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "mp0: /srv,mp=/srv",
+        "features: keyctl=1",
+        "dev0: /dev/kvm",
+        "lxc.cap.drop: sys_admin"
+      })
+  void aRollbackDoesNotDropAPendingChangeOfRoot(String change) {
+    String root = "rootfs: local:101/vm-101-disk-0.raw,size=1G\nunprivileged: 1\n";
+    node.write(101, root + "\n[pve:pending]\n" + change + "\n\n[one]\n" + root);
+    assertThat(node.refusal(ADMIN, "POST /101/snapshot/one/rollback"))
+        .startsWith("403")
+        .contains("only root@pam");
+  }
+
+  @Test
+  void aRollbackIsCheckedAgainUnderTheLock() {
+    String root = "rootfs: local:101/vm-101-disk-0.raw,size=1G\nunprivileged: 1\n";
+    node.write(101, root + "\n[one]\n" + root);
+    String changed = root + "\n[one]\nmp0: /etc,mp=/host\n" + root;
+    node.beforeTask = () -> node.write(101, changed);
+    var unused = node.call(ADMIN, "POST /101/snapshot/one/rollback");
+    assertThat(node.log).last().asString().contains("TASK ERROR", "only root@pam", "mp0");
+    assertThat(node.file(101)).hasContent(changed);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    lxc.hook.pre-start: /bin/true | lxc.hook.pre-start
+    lxc.mount.auto = sys:rw       | lxc.mount.auto
+    mp0: /etc,mp=/host            | mp0 (a bind mount)
+    mp0: /dev/sda,mp=/host        | mp0 (a device mount)
+    dev0: /dev/kvm                | dev0
+    hookscript: local:snippets/a  | hookscript
+    features: mount=nfs           | features
+    unprivileged: 0               | a privileged container
+    """)
+  void onlyRootRestoresWhatReachesTheHost(String line, String named) throws Exception {
+    String unprivileged = line.startsWith("unprivileged") ? "" : "unprivileged: 1\n";
+    String backup =
+        node.backup("rootfs: local:100/vm-100-disk-0.raw,size=1G\n" + unprivileged + line + "\n");
+    assertThat(node.refusal(ADMIN, "POST", "vmid=110", "ostemplate=" + backup, "restore=1"))
+        .startsWith("403")
+        .contains(named);
+    assertThat(node.log).isEmpty();
+  }
+
+  @Test
+  void anArchiveThatIsReplacedAfterTheCheckIsRefused() throws Exception {
+    String plain = "rootfs: local:100/vm-100-disk-0.raw,size=1G\nunprivileged: 1\n";
+    String backup = node.backup(plain);
+    node.beforeTask = () -> node.backup(plain + "lxc.hook.pre-start: /bin/true\n");
+    var unused = node.call(ADMIN, "POST", "vmid=110", "ostemplate=" + backup, "restore=1");
+    assertThat(node.log)
+        .last()
+        .asString()
+        .contains("TASK ERROR", "only root@pam", "lxc.hook.pre-start");
+    assertThat(node.file(110)).doesNotExist();
+  }
+
+  @Test
+  void aRestoreDoesNotRemoveTheRawLinesOfTheContainerThatItReplaces() {
+    String backup = node.backup("rootfs: local:100/vm-100-disk-0.raw,size=1G\nunprivileged: 1\n");
+    assertThat(
+            node.refusal(ADMIN, "POST", "vmid=100", "ostemplate=" + backup, "restore=1", "force=1"))
+        .startsWith("403")
+        .contains("raw LXC lines");
+  }
+
+  @Test
+  void aMoveNamesEitherAStorageOrAContainer() {
+    String move = "POST /100/move_volume";
+    assertThat(node.refusal(ROOT, move, "volume=rootfs")).contains("Specify a target storage");
+    assertThat(node.refusal(ROOT, move, "volume=rootfs", "storage=local", "target-vmid=101"))
+        .contains("stays on its storage");
+    assertThat(node.refusal(ROOT, move, "volume=rootfs", "storage=local", "target-volume=mp0"))
+        .contains("add target-vmid");
+    assertThat(node.refusal(ROOT, move, "volume=hostname", "storage=local")).startsWith("400");
+    assertThat(node.log).isEmpty();
   }
 }

@@ -59,6 +59,7 @@ final class ContainerNode {
   final ConsoleTickets consoles = new ConsoleTickets(System::nanoTime);
   final Path pve;
   final Path store;
+  final Guests guests;
   final MethodTable table;
 
   /** The containers that HA manages, and what it was asked to do. */
@@ -77,7 +78,7 @@ final class ContainerNode {
         Files.writeString(
             pve.resolve("storage.cfg"),
             "dir: local\n\tpath " + store + "\n\tcontent rootdir,vztmpl,backup\n");
-    Guests guests =
+    guests =
         new Guests(
             GuestSettings.of(NODE, pve, directory.resolve("run")), new Storages(storages, NODE));
     GuestRegistrations registrations =
@@ -160,5 +161,29 @@ final class ContainerNode {
     } catch (ApiException refused) {
       return refused.status() + " " + refused.sentence() + refused.errors();
     }
+  }
+
+  /** Writes a backup that has only a configuration, and returns its volume ID. */
+  String backup(String config) {
+    String name = "vzdump-lxc-100-2026_01_02-03_04_05.tar";
+    try {
+      Path content = store.resolveSibling("content");
+      Files.writeString(
+          Files.createDirectories(content.resolve("etc/vzdump")).resolve("pct.conf"), config);
+      Path archive = Files.createDirectories(store.resolve("dump")).resolve(name);
+      Process tar =
+          new ProcessBuilder(
+                  "tar",
+                  "-cf",
+                  archive.toString(),
+                  "-C",
+                  content.toString(),
+                  "./etc/vzdump/pct.conf")
+              .start();
+      assertThat(tar.onExit().join().exitValue()).isZero();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+    return "local:backup/" + name;
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.quorate.api.lxc.ContainerNode.ADMIN;
+import static org.quorate.api.lxc.ContainerNode.ROOT;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import org.quorate.api.console.NodeConsoles;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.operations.tasks.Tasks;
+import org.quorate.storage.VolumeId;
 import org.quorate.testing.BusyboxTemplate;
 import org.quorate.testing.Suite;
 import tools.jackson.databind.JsonNode;
@@ -129,5 +131,70 @@ class RunningContainerMethodsTest {
       await().until(session::isDone);
     }
     assertThat(shown.toString(StandardCharsets.UTF_8)).startsWith("OK").contains("in-web");
+  }
+
+  @Test
+  void itIsClonedAndTheCloneBecomesATemplate() {
+    node.run(ADMIN, "POST /100/status/stop");
+    assertThat(node.get("/100/feature", "feature=copy").path("hasFeature").asInt()).isOne();
+    assertThat(node.run(ADMIN, "POST /100/clone", "newid=101", "hostname=copy"))
+        .isEqualTo("vzclone");
+    assertThat(node.call(ADMIN, "POST /101/template")).isNull();
+    assertThat(node.get("/101/config").toString())
+        .contains("\"template\":1", "\"hostname\":\"copy\"");
+  }
+
+  @Test
+  void itsVolumesAreResizedMountedCheckedAndReassigned() {
+    assertThat(node.call(ADMIN, "PUT /100/config", "mp0=local:0.02,mp=/data")).isNull();
+    assertThat(node.get("/100/quorate/df").findValuesAsString("path"))
+        .containsExactly("/", "/data");
+    node.run(ADMIN, "POST /100/status/stop");
+    assertThat(node.run(ROOT, "POST /100/quorate/mount")).isEqualTo("vzmount");
+    assertThat(node.get("/100/config").path("lock").asString()).isEqualTo("mounted");
+    node.run(ROOT, "POST /100/quorate/unmount");
+    assertThat(node.run(ADMIN, "PUT /100/resize", "disk=mp0", "size=64M")).isEqualTo("resize");
+    node.run(ROOT, "POST /100/quorate/fsck", "device=mp0");
+
+    node.run(ADMIN, "POST", "vmid=101", "ostemplate=local:vztmpl/busybox.tar.zst", "rootfs=0");
+    node.run(ADMIN, "POST /100/move_volume", "volume=mp0", "target-vmid=101", "target-volume=mp3");
+    assertThat(node.get("/101/config").path("mp3").asString()).contains("vm-101-disk", "size=64M");
+    assertThat(node.get("/100/config").has("mp0")).isFalse();
+  }
+
+  @Test
+  void aBackupIsRestoredAndStarted() throws Exception {
+    Path content = Files.createDirectories(directory.resolve("content"));
+    String backup =
+        node.backup(
+            "hostname: saved\nostype: unmanaged\nrootfs: gone:100/vm-100-disk-0.raw,size=64M\nunprivileged: 1\n");
+    String archive = node.guests.containers().restores().file(VolumeId.parse(backup)).toString();
+    assertThat(
+            new ProcessBuilder(
+                    "tar", "-xf", BusyboxTemplate.archive().toString(), "-C", content.toString())
+                .start()
+                .waitFor())
+        .isZero();
+    assertThat(
+            new ProcessBuilder(
+                    "tar", "-rf", archive, "--exclude=./etc/vzdump", "-C", content.toString(), ".")
+                .start()
+                .waitFor())
+        .isZero();
+
+    node.run(ADMIN, "POST /100/status/stop");
+    assertThat(
+            node.run(
+                ADMIN,
+                "POST",
+                "vmid=100",
+                "ostemplate=" + backup,
+                "restore=1",
+                "force=1",
+                "memory=32",
+                "start=1"))
+        .isEqualTo("vzrestore");
+    assertThat(node.get("/100/status/current").toString())
+        .contains("\"running\"", "\"saved\"", "\"maxmem\":33554432");
   }
 }
