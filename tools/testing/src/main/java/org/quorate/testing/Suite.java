@@ -41,6 +41,9 @@ public final class Suite {
   /** Repeated failovers of a container in a lab. */
   public static final String CONTAINER_FAILOVER = "container-failover";
 
+  /** Containers under cgroup v2, AppArmor and systemd, in a virtual machine. */
+  public static final String KERNEL_CONTAINERS = "kernel-containers";
+
   /** Live migration in a lab, under faults. */
   public static final String MIGRATION = "migration";
 

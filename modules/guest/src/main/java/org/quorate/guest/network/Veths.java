@@ -11,7 +11,7 @@ import org.quorate.model.io.ReadLimit;
 
 /**
  * Connects the host's end of a container's veth pair as a VM's tap is connected. LXC creates the
- * pair anew at each reboot, when no daemon may be running, so the commands are a shell script.
+ * pair again at each reboot, when no daemon may be running, so the commands are a shell script.
  */
 public record Veths(Taps taps) {
   static final String PREFIX = "veth";

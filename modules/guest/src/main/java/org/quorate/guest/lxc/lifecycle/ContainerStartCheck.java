@@ -114,7 +114,7 @@ public final class ContainerStartCheck {
   }
 
   /**
-   * For a start that is under way. The volumes are probed only to complete the list: otherwise
+   * For a start that is in progress. The volumes are probed only to complete the list: otherwise
    * their mount reports what is wrong, and a start should not wait for a probe.
    */
   List<StartObstacle> beforeMount(VmId vmid, ContainerConfig config)
