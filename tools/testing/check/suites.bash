@@ -132,6 +132,7 @@ suite_rbd() {
   stage "the storage contract on a real RBD pool" test_classes \
     modules/storage/src/test/java/org/quorate/storage/StorageContractTest.java -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
   stage "saved memory on, and destroying of, real Ceph pools" tagged_tests rbd -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
+  stage "containers' volumes on the kernel's RBD client" bin/test-storages --krbd "$(tagged_sources krbd | class_names)"
 }
 
 suite_ceph() {

@@ -62,6 +62,9 @@ public final class Suite {
   /** Needs a real Ceph on this host. */
   public static final String RBD = "rbd";
 
+  /** Needs Ceph and the kernel's RBD client in a virtual machine; part of the suite rbd. */
+  public static final String KRBD = "krbd";
+
   /** Disk moves of running guests in a lab, under faults. */
   public static final String DISK_MOVES = "disk-moves";
 

@@ -124,6 +124,7 @@ final class GuestScenarios {
         allocation(),
         containerAllocation(),
         reassignment(),
+        containerReassignment(),
         snapshot(),
         template(),
         backup(),
@@ -254,6 +255,28 @@ final class GuestScenarios {
               .containsOnlyOnce("store:")
               .contains("scsi1: store:900211/vm-900211-disk-0.qcow2");
           assertThat(node.images(OTHER)).containsExactly("vm-900211-disk-0.qcow2");
+        });
+  }
+
+  /** The volume has its new name, and neither configuration references it. */
+  private static CrashScenario containerReassignment() {
+    String value = "store:900210/" + RAW + ",mp=/data,size=1M";
+    return staged(
+        ReassignmentRecord.CONTAINER_KIND,
+        (node, phase) -> {
+          for (VmId vmid : List.of(VM, OTHER)) {
+            node.guests.containers().configs().create(vmid, ContainerConfig.parse("memory: 16\n"));
+          }
+          node.image(OTHER, "vm-900211-disk-0.raw");
+          node.journal.write(
+              new ReassignmentRecord(VM, "mp0", OTHER, "mp1", value, List.of())
+                  .toOperation(ReassignmentRecord.CONTAINER_KIND));
+        },
+        (node, phase) -> {
+          assertThat(node.guests.containers().config(VM).volumes()).isEmpty();
+          assertThat(node.guests.containers().config(OTHER).text())
+              .containsOnlyOnce("store:")
+              .contains("mp1: store:900211/vm-900211-disk-0.raw,mp=/data,size=1M");
         });
   }
 

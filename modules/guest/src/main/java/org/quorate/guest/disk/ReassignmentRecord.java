@@ -53,7 +53,8 @@ public record ReassignmentRecord(
     return toOperation(KIND);
   }
 
-  Operation toOperation(OperationKind kind) {
+  /** As a record of {@link #KIND} or {@link #CONTAINER_KIND}. */
+  public Operation toOperation(OperationKind kind) {
     return kind.of(giver + "." + from)
         .with("vmid", giver)
         .with("disk", from)

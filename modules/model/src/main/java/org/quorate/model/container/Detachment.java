@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.quorate.model.io.DurableFile;
+import org.quorate.model.kernel.KernelException;
 import org.quorate.model.kernel.PathHandle;
 
 /** The steps that release one record. Each can be repeated, and may block while storage hangs. */
@@ -98,19 +99,30 @@ final class Detachment {
     namespace.unmount(record.mount(), true, limit);
   }
 
-  /** The mount stays until the proof, so that a later attempt can repeat the search. */
+  /** After somebody else's lazy unmount, the directory is searched through its storage. */
   private void directory(Duration limit) throws IOException, InterruptedException {
     if (record.writable() && namespace.isMounted(record.mount())) {
-      try (PathHandle root =
-          PathHandle.open(namespace.reach(record.mount()), PathHandle.DIRECTORY)) {
-        Optional<String> user = OpenFiles.user(root);
-        if (user.isPresent()) {
-          throw new IOException("process " + user.get() + " has a file open in it");
+      requireUnusedAndFlush(record.mount());
+    } else if (record.writable() && !record.source().isEmpty()) {
+      try {
+        requireUnusedAndFlush(Path.of(record.source()));
+      } catch (KernelException failed) {
+        if (!failed.is(KernelException.ENOENT)) { // freed
+          throw failed;
         }
-        root.syncFileSystem();
       }
     }
     namespace.unmount(record.mount(), !record.writable(), limit);
+  }
+
+  private void requireUnusedAndFlush(Path directory) throws IOException {
+    try (PathHandle root = PathHandle.open(namespace.reach(directory), PathHandle.DIRECTORY)) {
+      Optional<String> user = OpenFiles.user(root);
+      if (user.isPresent()) {
+        throw new IOException("process " + user.get() + " has a file open in it");
+      }
+      root.syncFileSystem();
+    }
   }
 
   private void unmountDevice(Duration limit) throws IOException, InterruptedException {

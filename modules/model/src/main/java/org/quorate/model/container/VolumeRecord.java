@@ -14,8 +14,8 @@ import org.quorate.model.InvalidInput;
  * @param namespace the mount namespace of that path, {@code mnt:[4026531841]}
  * @param writable whether the host can write to the volume through it
  * @param source the image of a {@link Kind#LOOP} without direct I/O, which the host caches; {@code
- *     POOL/NAMESPACE/IMAGE@SNAPSHOT} of an {@link Kind#RBD}, where {@code -} is no snapshot;
- *     otherwise empty
+ *     POOL/NAMESPACE/IMAGE@SNAPSHOT} of an {@link Kind#RBD}, where {@code -} is no snapshot; the
+ *     path of a {@link Kind#DIRECTORY} on its storage; otherwise empty
  * @param device empty for directories, and for an RBD image that is about to be mapped
  */
 public record VolumeRecord(

@@ -619,12 +619,13 @@ public final class Storages {
     return of(vmid, any -> true);
   }
 
-  /** As {@link #of(VmId)}, without the storages that cannot be listed now. */
+  /** The disks and container volumes with a guest's ID, on the storages that can be listed now. */
   public List<VolumeId> reachableVolumes(VmId vmid) throws IOException {
     List<VolumeId> volumes = new ArrayList<>();
     for (StorageDefinition definition : config().storages()) {
       try {
-        volumes.addAll(of(vmid, storage -> storage.id().equals(definition.id())));
+        volumes.addAll(
+            owned(vmid, storage -> storage.holdsVolumes() && storage.id().equals(definition.id())));
       } catch (IOException | InvalidInput offline) {
         // One storage that is down must not stop work on the others.
       }

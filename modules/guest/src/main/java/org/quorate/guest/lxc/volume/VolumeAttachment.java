@@ -105,7 +105,8 @@ record VolumeAttachment(
       throws IOException {
     try (PathHandle source = PathHandle.openWithoutLinks(directory, PathHandle.DIRECTORY);
         DetachedMount clone = DetachedMount.of(source)) {
-      VolumeRecord record = record(mount.key(), kind, label, writable, "", Optional.empty());
+      String path = kind == VolumeRecord.Kind.DIRECTORY ? directory.toString() : "";
+      VolumeRecord record = record(mount.key(), kind, label, writable, path, Optional.empty());
       try (PathHandle target = PathHandle.open(record.mount(), PathHandle.DIRECTORY)) {
         clone.attach(target);
       }

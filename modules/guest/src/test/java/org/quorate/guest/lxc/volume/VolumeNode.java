@@ -1,0 +1,169 @@
+package org.quorate.guest.lxc.volume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.guest.lxc.disks.ContainerDisks;
+import org.quorate.guest.lxc.driver.ContainerWiring;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.vm.GuestWiring;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.container.VolumeRecords;
+import org.quorate.model.tree.Quorum;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+
+/**
+ * A node whose files are below a directory, with the directory storages {@code store} and {@code
+ * second}. It logs to itself. Closing it releases everything, and checks that nothing is left.
+ */
+public final class VolumeNode implements Progress, AutoCloseable {
+  public static final VmId CT = new VmId(900_400);
+  public static final VmId OTHER = new VmId(900_401);
+
+  /** How long {@link #impatient} waits for a proof. */
+  private static final Duration SHORT = Duration.ofMillis(1500);
+
+  public final GuestWiring vms;
+  public final ContainerWiring wiring;
+  public final Storages storages;
+  public final ContainerMounts mounts;
+  public final ContainerVolumes volumes;
+  public final ContainerDisks disks;
+  public final VolumeRecords records;
+  public final List<String> log = new CopyOnWriteArrayList<>();
+
+  /** The mounts as another daemon sees them, which gives up a release quickly. */
+  public final ContainerMounts impatient;
+
+  private final Path dir;
+
+  public VolumeNode(Path dir) throws IOException {
+    this.dir = dir;
+    NodeName node = new NodeName("node1");
+    Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.createDirectories(dir.resolve("pve/nodes/node1/lxc"));
+    for (String storage : List.of("store", "second")) {
+      Files.createDirectories(dir.resolve(storage));
+      addStorage(
+          "dir: %s\n\tpath %s\n\tcontent images,rootdir,vztmpl".formatted(storage, path(storage)));
+    }
+    GuestSettings settings =
+        GuestSettings.of(node, path("pve"), path("run")).withState(path("state"));
+    storages = new Storages(path("pve/storage.cfg"), node);
+    vms = new GuestWiring(settings, storages, Cluster.ALONE, Quorum.of(() -> true));
+    wiring = vms.containers;
+    mounts = wiring.mounts;
+    volumes = wiring.volumes;
+    disks = wiring.disks;
+    records = MountUse.records(wiring.paths);
+    impatient = new ContainerMounts(wiring.paths, storages, SHORT);
+  }
+
+  /** Adds a section to storage.cfg. */
+  public void addStorage(String section) throws IOException {
+    Files.writeString(
+        dir.resolve("pve/storage.cfg"),
+        section + "\n\n",
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND);
+  }
+
+  /** Writes an unprivileged container, and allocates each {@code STORAGE:SIZE} in its lines. */
+  public ContainerConfig create(VmId vmid, String... lines)
+      throws IOException, InterruptedException {
+    ContainerConfig config = ContainerConfig.parse("unprivileged: 1\n" + String.join("\n", lines));
+    for (MountPoint mount : config.mountPoints()) {
+      config = config.with(volumes.allocate(vmid, mount, config.idMap(), _ -> {}, this));
+    }
+    configure(vmid, config.text());
+    return config;
+  }
+
+  public void configure(VmId vmid, String text) throws IOException {
+    Files.writeString(path("pve/nodes/node1/lxc/" + vmid + ".conf"), text);
+  }
+
+  public ContainerConfig config(VmId vmid) throws IOException {
+    return wiring.store.require(vmid);
+  }
+
+  public VolumeId volume(VmId vmid, String key) throws IOException {
+    return config(vmid).get(key).flatMap(MountPoint::volumeIn).orElseThrow();
+  }
+
+  /** The container's volumes that exist. */
+  public List<String> allocated(VmId vmid) throws IOException {
+    return storages.containerVolumes(vmid, _ -> true).stream().map(VolumeId::toString).toList();
+  }
+
+  /** Mounts a container as for its start, and returns its root. */
+  public Path mount(VmId vmid) throws IOException, InterruptedException {
+    mounts.mountRoot(vmid, config(vmid), Optional.empty(), this);
+    return wiring.paths.rootfs(vmid);
+  }
+
+  /** Writes a file of a stopped container. */
+  public void write(VmId vmid, String file, String text) throws IOException, InterruptedException {
+    Files.writeString(mount(vmid).resolve(file), text);
+    mounts.release(vmid);
+  }
+
+  /** Reads a file of a stopped container. */
+  public String read(VmId vmid, String file) throws IOException, InterruptedException {
+    String text = Files.readString(mount(vmid).resolve(file));
+    mounts.release(vmid);
+    return text;
+  }
+
+  public Path path(String relative) {
+    return dir.resolve(relative);
+  }
+
+  /** The lines of this namespace's mount table that concern the node. */
+  public List<String> mountTable() throws IOException {
+    return Files.readAllLines(Path.of("/proc/self/mountinfo")).stream()
+        .filter(line -> line.contains(dir.toString()))
+        .toList();
+  }
+
+  /** Whether this process may grow a mounted ext4, which needs CAP_SYS_RESOURCE. */
+  public static boolean growsOnline() throws IOException {
+    String status = Files.readString(Path.of("/proc/self/status"));
+    String capabilities = status.replaceFirst("(?s).*CapEff:\\s*(\\w+).*", "$1");
+    return (Long.parseLong(capabilities, 16) & 1L << 24) != 0;
+  }
+
+  @Override
+  public void line(String text) {
+    log.add(text);
+  }
+
+  @Override
+  public void warn(String text) {
+    log.add("warning: " + text);
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (VmId vmid : records.containers()) {
+      mounts.releaseAll(vmid);
+    }
+    assertThat(records.containers()).isEmpty();
+    assertThat(mountTable()).isEmpty();
+    assertThat(wiring.node.journal().pending()).isEmpty();
+  }
+}
