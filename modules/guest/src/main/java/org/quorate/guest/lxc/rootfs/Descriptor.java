@@ -1,5 +1,6 @@
 package org.quorate.guest.lxc.rootfs;
 
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
@@ -11,6 +12,8 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.quorate.model.Quoted;
 import org.quorate.model.kernel.SystemCalls;
@@ -57,14 +60,19 @@ final class Descriptor implements AutoCloseable {
   private static final long RENAMEAT2 = X86 ? 316 : 276;
   private static final long FCHOWNAT = X86 ? 260 : 54;
   private static final long FCHMODAT = X86 ? 268 : 53;
+  private static final long GETDENTS64 = X86 ? 217 : 61;
+  private static final long MKDIRAT = X86 ? 258 : 34;
+  private static final long UNLINKAT = X86 ? 263 : 35;
 
   private static final long O_PATH_CLOEXEC = 010000000 | 02000000;
+  private static final long O_READ_CLOEXEC = 02000000;
   private static final long O_NEW_FILE = 01 | 0100 | 0200 | 02000000;
   private static final long O_NOFOLLOW =
       System.getProperty("os.arch").equals("aarch64") ? 0100000 : 0400000;
   private static final long RESOLVE_CONFINED = 0x10 | 0x02; // IN_ROOT, NO_MAGICLINKS
   private static final int AT_FDCWD = -100;
   private static final long AT_EMPTY_PATH = 0x1000;
+  private static final long AT_REMOVEDIR = 0x200;
   private static final long STATX_BASIC_AND_MOUNT = 0x7ff | 0x1000;
   private static final int ENOENT = 2;
   private static final int EAGAIN = 11;
@@ -73,6 +81,12 @@ final class Descriptor implements AutoCloseable {
 
   /** The kernel asks for a retry when any rename or mount on the host coincides with a "..". */
   private static final int MAX_ATTEMPTS = 64;
+
+  private static final int LISTING_BYTES = 32 << 10;
+
+  // Offsets in a struct linux_dirent64.
+  private static final int ENTRY_LENGTH = 16;
+  private static final int ENTRY_NAME = 19;
 
   private final int fd;
   private final String name;
@@ -105,6 +119,48 @@ final class Descriptor implements AutoCloseable {
     return new Descriptor(
         check(open(fd, file, O_NEW_FILE, 0600, RESOLVE_CONFINED), "create", name + "/" + file),
         file);
+  }
+
+  /** Creates a directory in this one that only its owner can enter. */
+  void makeDirectory(String child) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      check(call(MKDIRAT, fd, text(arena, child), 0700, 0, 0), "create", name + "/" + child);
+    }
+  }
+
+  /** Removes an entry of this directory. */
+  void remove(String child, boolean directory) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      long flags = directory ? AT_REMOVEDIR : 0;
+      check(call(UNLINKAT, fd, text(arena, child), flags, 0, 0), "remove", name + "/" + child);
+    }
+  }
+
+  /** The names in this directory; it stops reading when it has more than {@code enough}. */
+  List<String> names(int enough) throws IOException {
+    List<String> names = new ArrayList<>();
+    long opened = check(open(fd, ".", O_READ_CLOEXEC, 0, RESOLVE_CONFINED), "list", name);
+    try (Descriptor reading = new Descriptor(opened, name);
+        Arena arena = Arena.ofConfined()) {
+      MemorySegment buffer = arena.allocate(LISTING_BYTES, Long.BYTES);
+      for (long filled = 1; filled > 0 && names.size() <= enough; ) {
+        filled =
+            check(
+                call(GETDENTS64, reading.fd, buffer.address(), LISTING_BYTES, 0, 0), "list", name);
+        for (long at = 0; at < filled; at += buffer.get(JAVA_SHORT, at + ENTRY_LENGTH)) {
+          int length = 0;
+          while (buffer.get(JAVA_BYTE, at + ENTRY_NAME + length) != 0) {
+            length++;
+          }
+          String child =
+              NameBytes.decode(buffer.asSlice(at + ENTRY_NAME, length).toArray(JAVA_BYTE));
+          if (!child.equals(".") && !child.equals("..")) {
+            names.add(child);
+          }
+        }
+      }
+    }
+    return names;
   }
 
   /** A path of the host that leads to exactly this file, whatever is renamed meanwhile. */
@@ -156,13 +212,7 @@ final class Descriptor implements AutoCloseable {
   void rename(String from, String to) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       check(
-          call(
-              RENAMEAT2,
-              fd,
-              arena.allocateFrom(from).address(),
-              fd,
-              arena.allocateFrom(to).address(),
-              0),
+          call(RENAMEAT2, fd, text(arena, from), fd, text(arena, to), 0),
           "replace",
           name + "/" + to);
     }
@@ -181,13 +231,17 @@ final class Descriptor implements AutoCloseable {
     }
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment how = arena.allocateFrom(JAVA_LONG, flags, mode, resolve);
-      long text = arena.allocateFrom(path).address();
+      long text = text(arena, path);
       long result = -EAGAIN;
       for (int i = 0; i < MAX_ATTEMPTS && result == -EAGAIN; i++) {
         result = call(OPENAT2, directory, text, how.address(), how.byteSize(), 0);
       }
       return result;
     }
+  }
+
+  private static long text(Arena arena, String name) {
+    return arena.allocateFrom(JAVA_BYTE, NameBytes.encode(name)).address();
   }
 
   private static long call(long number, long a, long b, long c, long d, long e) {
@@ -215,6 +269,7 @@ final class Descriptor implements AutoCloseable {
           case 28, 122 -> "no space left on the volume";
           case 30 -> "read-only file system";
           case 36 -> "file name too long";
+          case 39 -> "the directory is not empty";
           default -> "error number " + -result;
         };
     throw new IOException("cannot %s '%s': %s".formatted(verb, Quoted.of(name), reason));

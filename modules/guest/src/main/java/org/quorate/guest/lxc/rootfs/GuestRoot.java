@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.guest.lxc.config.MountPoint;
@@ -91,6 +90,10 @@ public final class GuestRoot implements AutoCloseable {
     return status(path, true).filter(Status::isDirectory).isPresent();
   }
 
+  public boolean isLink(String path) throws IOException {
+    return status(path, false).filter(Status::isLink).isPresent();
+  }
+
   public boolean isFile(String path) throws IOException {
     return status(path, true).filter(Status::isFile).isPresent();
   }
@@ -134,7 +137,7 @@ public final class GuestRoot implements AutoCloseable {
 
   /** The target of a link; empty if the path is not a link. */
   public Optional<String> readLink(String path) throws IOException {
-    if (status(path, false).filter(Status::isLink).isEmpty()) {
+    if (!isLink(path)) {
       return Optional.empty();
     }
     try (Descriptor parent = directory(parentOf(path))) {
@@ -225,7 +228,7 @@ public final class GuestRoot implements AutoCloseable {
     }
     makeDirectories(parentOf(path), 0755);
     try (Descriptor parent = directory(parentOf(path))) {
-      Files.createDirectory(parent.path().resolve(nameOf(path)));
+      parent.makeDirectory(nameOf(path));
       try (Descriptor made = parent.find(nameOf(path), false).orElseThrow(() -> missing(path))) {
         if (!made.status().isDirectory()) {
           throw missing(path);
@@ -238,12 +241,14 @@ public final class GuestRoot implements AutoCloseable {
 
   /** Removes a file, a link or an empty directory, and returns whether it existed. */
   public boolean remove(String path) throws IOException {
-    if (!exists(path)) {
+    Optional<Status> status = status(path, false);
+    if (status.isEmpty()) {
       return false;
     }
     try (Descriptor parent = directory(parentOf(path))) {
-      return Files.deleteIfExists(parent.path().resolve(nameOf(path)));
+      parent.remove(nameOf(path), status.get().isDirectory());
     }
+    return true;
   }
 
   /** Removes a name with all below it. It follows no link there, and a mount point stays, empty. */
@@ -270,7 +275,7 @@ public final class GuestRoot implements AutoCloseable {
         }
       }
       if (status.mountId() == parent.status().mountId()) {
-        Files.delete(parent.path().resolve(name));
+        parent.remove(name, status.isDirectory());
       }
     }
   }
@@ -281,19 +286,11 @@ public final class GuestRoot implements AutoCloseable {
   }
 
   private static List<String> names(Descriptor directory, String path) throws IOException {
-    try (Stream<Path> entries = Files.list(directory.path())) {
-      List<String> names =
-          entries
-              .limit(MAX_LISTED + 1L)
-              .map(entry -> entry.getFileName().toString())
-              .sorted()
-              .toList();
-      if (names.size() > MAX_LISTED) {
-        throw new IOException(
-            "'%s' has more than %d entries".formatted(Quoted.of(path), MAX_LISTED));
-      }
-      return names;
+    List<String> names = directory.names(MAX_LISTED);
+    if (names.size() > MAX_LISTED) {
+      throw new IOException("'%s' has more than %d entries".formatted(Quoted.of(path), MAX_LISTED));
     }
+    return names.stream().sorted().toList();
   }
 
   private Optional<Status> status(String path, boolean follow) throws IOException {

@@ -34,6 +34,16 @@ public final class RootArchive {
 
   private RootArchive() {}
 
+  /** Reads a whole archive and throws if {@link #unpack} would refuse it, but writes nothing. */
+  public static void check(Path archive, UnpackOptions options) throws IOException {
+    try (InputStream in = Files.newInputStream(archive);
+        TarReader entries = new TarReader(in, new ArchiveBudget(options))) {
+      for (Optional<TarEntry> next = entries.next(); next.isPresent(); next = entries.next()) {
+        requireInside(next.get());
+      }
+    }
+  }
+
   /** Unpacks a file, which may be compressed by gzip, xz, zstd, bzip2 or lzop. */
   public static void unpack(
       Path archive, Path root, ContainerConfig config, UnpackOptions options, Progress progress)
@@ -79,11 +89,7 @@ public final class RootArchive {
       long devices = 0;
       for (Optional<TarEntry> next = entries.next(); next.isPresent(); next = entries.next()) {
         TarEntry entry = next.get();
-        if (entry.leavesRoot()) {
-          throw new IOException(
-              "the archive is refused: entry '%s' leads out of the root directory with '..'"
-                  .formatted(Quoted.of(entry.name())));
-        }
+        requireInside(entry);
         String path = entry.path();
         if (!selected.test(entry)
             || path.startsWith("/dev/")
@@ -101,10 +107,11 @@ public final class RootArchive {
       toTar.write(new byte[2 * TarReader.BLOCK]);
       toTar.close();
       int code = tar.await();
+      requireRoom(tar);
       if (code != 0 && !(code == FAILED && options.ignoreErrors())) {
         throw new IOException(
             failure("unpack", code, tar)
-                + " Check the volume's size and the ID map, or skip such files with --ignore-unpack-errors.");
+                + " Check the ID map, or skip such files with --ignore-unpack-errors.");
       }
       tar.messages().forEach(code == 0 ? progress::line : progress::warn);
     }
@@ -169,6 +176,21 @@ public final class RootArchive {
     }
   }
 
+  private static void requireInside(TarEntry entry) throws IOException {
+    if (entry.leavesRoot()) {
+      throw new IOException(
+          "the archive is refused: entry '%s' leads out of the root directory with '..'"
+              .formatted(Quoted.of(entry.name())));
+    }
+  }
+
+  private static void requireRoom(StreamProcess tar) throws IOException {
+    if (tar.foundVolumeFull()) {
+      throw new IOException(
+          "cannot unpack the archive: no space is left on the container's volume. Choose a larger size.");
+    }
+  }
+
   private static void requireOnlyVolumes(Path root, ContainerConfig config) throws IOException {
     try (GuestRoot files = GuestRoot.open(root, config)) {
       for (MountPoint mount : config.mountPoints()) {
@@ -191,6 +213,7 @@ public final class RootArchive {
 
       @Override
       public void write(byte[] bytes, int offset, int length) throws IOException {
+        requireRoom(tar);
         try {
           tar.input().write(bytes, offset, length);
         } catch (IOException ended) {

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.quorate.model.Quoted;
 import org.quorate.model.process.BoundProcesses;
 import org.quorate.model.process.OomScore;
@@ -16,11 +17,23 @@ final class StreamProcess implements AutoCloseable {
 
   private static final int MAX_ERROR_LINES = 20;
 
+  /** Ends a message of tar, which goes on after it; a large attribute causes it on any volume. */
+  private static final Pattern VOLUME_FULL =
+      Pattern.compile(
+          ": Cannot (?:write|open|mkdir|close): (?:No space left on device|Disk quota exceeded)\n"
+              + "|: Wrote only [0-9]+ of [0-9]+ bytes\n");
+
+  /** Longer than a match of {@link #VOLUME_FULL}, which two reads may split. */
+  private static final int OVERLAP_CHARS = 64;
+
   private final Process process;
   private final Thread errorReader;
 
   /** Set by {@link #errorReader}. */
   private volatile String errors = "";
+
+  /** Set by {@link #errorReader}. */
+  private volatile boolean volumeFull;
 
   StreamProcess(List<String> argv) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(argv);
@@ -32,12 +45,26 @@ final class StreamProcess implements AutoCloseable {
   }
 
   private void readErrors() {
+    byte[] buffer = new byte[MAX_ERROR_BYTES];
+    String recent = "";
     try (InputStream in = process.getErrorStream()) {
-      errors = new String(in.readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8);
-      in.transferTo(OutputStream.nullOutputStream());
+      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        String text = new String(buffer, 0, count, StandardCharsets.UTF_8);
+        recent = recent.substring(Math.max(0, recent.length() - OVERLAP_CHARS)) + text;
+        if (VOLUME_FULL.matcher(recent).find()) {
+          volumeFull = true;
+        }
+        String kept = errors;
+        errors = kept.length() < MAX_ERROR_BYTES ? kept + text : kept;
+      }
     } catch (IOException killed) {
       // The exit code reports the failure.
     }
+  }
+
+  /** Whether the program has reported so far that it has no room for a file. */
+  boolean foundVolumeFull() {
+    return volumeFull;
   }
 
   long pid() {

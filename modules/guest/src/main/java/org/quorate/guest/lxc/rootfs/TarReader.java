@@ -12,8 +12,10 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ReadLimit;
 
@@ -60,6 +62,7 @@ public final class TarReader implements AutoCloseable {
     copyData(OutputStream.nullOutputStream());
     headers.reset();
     Map<String, String> extended = new HashMap<>();
+    Set<Byte> kinds = new HashSet<>();
     while (true) {
       byte[] block = header(BLOCK);
       if (Arrays.equals(block, new byte[BLOCK])) {
@@ -70,6 +73,10 @@ public final class TarReader implements AutoCloseable {
       }
       requireChecksum(block);
       long size = number(block, 124, 12);
+      if (!kinds.add(block[156] == 'X' ? (byte) 'x' : block[156])) {
+        // Readers disagree on which one applies, so they could hide entries from the limits.
+        throw damaged("an entry has two extended headers of one kind");
+      }
       switch (block[156]) {
         case 'L' -> extended.putIfAbsent("path", text(header(padded(size)), 0, (int) size));
         case 'K' -> extended.putIfAbsent("linkpath", text(header(padded(size)), 0, (int) size));
@@ -79,6 +86,7 @@ public final class TarReader implements AutoCloseable {
           header(padded(size));
           headers.reset();
           extended.clear();
+          kinds.clear();
         }
         default -> {
           return Optional.of(entry(block, size, extended));

@@ -6,7 +6,8 @@ import java.util.List;
  * How an archive is unpacked.
  *
  * @param excluded absolute paths that are skipped with everything below them
- * @param ignoreErrors whether a file that cannot be created is only a warning; limits still apply
+ * @param ignoreErrors whether a file that cannot be created is only a warning; limits still apply,
+ *     and so does the size of the volume
  * @param bytesPerSecond the rate at which the archive is read; 0 is without limit
  */
 public record UnpackOptions(

@@ -36,13 +36,14 @@ public final class GuestSetup {
       }
       Resolver resolver = Resolver.of(config);
       NameFiles names = new NameFiles(files, config.hostname(vmid));
-      attempt("host name", progress, () -> names.writeHostname(system));
       attempt("hosts file", progress, () -> names.writeHosts(config.nets(), resolver));
       attempt("DNS settings", progress, () -> names.writeResolver(resolver));
       attempt(
           "network",
           progress,
           () -> NetworkSetup.write(files, system, config.nets(), resolver, progress));
+      // After the network, which may create the file in which Red Hat systems have the name.
+      attempt("host name", progress, () -> names.writeHostname(system));
       attempt("time zone", progress, () -> TimeZoneFiles.write(files, config.timezone()));
       attempt("gettys", progress, () -> Gettys.write(files, config.ttys()));
     }

@@ -1,7 +1,6 @@
 package org.quorate.guest.lxc.template;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
@@ -25,21 +24,30 @@ record OciImage(List<JsonNode> layers, JsonNode settings) {
           "amd64", "amd64", "386", "i386", "arm64", "arm64", "arm", "armhf", "riscv64", "riscv64");
 
   static OciImage of(OciLayout layout, String arch) throws IOException {
+    if (!layout.hasIndex()) {
+      return DockerArchive.image(layout);
+    }
     JsonNode document = layout.index();
     for (int depth = 0; document.has("manifests") && depth < MAX_INDEX_DEPTH; depth++) {
       document = layout.document(select(document, arch));
     }
-    JsonNode layers = document.path("layers");
+    return new OciImage(
+        layerList(document.path("layers")), settings(layout, document.path("config")));
+  }
+
+  static List<JsonNode> layerList(JsonNode layers) throws IOException {
     if (!layers.isArray() || layers.isEmpty() || layers.size() > MAX_LAYERS) {
       throw OciLayout.invalid("its manifest must have 1 to " + MAX_LAYERS + " layers");
     }
-    JsonNode settings = layout.document(document.path("config"));
+    return layers.valueStream().toList();
+  }
+
+  static JsonNode settings(OciLayout layout, JsonNode descriptor) throws IOException {
+    JsonNode settings = layout.document(descriptor);
     if (!settings.path("os").asString("linux").equals("linux")) {
       throw OciLayout.invalid("it is not for Linux");
     }
-    List<JsonNode> descriptors = new ArrayList<>();
-    layers.forEach(descriptors::add);
-    return new OciImage(descriptors, settings);
+    return settings;
   }
 
   private static JsonNode select(JsonNode index, String arch) throws IOException {

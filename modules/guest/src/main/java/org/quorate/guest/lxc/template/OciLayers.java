@@ -70,7 +70,7 @@ final class OciLayers {
     } else if (name.startsWith(WHITEOUT)) {
       files.removeTree(directory + name.substring(WHITEOUT.length()));
     } else if (!name.isEmpty()
-        && entry.isDirectory() != (files.isDirectory(path) && files.readLink(path).isEmpty())) {
+        && entry.isDirectory() != (files.isDirectory(path) && !files.isLink(path))) {
       // An entry replaces one of another type, and tar would not remove a directory with content.
       files.removeTree(path);
     }

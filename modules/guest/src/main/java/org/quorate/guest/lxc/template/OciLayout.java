@@ -23,8 +23,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The files of an OCI image layout in an uncompressed tar archive. Source: OCI Image Format
- * Specification 1.1, "Image Layout" and "Descriptors".
+ * The files of an OCI image layout or a {@link DockerArchive} in an uncompressed tar archive.
+ * Source: OCI Image Format Specification 1.1, "Image Layout" and "Descriptors".
  */
 final class OciLayout {
   /** The size up to which registries must accept a manifest. */
@@ -34,7 +34,13 @@ final class OciLayout {
   private static final int MAX_FILES = 10_000;
 
   private static final Pattern MEMBER =
-      Pattern.compile("/|/blobs(/.*)?|/oci-layout|/index\\.json|/manifest\\.json|/repositories");
+      Pattern.compile(
+          "/|/blobs(/.*)?|/oci-layout|/index\\.json|/manifest\\.json|/repositories"
+              + "|/(sha256:)?[0-9a-f]{64}([./].*)?");
+
+  /** Bounds the memory of the names; that of a blob has at most 142 characters. */
+  private static final int MAX_NAME_CHARS = 255;
+
   private static final JsonMapper JSON = new JsonMapper();
 
   private record Extent(long offset, long bytes) {}
@@ -57,20 +63,39 @@ final class OciLayout {
         if (!MEMBER.matcher(entry.path()).matches() && !files.containsKey("/oci-layout")) {
           return Optional.empty();
         }
-        if (entry.isFile()) {
+        if (entry.isFile() && entry.path().length() <= MAX_NAME_CHARS) {
           files.put(entry.path(), new Extent(entries.position(), entry.bytes()));
         }
         if (files.size() > MAX_FILES) {
           throw invalid("it has more than " + MAX_FILES + " files");
         }
       }
-      if (files.containsKey("/oci-layout") && entries.isCompressed()) {
+      if (!files.containsKey("/oci-layout") && !files.containsKey("/manifest.json")) {
+        return Optional.empty();
+      }
+      if (entries.isCompressed()) {
         throw invalid("the archive is compressed, but only its layers may be");
       }
     }
-    return files.containsKey("/oci-layout")
-        ? Optional.of(new OciLayout(archive, files))
-        : Optional.empty();
+    return Optional.of(new OciLayout(archive, files));
+  }
+
+  /** False for a {@link DockerArchive}. */
+  boolean hasIndex() {
+    return files.containsKey("/oci-layout");
+  }
+
+  JsonNode dockerManifest() throws IOException {
+    return json(extent("/manifest.json"));
+  }
+
+  /** Makes a file a blob, unless one has this digest already, and returns its descriptor. */
+  JsonNode addBlob(String name, String digest) throws IOException {
+    String path = "/blobs/" + digest.replace(':', '/');
+    if (!files.containsKey(path)) {
+      files.put(path, extent("/" + name));
+    }
+    return JSON.createObjectNode().put("digest", digest).put("size", extent(path).bytes);
   }
 
   JsonNode index() throws IOException {
@@ -110,7 +135,7 @@ final class OciLayout {
   private Extent extent(String path) throws IOException {
     Extent extent = files.get(path);
     if (extent == null) {
-      throw invalid(path.substring(1) + " is missing");
+      throw invalid("'" + Quoted.of(path.substring(1)) + "' is missing");
     }
     return extent;
   }

@@ -25,6 +25,8 @@ public final class TemplateInstallation {
       throws IOException, InterruptedException {
     Optional<OciLayout> layout = OciLayout.read(archive, options);
     if (layout.isEmpty()) {
+      // Reading is much faster than creating millions of files and removing them again.
+      RootArchive.check(archive, options);
       RootArchive.unpack(archive, root, config, options, progress);
       return GuestSystem.detect(root, config, progress);
     }

@@ -1,0 +1,230 @@
+package org.quorate.guest.lxc.rootfs;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.config.IdMap;
+import org.quorate.testing.Suite;
+
+/** Packs and unpacks with the real tar in its jail. */
+@Tag(Suite.CONTAINERS)
+class RootArchiveTest {
+  @TempDir Path directory;
+  private TestRoot guest;
+
+  @BeforeEach
+  void createRoot() throws IOException {
+    guest = new TestRoot(directory);
+  }
+
+  @AfterEach
+  void nothingIsLeft() throws IOException {
+    guest.assertHostUntouched();
+    assertThat(Files.readString(Path.of("/proc/self/mountinfo")))
+        .doesNotContain(directory.toString());
+    assertThat(ProcessHandle.current().children().flatMap(child -> child.info().command().stream()))
+        .noneMatch(command -> command.matches(".*/(tar|gzip|zstd|xz|unshare)"));
+  }
+
+  private void unpack(Tar tar, ContainerConfig config, boolean ignoreErrors) throws Exception {
+    RootArchive.unpack(
+        tar.stream(),
+        guest.root,
+        config,
+        UnpackOptions.TEMPLATE.ignoringErrors(ignoreErrors),
+        guest);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"gzip", "xz", "zstd", "bzip2", "lzop"})
+  void theCompressionIsTakenFromTheContent(String program) throws Exception {
+    Path archive = directory.resolve("misnamed.tar");
+    TestRoot.run(
+        "tar",
+        "-cf",
+        archive,
+        "-I",
+        program,
+        "--transform=s/.*/empty/",
+        "--no-recursion",
+        "-C",
+        guest.root,
+        ".");
+    RootArchive.unpack(archive, guest.root, guest.owned(true), UnpackOptions.TEMPLATE, guest);
+    assertThat(Files.getAttribute(guest.at("/empty"), "unix:uid")).isEqualTo(100_000);
+  }
+
+  @Test
+  void ownersAclsAndCapabilitiesMoveBetweenIdMaps() throws Exception {
+    for (String file : List.of("/ping", "/tmp/scratch", "/lost+found/old", "/var/cache/a.log")) {
+      guest.write(file, "x");
+    }
+    TestRoot.run("chown", "33:44", guest.at("/ping"));
+    TestRoot.run("chmod", "4750", guest.at("/ping"));
+    TestRoot.run("setfacl", "-m", "u:55:r", guest.at("/ping"));
+    TestRoot.run("setfattr", "-n", "user.note", "-v", "kept", guest.at("/ping"));
+    TestRoot.run("setcap", "cap_net_raw=ep", guest.at("/ping"));
+    TestRoot shifted = copy(guest, IdMap.PRIVILEGED, "shifted", true);
+    assertThat(shifted.files()).containsExactly("/ping");
+    assertThat(TestRoot.run("getfacl", "-n", shifted.at("/ping")))
+        .contains("owner: 100033", "group: 100044", "user:100055:r");
+    assertThat(TestRoot.run("getcap", "-n", shifted.at("/ping"))).contains("rootid=100000");
+
+    TestRoot back = copy(shifted, IdMap.UNPRIVILEGED, "back", false);
+    assertThat(TestRoot.run("getfacl", "-n", back.at("/ping")))
+        .contains("owner: 33", "group: 44", "user:55:r");
+    assertThat(TestRoot.run("getcap", "-n", back.at("/ping")))
+        .contains("cap_net_raw=ep")
+        .doesNotContain("rootid");
+    assertThat(TestRoot.run("getfattr", "-d", back.at("/ping"))).contains("kept");
+    assertThat(back.mode("/ping")).isEqualTo(04750);
+  }
+
+  private TestRoot copy(TestRoot from, IdMap ids, String name, boolean unprivileged)
+      throws Exception {
+    ByteArrayOutputStream archive = new ByteArrayOutputStream();
+    RootArchive.pack(from.root, ids, List.of(), List.of("/tmp/?*", "*.log"), archive, from);
+    archive.writeBytes("data after the end marker".getBytes(UTF_8));
+    TestRoot to = new TestRoot(Files.createDirectory(directory.resolve(name)));
+    RootArchive.unpack(
+        new ByteArrayInputStream(archive.toByteArray()),
+        to.root,
+        to.owned(unprivileged),
+        UnpackOptions.BACKUP,
+        to);
+    return to;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void noLinkLeadsToTheHost(boolean unprivileged) throws Exception {
+    ContainerConfig config = guest.owned(unprivileged);
+    guest.link("/earlier", guest.host);
+    guest.link("/upwards", "../host");
+    guest.link("/target", guest.host.resolve("file"));
+    Tar tar =
+        new Tar()
+            .link("now", guest.host)
+            .file("target", "replaced")
+            .file(guest.host + "/file", "inside");
+    for (String link : List.of("earlier", "upwards", "now")) {
+      tar.file(link + "/file", "x")
+          .file(link + "/new", "x")
+          .hardLink(link + "-hard", link + "/file");
+    }
+    tar.directory("earlier").directory("upwards/.");
+    unpack(tar, config, true);
+    assertThat(guest.warnings).isNotEmpty();
+    assertThat(guest.at("/target")).hasContent("replaced");
+    assertThat(guest.at(guest.host + "/file")).hasContent("inside");
+  }
+
+  @Test
+  void packingStoresALinkAndNotItsTarget() throws Exception {
+    guest.link("/soft", guest.host.resolve("file"));
+    guest.link("/data", guest.host);
+    assertThat(copy(guest, IdMap.PRIVILEGED, "copy", false).at("/soft")).isSymbolicLink();
+    ByteArrayOutputStream archive = new ByteArrayOutputStream();
+    try {
+      RootArchive.pack(guest.root, IdMap.PRIVILEGED, List.of("/data"), List.of(), archive, guest);
+    } catch (IOException refused) {
+      assertThat(refused).hasMessageContaining("data");
+    }
+    assertThat(archive.toString(ISO_8859_1)).contains("./soft").doesNotContain(TestRoot.SECRET);
+  }
+
+  @Test
+  void dotDotIsRefusedEvenIfErrorsAreIgnored() {
+    for (Tar tar :
+        List.of(
+            new Tar().file("../new", "x"),
+            new Tar().extended("path", "a/../../host/file").file("a", "x"),
+            new Tar().hardLink("a", "../host/file"))) {
+      assertThatThrownBy(() -> unpack(tar, guest.owned(false), true))
+          .hasMessageContaining("leads out of the root");
+    }
+  }
+
+  @Test
+  void devicesAndTheBackupsConfigurationAreLeftOut() throws Exception {
+    unpack(
+        new Tar()
+            .header("dev/null", '3', 0, "")
+            .header("var/spool/random", '3', 0, "")
+            .file("./etc/vzdump/pct.conf", "x")
+            .file("etc/vzdump.conf", "x"),
+        guest.owned(true),
+        false);
+    assertThat(guest.files()).containsExactly("/etc/vzdump.conf");
+    assertThat(guest.warnings).singleElement().asString().contains("/var/spool/random");
+  }
+
+  @Test
+  void anOwnerOutsideTheMapFailsUnlessErrorsAreIgnored() throws Exception {
+    Tar tar = new Tar().extended("uid", "70000").file("foreign", "x");
+    assertThatThrownBy(() -> unpack(tar, guest.owned(true), false))
+        .hasMessageContainingAll("foreign", "--ignore-unpack-errors");
+    unpack(tar, guest.owned(true), true);
+    assertThat(guest.warnings).anyMatch(line -> line.contains("foreign"));
+  }
+
+  @Test
+  void aFullVolumeEndsTheUnpackingAtOnce() throws Exception {
+    InputStream archive = new Tar().file("large", new byte[32 << 20]).stream();
+    TestRoot.run("mount", "-t", "tmpfs", "-o", "size=1m", "volume", guest.root);
+    try {
+      assertThatThrownBy(
+              () ->
+                  RootArchive.unpack(
+                      archive,
+                      guest.root,
+                      guest.owned(true),
+                      UnpackOptions.BACKUP.ignoringErrors(true).limitedTo(16 << 20),
+                      guest))
+          .hasMessageContaining("no space is left");
+      assertThat(archive.available()).isPositive();
+    } finally {
+      TestRoot.run("umount", guest.root);
+    }
+  }
+
+  @Test
+  void aBindMountIsNeitherUnpackedIntoNorWritten() throws Exception {
+    ContainerConfig config =
+        guest
+            .owned(false)
+            .with("mp0", guest.host + ",mp=/share")
+            .with("mp1", "local:200/vm-200-disk-1.raw,mp=/data");
+    guest.link("/data", "/share");
+    TestRoot.run("mount", "--bind", guest.host, Files.createDirectory(guest.at("/share")));
+    try (GuestRoot files = GuestRoot.open(guest.root, config)) {
+      assertThatThrownBy(() -> unpack(new Tar().file("share/file", "x"), config, true))
+          .hasMessageContaining("'mp0' is mounted");
+      for (String file : List.of("/share/file", "/data/file")) {
+        assertThatThrownBy(() -> files.write(file, "x", 0644)).hasMessageContaining("bind mount");
+        assertThatThrownBy(() -> files.read(file)).hasMessageContaining("bind mount");
+        assertThatThrownBy(() -> files.remove(file)).hasMessageContaining("bind mount");
+      }
+      assertThatThrownBy(() -> files.removeTree("/share")).hasMessageContaining("bind mount");
+    } finally {
+      TestRoot.run("umount", guest.at("/share"));
+    }
+  }
+}
