@@ -69,6 +69,7 @@ create 200 root/a.tar --password hunter2 | POST /nodes/node1/lxc {ostemplate=/ro
 create 200 /a.tar --password --start | POST /nodes/node1/lxc {ostemplate=/a.tar, password=secret word, start=1, vmid=200}
 restore 200 /a.tar --unique | POST /nodes/node1/lxc {ostemplate=/a.tar, restore=1, unique=1, vmid=200}
 set 200 --mp0 local:1,mp=/srv --delete swap | PUT CT/config {delete=swap, mp0=local:1,mp=/srv}
+list | GET /nodes/node1/lxc {}
 unlock 200 | PUT CT/config {delete=lock, skiplock=1}
 shutdown 200 --forceStop 1 --timeout 5 | POST CT/status/shutdown {forceStop=1, timeout=5}
 destroy 200 --force --purge | DELETE CT {force=1, purge=1}

@@ -180,7 +180,17 @@ public final class HttpsNodes implements NodeForwarder {
             && request.path().matches(".*/qemu/[0-9]+/config/?")
             && request.parameters().values().stream()
                 .anyMatch(value -> value.contains("import-from="));
-    return imports || request.upload() != null ? TRANSFER_TIMEOUT : ANSWER_TIMEOUT;
+    return imports || waitsForVolumes(request) || request.upload() != null
+        ? TRANSFER_TIMEOUT
+        : ANSWER_TIMEOUT;
+  }
+
+  /** These calls of a container answer when its volumes are formatted or converted. */
+  private static boolean waitsForVolumes(Request request) {
+    if (request.verb() == Verb.PUT && request.path().matches(".*/lxc/[0-9]+/config/?")) {
+      return request.parameters().keySet().stream().anyMatch(key -> key.matches("mp[0-9]+"));
+    }
+    return request.verb() == Verb.POST && request.path().matches(".*/lxc/[0-9]+/template/?");
   }
 
   private static HttpRequest http(Address address, Request request) {

@@ -22,9 +22,7 @@ record CreationRights(Containers containers, GuestRegistrations registrations) {
   Permission create() {
     return AllocationRights.CREATE.and(
         Permission.guarded(
-            "VM.Allocate on the pool applies only to a free VMID, VM.Backup only to a restore over an existing container; with `start`: VM.PowerMgmt; "
-                + OptionRights.TEXT
-                + ", also for what a backup contains; [access to the template or backup](../guide/access.md#volumes), and Datastore.AllocateSpace on the target storages",
+            "[further conditions](../guide/access.md#creating-containers) for the VMID, the options, the archive and the storages",
             this::requireCreate));
   }
 

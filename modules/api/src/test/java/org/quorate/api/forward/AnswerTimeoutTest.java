@@ -24,4 +24,19 @@ class AnswerTimeoutTest {
     assertThat(timeout(Verb.POST, imported)).isEqualTo(HttpsNodes.ANSWER_TIMEOUT);
     assertThat(timeout(Verb.PUT, "local:8")).isEqualTo(HttpsNodes.ANSWER_TIMEOUT);
   }
+
+  @Test
+  void aContainerHasTimeToFormatOrConvertItsVolumes() {
+    assertThat(ofContainer(Verb.PUT, "config", Map.of("mp0", "local:8192,mp=/srv")))
+        .isGreaterThan(HttpsNodes.ANSWER_TIMEOUT);
+    assertThat(ofContainer(Verb.POST, "template", Map.of()))
+        .isGreaterThan(HttpsNodes.ANSWER_TIMEOUT);
+    assertThat(ofContainer(Verb.PUT, "config", Map.of("cores", "2")))
+        .isEqualTo(HttpsNodes.ANSWER_TIMEOUT);
+  }
+
+  private static Duration ofContainer(Verb verb, String method, Map<String, String> parameters) {
+    return HttpsNodes.timeout(
+        new Request(verb, "/nodes/node2/lxc/200/" + method, parameters, Caller.LOCAL_ROOT));
+  }
 }
