@@ -44,6 +44,7 @@ final class LocalGuests {
             guests.containers().supervise(scheduler);
             started.set(true);
             guests.warmUp();
+            guests.containers().warmUp();
           }
           return hasDirectory() ? Optional.empty() : Optional.of(RETRY_WRITE);
         });

@@ -22,6 +22,7 @@ import org.quorate.guest.lxc.lifecycle.ContainerStartCheck;
 import org.quorate.guest.lxc.lifecycle.ContainerStatusReader;
 import org.quorate.guest.lxc.lifecycle.MisplacedContainers;
 import org.quorate.guest.lxc.snapshot.ContainerSnapshots;
+import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.model.VmId;
 import org.quorate.operations.schedule.Scheduler;
 
@@ -50,6 +51,11 @@ public final class Containers {
     wiring.node.journal().register(ReassignmentRecord.CONTAINER_KIND, wiring.reassignment::recover);
     new CopyRecovery(wiring.node, wiring.store, wiring.copies).start();
     wiring.run.exitWatcher.start(scheduler);
+  }
+
+  /** Runs {@link ContainerMounts#prepare} in the background; a storage may hang. */
+  public void warmUp() {
+    Thread.ofPlatform().name("container-mounts").daemon().start(wiring.mounts::prepare);
   }
 
   /** Status and lifecycle: start, stop, shutdown and removal. */

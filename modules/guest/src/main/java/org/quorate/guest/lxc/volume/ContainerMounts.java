@@ -254,8 +254,20 @@ public final class ContainerMounts {
     }
   }
 
-  /** As {@link #releaseAbandoned(VmId)}, for all containers; failures are logged. */
-  public void releaseAbandoned() throws IOException {
+  /**
+   * Links the system calls, which would delay the first failover, and releases what the tasks of an
+   * earlier daemon have left. Failures are logged.
+   */
+  public void prepare() {
+    try {
+      var unused = PathHandle.status(Path.of("/"));
+      releaseAbandoned();
+    } catch (IOException failed) {
+      LOG.warn("cannot look for abandoned mounts of containers: {}", failed.getMessage());
+    }
+  }
+
+  private void releaseAbandoned() throws IOException {
     for (VmId vmid : records.containers()) {
       try {
         releaseAbandoned(vmid);

@@ -250,7 +250,7 @@ class ContainerMountsTest {
         .mount(config.mountPoints().getFirst(), Access.WRITE);
     assertThat(node.mountTable()).isNotEmpty();
 
-    node.mounts.releaseAbandoned();
+    node.mounts.prepare();
 
     assertThat(node.mountTable()).isEmpty();
     assertThat(node.records.containers()).isEmpty();

@@ -120,6 +120,24 @@ class ReleaseProofTest {
     assertReleasedOnlyAfterTheHolders("still in use");
   }
 
+  /** As on a host with systemd, whose mounts are shared, and a service with ProtectSystem. */
+  @Test
+  void aServiceThatWasStartedMeanwhileDoesNotKeepAnImage() throws Exception {
+    String top = node.path("").toString();
+    run("mount", "--bind", "--make-shared", top, top);
+    try {
+      node.create(CT, "rootfs: store:0.03", "mp0: store:0.03,mp=/data");
+      node.mount(CT);
+      hold(Path.of("/"), "unshare", "--mount", "--propagation", "slave", "cat");
+
+      node.mounts.release(CT);
+
+      assertThat(node.records.containers()).isEmpty();
+    } finally {
+      run("umount", "--lazy", top);
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"store:0.03, still in use", "store:0, has a file open"})
   void aLazyUnmountIsNoProof(String volume, String reason) throws Exception {
