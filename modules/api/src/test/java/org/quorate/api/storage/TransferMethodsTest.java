@@ -53,7 +53,7 @@ class TransferMethodsTest {
     server.start();
     Path pve = Files.createDirectories(dir.resolve("pve"));
     Files.writeString(
-        pve.resolve("storage.cfg"), "dir: local\n\tpath " + dir + "/data\n\tcontent iso\n");
+        pve.resolve("storage.cfg"), "dir: local\n\tpath " + dir + "/data\n\tcontent iso,vztmpl\n");
     isos = Files.createDirectories(dir.resolve("data/template/iso"));
     node =
         new TestNode(
@@ -141,6 +141,22 @@ class TransferMethodsTest {
     assertThat(client.get(task + "/log").body())
         .contains("local:iso/a.iso")
         .doesNotContain("CANARY");
+  }
+
+  @Test
+  void aContainerTemplateIsStoredOnlyWithItsChecksum() {
+    String method = NODE + "/storage/local/download-url";
+    String form =
+        "content=vztmpl&checksum-algorithm=sha1&" + url("/a") + "&filename=a.tar.zst&checksum=";
+    Path templates = dir.resolve("data/template/cache");
+    Object wrong = client.send("POST", method, form + "0".repeat(40)).data();
+    assertThat(exitStatus(NODE + "/tasks/" + wrong)).contains("checksum");
+    assertThat(templates).isEmptyDirectory();
+    Object right = client.send("POST", method, form + SHA1_OF_ABC).data();
+    assertThat(exitStatus(NODE + "/tasks/" + right)).isEqualTo("OK");
+    assertThat(templates.resolve("a.tar.zst")).hasContent("abc");
+    assertThat(client.send("POST", method, form.replace("tar.zst", "iso") + SHA1_OF_ABC).body())
+        .contains("valid file extension");
   }
 
   @Test

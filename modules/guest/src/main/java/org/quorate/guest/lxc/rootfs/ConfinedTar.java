@@ -19,17 +19,25 @@ import org.quorate.guest.lxc.config.IdMap;
  * owners, ACLs and file capabilities. The mounts are private and vanish with the process.
  */
 final class ConfinedTar {
-  /** The jail covers /sys, because that always exists and never holds a container's tree. */
+  /**
+   * The jail covers /sys, because that always exists and never holds a container's tree. It then
+   * replaces the root: a copy of the host's mounts would keep other containers' volumes in use.
+   */
   private static final String BUILD_JAIL =
       """
       set -e
       mount -n -t tmpfs -o mode=755,size=64k jail /sys
-      mkdir -m 755 /sys/usr /sys/guest
+      mkdir -m 755 /sys/usr /sys/guest /sys/host
       for name in bin sbin lib lib64; do ln -s "usr/$name" "/sys/$name"; done
+      ln -s host/proc /sys/proc # for umount, which leaves it dangling
       mount -n --bind -o ro /usr /sys/usr
       mount -n --rbind "$1" /sys/guest
       if [ -n "$2" ]; then mkdir /sys/copy; mount -n --bind -o nodev "$2" /sys/copy; fi
       mount -n -o remount,bind,ro /sys
+      cd /sys
+      PATH=$PATH:/usr/sbin:/sbin pivot_root . host
+      cd /
+      umount -n -c -l /host
       shift 2
       exec "$@"
       """;
@@ -72,7 +80,7 @@ final class ConfinedTar {
       argv.addAll(List.of("unshare", "--user", "--keep-caps", "--"));
     }
     argv.addAll(List.of("sh", "-c", AWAIT_MAP, "sh"));
-    argv.addAll(List.of("unshare", "--root=/sys", "--wd=/guest", "--setgid=0", "--setuid=0", "--"));
+    argv.addAll(List.of("unshare", "--wd=/guest", "--setgid=0", "--setuid=0", "--"));
     // A change of the user ID clears the signal that ends the program with the daemon.
     argv.addAll(List.of("setpriv", "--pdeathsig", "KILL", "--"));
     argv.addAll(command);

@@ -150,6 +150,19 @@ class RootArchiveTest {
     assertThat(archive.toString(ISO_8859_1)).contains("./soft").doesNotContain(TestRoot.SECRET);
   }
 
+  /** A copy of another container's mount would keep its volume from being released. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theJailHoldsNoOtherMountOfTheHost(boolean unprivileged) throws Exception {
+    IdMap ids = guest.owned(unprivileged).idMap();
+    try (StreamProcess tar = ConfinedTar.start(guest.root, ids, List.of("--extract"))) {
+      assertThat(Files.readAllLines(Path.of("/proc/" + tar.pid() + "/mountinfo")))
+          .map(line -> line.split(" ", -1))
+          .map(fields -> fields[4] + " " + fields[5].substring(0, 2))
+          .containsExactlyInAnyOrder("/ ro", "/usr ro", "/guest rw");
+    }
+  }
+
   @Test
   void dotDotIsRefusedEvenIfErrorsAreIgnored() {
     for (Tar tar :

@@ -9,7 +9,7 @@ import org.apache.commons.codec.digest.DigestUtils;
 import org.quorate.guest.lxc.rootfs.Tar;
 
 /** Builds the archives of container images. */
-final class ImageArchive {
+public final class ImageArchive {
   static final String SETTINGS =
       "{\"os\":\"linux\",\"architecture\":\"amd64\",\"config\":{\"Cmd\":[\"/app\"]}}";
 
@@ -44,7 +44,7 @@ final class ImageArchive {
     return "{\"manifests\":[{" + String.join("},{", manifests) + "}]}";
   }
 
-  static Tar oci(String settings, byte[]... layers) {
+  public static Tar oci(String settings, byte[]... layers) {
     ImageArchive image = new ImageArchive();
     return image.index(image.manifest(settings, layers));
   }
