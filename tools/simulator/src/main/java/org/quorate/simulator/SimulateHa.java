@@ -15,7 +15,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Runs the HA manager in simulated clusters of 3 to 5 nodes with faults, and checks"
           + " that no guest",
-      "runs twice or stays down. An invariant violation is printed with the events that led to it."
+      "runs twice or stays down. An invariant violation is printed with the events that led to it.",
+      "Negative seeds have containers beside the VMs."
     },
     footer = {
       "",
@@ -24,6 +25,7 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  ./quorate simulate ha --seeds 5000",
       "  ./quorate simulate ha --seeds 100000 --from 1000000",
+      "  ./quorate simulate ha --seeds 200 --from -200",
       "  ./quorate simulate ha --seed 46 --trace"
     },
     mixinStandardHelpOptions = true)

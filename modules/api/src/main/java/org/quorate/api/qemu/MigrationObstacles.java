@@ -9,6 +9,7 @@ import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 
@@ -23,6 +24,19 @@ public record MigrationObstacles(MigrationPreconditions conditions)
     try {
       VmConfig parsed = VmConfig.parse(config.getBytes(StandardCharsets.UTF_8));
       return conditions.diskAndDeviceObstacles(VmId.parse(sid.name()), parsed, target);
+    } catch (InvalidInput broken) {
+      return List.of("its configuration cannot be read: " + broken.getMessage());
+    }
+  }
+
+  @Override
+  public List<String> offline(ServiceId sid, String config, NodeName target) throws IOException {
+    try {
+      VmConfig parsed = VmConfig.parse(config.getBytes(StandardCharsets.UTF_8));
+      conditions.requireReachableDisks(VmId.parse(sid.name()), parsed, target);
+      return List.of();
+    } catch (Refused unreachable) {
+      return List.of(String.valueOf(unreachable.getMessage()));
     } catch (InvalidInput broken) {
       return List.of("its configuration cannot be read: " + broken.getMessage());
     }

@@ -74,6 +74,30 @@ class HaContainersTest extends HaStory {
   }
 
   @Test
+  void aTemplateIsManagedOnlyInAStateThatDoesNotStartIt() throws IOException {
+    write("nodes/node1/qemu-server/100.conf", "template: 1\n");
+    write("nodes/node1/lxc/200.conf", "template: 1\n");
+    for (String sid : List.of("vm:100", "ct:200")) {
+      refused(Verb.POST, RESOURCES, Map.of("sid", sid), "'" + sid + "' is a template");
+      call(Verb.POST, RESOURCES, Map.of("sid", sid, "state", "stopped"));
+      refused(Verb.PUT, RESOURCES + "/" + sid, Map.of("state", "started"), "is a template");
+    }
+  }
+
+  @Test
+  void aMigrationOfAStoppedContainerThatWouldFailIsNotQueued() throws IOException {
+    call(Verb.POST, RESOURCES, Map.of("sid", "ct:200", "state", "stopped"));
+    write("nodes/node1/lxc/200.conf", "rootfs: local:200/vm-200-disk-0.raw\n");
+    refused(
+        Verb.POST, RESOURCES + "/ct:200/migrate", Map.of("node", "node2"), "rootfs is on 'local'");
+    assertThat(directory.resolve("ha/crm_commands")).doesNotExist();
+
+    write("nodes/node1/lxc/200.conf", "rootfs: nas:200/vm-200-disk-0.raw\n");
+    call(Verb.POST, RESOURCES + "/ct:200/migrate", Map.of("node", "node2"));
+    assertThat(directory.resolve("ha/crm_commands")).hasContent("migrate ct:200 node2\n");
+  }
+
+  @Test
   void maintenanceNamesTheBindMountThatKeepsItOnItsNode() throws IOException {
     call(Verb.POST, RESOURCES, CT);
     published.put("node1 quorate-guests", "{\"200\":{\"status\":\"running\"}}");

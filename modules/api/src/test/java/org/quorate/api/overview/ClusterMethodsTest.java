@@ -14,6 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,6 +125,32 @@ class ClusterMethodsTest {
     assertThat(row(rows, "qemu/104").get("diskwrite")).as("stopped").isEqualTo(0);
     assertThat(row(rows, "qemu/100").get("maxdisk")).isEqualTo(1L << 30);
     assertThat(row(rows, "qemu/104").get("maxdisk")).isEqualTo(2L << 30);
+  }
+
+  @Test
+  void aContainerHasAStatusOnlyIfItsNodePublishesContainers() throws IOException {
+    Path lxc = Files.createDirectories(etcPve.resolve("nodes/n1/lxc"));
+    Files.writeString(
+        lxc.resolve("200.conf"),
+        "cores: 1\nhostname: db\ntags: a;b\nrootfs: st:200/vm-200-disk-0.raw,size=1.5G\n");
+    Files.writeString(lxc.resolve("201.conf"), "cores: 1\nrootfs: /srv/root\n");
+    var resources =
+        new ClusterResources(
+            new FakeCluster(),
+            new GuestConfigs(etcPve),
+            () -> List.of(new ClusterResources.Pool("shop", Set.of("200"))),
+            StatusReader::firstDiskBytes);
+    assertThat(row(resources.guestRows(), "lxc/201").get("status")).isEqualTo("unknown");
+
+    published.put("n1/quorate-containers", "true");
+    published.put("n1/quorate-guests", "{\"200\":{\"status\":\"running\",\"disk\":7}}");
+    List<Map<String, Object>> rows = resources.guestRows();
+    assertThat(row(rows, "lxc/201").get("status")).isEqualTo("stopped");
+    assertThat(row(rows, "lxc/201").get("maxdisk")).isEqualTo(0L);
+    assertThat(
+            Stream.of("name", "status", "disk", "maxdisk", "tags", "pool")
+                .<Object>map(row(rows, "lxc/200")::get))
+        .containsExactly("db", "running", 7, 1536L << 20, "a;b", "shop");
   }
 
   private void guest(String node, int id, String config) throws IOException {

@@ -135,7 +135,7 @@ public record IncidentText(Incident incident, ZoneId zone) {
     text.append(
         incident.guests().isEmpty()
             ? "\nNo guest was running there.\n"
-            : "\nGuests (downtime until QEMU ran again, without the guest's boot):\n");
+            : "\nGuests (downtime until the guest ran again, without its boot):\n");
     incident.guests().stream()
         .filter(guest -> shown.test(guest.vmid()))
         .forEach(guest -> text.append("  ").append(guest(guest)).append('\n'));

@@ -141,7 +141,7 @@ class IncidentsTest implements IncidentFacts {
           placement     2.0 s
           start         1.0 s
 
-        Guests (downtime until QEMU ran again, without the guest's boot):
+        Guests (downtime until the guest ran again, without its boot):
           VM 100 (vm100) failed over, runs on node node1, downtime 13.0 s
           VM 101 (vm101) failed over, runs on node node3, downtime 14.0 s; data loss: the last 40 s
           VM 200 (vm200) was started again on node node2, downtime 113.0 s
@@ -149,6 +149,28 @@ class IncidentsTest implements IncidentFacts {
     JsonNode data = JsonMapper.shared().valueToTree(text().data(vmid -> vmid == 100));
     assertThat(data.at("/guests/0/downtime").asDouble()).isEqualTo(13);
     assertThat(data.toString()).doesNotContain("vm101", "vm200");
+  }
+
+  @Test
+  void aContainerIsNamedAsOne() {
+    lose("node2", 100);
+    ran.put(
+        "node2",
+        List.of(Incident.AffectedGuest.down(GuestType.CONTAINER, 100, "db", "node2", true)));
+    pass(30);
+    assertThat(text().text(_ -> true))
+        .contains("CT 100 (db) has not been recovered: see 'ha-manager why ct:100'");
+  }
+
+  @Test
+  void aGuestThatAnEarlierReleaseRecordedIsAVm() {
+    String stored =
+        """
+        {"vmid":100,"name":"web","from":"node2","managed":true,"fate":"DOWN","to":"",
+         "placedMs":0,"runningMs":0,"dataLoss":""}\
+        """;
+    assertThat(JsonMapper.shared().readValue(stored, Incident.AffectedGuest.class))
+        .isEqualTo(Incident.AffectedGuest.down(GuestType.VM, 100, "web", "node2", true));
   }
 
   @Test

@@ -33,6 +33,7 @@ import org.quorate.simulator.ha.fault.FailingBmc;
 import org.quorate.simulator.ha.fault.FailingFiles;
 import org.quorate.simulator.ha.fault.Fault;
 import org.quorate.simulator.ha.fault.FickleBmc;
+import org.quorate.simulator.ha.fault.HangingRelease;
 import org.quorate.simulator.ha.fault.LyingBmc;
 import org.quorate.simulator.ha.fault.Maintenance;
 import org.quorate.simulator.ha.fault.MovedGuest;
@@ -75,6 +76,7 @@ public record Plan(World.Shape shape, List<Trouble> troubles) {
 
   private static final int QUICK_HANDS_PERCENT = 40;
   private static final int STORAGE_PERCENT = 20;
+  private static final int HANGING_RELEASE_PERCENT = 40;
 
   /**
    * Among eligible runs, the share with Proxmox VE hosts; with a witness such hosts follow their
@@ -124,12 +126,24 @@ public record Plan(World.Shape shape, List<Trouble> troubles) {
 
   /** Generates a random plan; each plan enables a random subset of fault types (swarm testing). */
   static Plan random(SplittableRandom random) {
-    int nodes = random.nextInt(10) < 7 ? 3 : random.nextInt(4, 6);
-    int guests = random.nextInt(2, 6);
-    return new Draw(random, nodes, guests).plan();
+    return random(random, false);
   }
 
-  private record Draw(SplittableRandom random, int nodes, int guests) {
+  /** The plan of a seed. A negative seed has containers beside its VMs. */
+  static Plan of(long seed) {
+    return random(new SplittableRandom(seed), seed < 0);
+  }
+
+  private static Plan random(SplittableRandom random, boolean containers) {
+    int nodes = random.nextInt(10) < 7 ? 3 : random.nextInt(4, 6);
+    int guests = random.nextInt(2, 6);
+    return new Draw(random, nodes, guests, containers ? random.nextInt(1, 1 << guests) : 0).plan();
+  }
+
+  /**
+   * @param containers has a bit for each guest that is one
+   */
+  private record Draw(SplittableRandom random, int nodes, int guests, int containers) {
     Plan plan() {
       Map<ServiceId, ServiceConfig> services = new TreeMap<>();
       for (int i = 0; i < guests; i++) {
@@ -176,7 +190,7 @@ public record Plan(World.Shape shape, List<Trouble> troubles) {
         demands = demands.withStorage(drawn.policies());
         troubles.addAll(drawn.storageTroubles());
       }
-      boolean canKeep = !around.witness() && demands.storage().isEmpty();
+      boolean canKeep = !around.witness() && demands.storage().isEmpty() && containers == 0;
       if (canKeep && chance(BESIDE_PROXMOX_VE_PERCENT)) {
         around = around.besideProxmoxVe();
       }
@@ -184,6 +198,13 @@ public record Plan(World.Shape shape, List<Trouble> troubles) {
         DrawnOutages outages = new DrawnOutages(random, allNodes());
         demands = demands.withLocalDisks(outages.localDisks(shape));
         troubles.addAll(outages.troubles());
+      }
+      for (NodeName node : containers == 0 ? List.<NodeName>of() : allNodes()) {
+        if (chance(HANGING_RELEASE_PERCENT)) {
+          long at = random.nextInt(TROUBLE_FROM_MS, TROUBLE_UNTIL_MS);
+          troubles.add(
+              new Trouble(at, at + random.nextInt(5_000, 300_000), new HangingRelease(node)));
+        }
       }
       return new Plan(shape.with(demands).within(around), troubles);
     }
@@ -200,8 +221,9 @@ public record Plan(World.Shape shape, List<Trouble> troubles) {
       return sid(random.nextInt(guests));
     }
 
-    private static ServiceId sid(int index) {
-      return new ServiceId("vm", String.valueOf(100 + index));
+    private ServiceId sid(int index) {
+      return new ServiceId(
+          (containers >> index & 1) == 1 ? "ct" : "vm", String.valueOf(100 + index));
     }
 
     private List<NodeName> allNodes() {

@@ -180,7 +180,7 @@ public final class Run {
 
   /** Runs a seed. */
   public static Report of(long seed, Terms terms) {
-    Plan plan = Plan.random(new SplittableRandom(seed));
+    Plan plan = Plan.of(seed);
     return of(seed, plan, plan.lies() ? terms.withALyingDevice() : terms);
   }
 
@@ -203,7 +203,7 @@ public final class Run {
                   }
                 }));
     List<String> story = new ArrayList<>();
-    story.add(Plan.random(new SplittableRandom(seed)).shape().toString());
+    story.add(Plan.of(seed).shape().toString());
     story.addAll(lines);
     return story;
   }

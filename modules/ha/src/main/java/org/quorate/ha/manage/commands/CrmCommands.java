@@ -22,6 +22,7 @@ import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
@@ -148,12 +149,11 @@ public final class CrmCommands implements HaRequests {
     refuseUnlessReady(status, target);
     MigrationImpact migration = MigrationImpact.of(sid, target, status, resources.rules());
     refuseUnlessReplicated(migration, how);
-    List<String> obstacles =
-        how.equals("migrate") ? evacuation.liveMigrationObstacles(sid, target) : List.of();
+    List<String> obstacles = evacuation.migrationObstacles(sid, target, how.equals("migrate"));
     if (!obstacles.isEmpty()) {
       throw new Refused(
-          "cannot migrate %s to node '%s': %s"
-              .formatted(sid, target, String.join(", ", obstacles)));
+          "cannot %s %s to node '%s': %s"
+              .formatted(how, sid, target, String.join(", ", obstacles)));
     }
     if (migration.isFree()) {
       resources.edits().queue(how + " " + sid + " " + target);
@@ -240,7 +240,9 @@ public final class CrmCommands implements HaRequests {
       throw new Refused(
           "'"
               + sid
-              + "' is not under HA management while HA is disarmed in mode ignore: use 'qm', or run"
+              + "' is not under HA management while HA is disarmed in mode ignore: use '"
+              + (GuestType.CONTAINER.matches(sid) ? "pct" : "qm")
+              + "', or run"
               + " 'ha-manager crm-command arm-ha' first");
     }
     if (status.disarm() != null) {

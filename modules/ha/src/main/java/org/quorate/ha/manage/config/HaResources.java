@@ -28,6 +28,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.Flag;
+import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.tree.TextDigest;
@@ -129,6 +130,7 @@ public final class HaResources {
 
   public void add(ServiceId sid, Map<String, String> properties) {
     if (RequestedState.parse(properties.getOrDefault(STATE, "started")) == RequestedState.STARTED) {
+      refuseTemplate(sid);
       admission.admit(sid);
     }
     edits.placement(
@@ -153,6 +155,7 @@ public final class HaResources {
       refuseInError(sid);
     }
     if (state.isPresent() && state.get() == RequestedState.STARTED && !isWanted(sid)) {
+      refuseTemplate(sid);
       admission.admit(sid);
     }
     edits.placement(
@@ -168,6 +171,27 @@ public final class HaResources {
           return new HaConfigEditor.Placement(
               before.resources().with(section), regrouped(before.rules(), sid, properties, delete));
         });
+  }
+
+  /** In any other state HA only keeps a template's configuration on a node that is up. */
+  private void refuseTemplate(ServiceId sid) {
+    boolean template;
+    try {
+      NodeName home = files.homes().get(sid);
+      template =
+          home != null
+              && GuestConfig.parse(files.tree().read(HaFiles.guestPath(sid, home)).orElse(""))
+                  .isTemplate();
+    } catch (IOException unreadable) {
+      throw new Refused(
+          "cannot read the configuration of '" + sid + "': " + unreadable.getMessage());
+    }
+    if (template) {
+      throw new Refused(
+          "'"
+              + sid
+              + "' is a template, which cannot be started: put a clone of it under HA management, or request the state 'stopped'");
+    }
   }
 
   /** An older node could become master, and would place the container on nodes like itself. */

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.explain.NodeText;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.ReplicaFiles;
 import org.quorate.ha.files.SituationFiles;
+import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.ManagerStatus;
@@ -41,6 +43,11 @@ public final class Evacuation {
      * @param config the text of its configuration
      */
     List<String> of(ServiceId sid, String config, NodeName target) throws IOException;
+
+    /** As {@link #of}, for a guest that is stopped when it moves: its devices do not matter. */
+    default List<String> offline(ServiceId sid, String config, NodeName target) throws IOException {
+      return List.of();
+    }
   }
 
   /**
@@ -93,19 +100,34 @@ public final class Evacuation {
   }
 
   /**
-   * What prevents the live migration of a running guest to the target; empty for a stopped guest.
+   * What prevents HA from moving the guest to the target. HA copies no local disks.
+   *
+   * @param live whether a running VM keeps running
    */
-  public List<String> liveMigrationObstacles(ServiceId sid, NodeName target) throws IOException {
+  public List<String> migrationObstacles(ServiceId sid, NodeName target, boolean live)
+      throws IOException {
     NodeName home = files.homes().get(sid);
-    if (home == null
-        || home.equals(target)
-        || !new LiveCluster(cluster).running(sid, home).orElse(false)) {
+    if (home == null || home.equals(target)) {
       return List.of();
     }
+    LiveCluster now = new LiveCluster(cluster);
+    boolean running = now.running(sid, home).orElse(false);
     if (GuestType.CONTAINER.matches(sid)) {
-      return obstacles(new SituationFiles(files).read(new LiveCluster(cluster)), sid, "", target);
+      StartConstraints starts = new SituationFiles(files).read(now).placement().starts();
+      Optional<String> why =
+          running
+              ? starts.refusal(sid, target)
+              : Optional.ofNullable(starts.ties().get(sid)).flatMap(ties -> ties.barrier(target));
+      return why.stream().toList();
     }
-    return obstacles.of(sid, files.tree().read(HaFiles.guestPath(sid, home)).orElse(""), target);
+    String text = files.tree().read(HaFiles.guestPath(sid, home)).orElse("");
+    if (running && live) {
+      return obstacles.of(sid, text, target);
+    }
+    // The replicas decide for a replicated guest, which may return to the node that has its disks.
+    return new ReplicaFiles(files).read().guest(sid).isPresent()
+        ? List.of()
+        : obstacles.offline(sid, text, target);
   }
 
   /** A container is restarted on the target, so what keeps it from starting there is all. */

@@ -99,6 +99,7 @@ public final class NoGuestLeftDown extends Invariant {
   private void noteSuspect(World world, ServiceId sid) {
     for (SimNode node : world.nodes()) {
       if (!node.isStartable(sid) && !node.hasObstacle(sid)
+          || node.cannotRelease(sid)
           || node.disturbsResults()
           || node.profile() != Profile.FAST
           || node.runs(sid) && node.mayLackStorage()) {
@@ -107,8 +108,9 @@ public final class NoGuestLeftDown extends Invariant {
     }
   }
 
+  /** A container cannot start anywhere while a host still writes to its volumes. */
   private static boolean isDown(World world, ServiceId sid) {
-    return world.nodes().stream().noneMatch(node -> node.runs(sid));
+    return world.nodes().stream().noneMatch(node -> node.runs(sid) || node.cannotRelease(sid));
   }
 
   private boolean isExempt(World world, ManagerStatus status, ServiceId sid, ServiceRecord record) {

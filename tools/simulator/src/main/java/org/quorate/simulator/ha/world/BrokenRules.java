@@ -72,6 +72,16 @@ public interface BrokenRules {
     return false;
   }
 
+  /** Whether an empty cgroup counts as proof that a container no longer writes. */
+  default boolean provesWithoutRelease() {
+    return false;
+  }
+
+  /** Whether a container counts as stopped, and moves, before its volumes are released. */
+  default boolean stopsWithoutRelease() {
+    return false;
+  }
+
   /** How long others wait for a lost node that published this lease time. */
   default long promise(long reallyMs) {
     return reallyMs;

@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.LockName;
 import org.quorate.ha.status.ServiceConfig;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -16,6 +17,11 @@ final class GuestJobs {
   private static final long TARGET_PATIENCE_MS = 60_000;
 
   private static final long RETRY_MS = 1_000;
+
+  /** How long an operation waits for the release of a container's volumes. */
+  private static final long RELEASE_PATIENCE_MS = 30_000;
+
+  private static final long RELEASE_POLL_MS = 100;
 
   private final SimNode node;
   private final World world;
@@ -31,22 +37,48 @@ final class GuestJobs {
         guest,
         world.between(50, 400),
         ended,
-        over -> {
-          ServiceConfig config = node.tree.services().get(guest);
-          if (node.running.contains(guest)) {
-            over.accept(true);
-          } else if (config == null
-              || !config.home().equals(node.name)
-              || !node.isStartable(guest)) {
-            world.tell(() -> guest + " cannot be started on " + node.name);
-            over.accept(false);
-          } else {
-            node.opened(guest);
-            world.witnesses.started(world, node, guest, cause);
-            duringThisBoot(
-                world.between(200, 1500), () -> over.accept(node.running.contains(guest)));
-          }
-        });
+        over -> afterRelease(guest, over, () -> launch(guest, cause, over)));
+  }
+
+  private void launch(ServiceId guest, Witnesses.Cause cause, Consumer<Boolean> over) {
+    ServiceConfig config = node.tree.services().get(guest);
+    if (node.running.contains(guest)) {
+      over.accept(true);
+    } else if (config == null || !config.home().equals(node.name) || !node.isStartable(guest)) {
+      world.tell(() -> guest + " cannot be started on " + node.name);
+      over.accept(false);
+    } else {
+      node.opened(guest);
+      world.witnesses.started(world, node, guest, cause);
+      duringThisBoot(world.between(200, 1500), () -> over.accept(node.running.contains(guest)));
+    }
+  }
+
+  /** Continues once the guest has no volumes left attached here; fails if that takes too long. */
+  private void afterRelease(ServiceId guest, Consumer<Boolean> over, Runnable then) {
+    afterRelease(guest, RELEASE_PATIENCE_MS, over, then);
+  }
+
+  private void afterRelease(ServiceId guest, long leftMs, Consumer<Boolean> over, Runnable then) {
+    if (!node.attached.guests().contains(guest)) {
+      then.run();
+    } else if (leftMs <= 0) {
+      over.accept(false);
+    } else {
+      duringThisBoot(
+          RELEASE_POLL_MS, () -> afterRelease(guest, leftMs - RELEASE_POLL_MS, over, then));
+    }
+  }
+
+  /** Ends the guest's processes, and continues once it no longer writes. */
+  private void afterEnd(ServiceId guest, Consumer<Boolean> over, Runnable then) {
+    if (!node.end(guest)) {
+      over.accept(false);
+    } else if (world.brokenRules.stopsWithoutRelease()) {
+      then.run();
+    } else {
+      afterRelease(guest, over, then);
+    }
   }
 
   void stop(ServiceId guest, Consumer<Boolean> ended) {
@@ -54,15 +86,14 @@ final class GuestJobs {
         guest,
         world.between(200, 3000),
         ended,
-        over -> {
-          over.accept(node.end(guest));
-        });
+        over -> afterEnd(guest, over, () -> over.accept(true)));
   }
 
   /**
    * Copies the guest, stops it here, moves its configuration and runs it on the target. The target
    * must be in the same quorate membership, with its agent lock held and its watchdog armed;
-   * otherwise nothing would reset it.
+   * otherwise nothing would reset it. A container is only stopped and moved: the target's LRM
+   * starts it.
    */
   void move(ServiceId guest, @Nullable NodeName target, boolean live, Consumer<Boolean> ended) {
     exclusively(
@@ -76,7 +107,7 @@ final class GuestJobs {
 
   /** The daemon asks again while a reachable target's LRM has not taken its lock and watchdog. */
   private void awaitTarget(ServiceId guest, @Nullable NodeName target, long leftMs, Runnable then) {
-    if (target != null && leftMs > 0 && isReachable(target, guest) && !isProtected(target)) {
+    if (target != null && leftMs > 0 && isReachable(target, guest) && !mayReceive(target, guest)) {
       duringThisBoot(RETRY_MS, () -> awaitTarget(guest, target, leftMs - RETRY_MS, then));
     } else {
       then.run();
@@ -87,9 +118,14 @@ final class GuestJobs {
       ServiceId guest, @Nullable NodeName target, boolean live, Consumer<Boolean> over) {
     if (target == null
         || !isReachable(target, guest)
-        || !isProtected(target)
+        || !mayReceive(target, guest)
         || !isMovable(guest, world.node(target))) {
       over.accept(false);
+      return;
+    }
+    if (GuestType.CONTAINER.matches(guest)) {
+      Tree.Write move = new Tree.Write.MoveConfig(guest, node.name, target, false);
+      afterEnd(guest, over, () -> world.cluster.write(node, move, over));
       return;
     }
     Optional<Lives.Life> life = world.lives.on(guest, node.name);
@@ -124,6 +160,10 @@ final class GuestJobs {
         && there.ring == node.ring
         && config != null
         && config.home().equals(node.name);
+  }
+
+  private boolean mayReceive(NodeName target, ServiceId guest) {
+    return GuestType.CONTAINER.matches(guest) || isProtected(target);
   }
 
   private boolean isProtected(NodeName target) {

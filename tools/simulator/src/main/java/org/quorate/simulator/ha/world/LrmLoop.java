@@ -22,6 +22,7 @@ import org.quorate.ha.lrm.LrmCommand;
 import org.quorate.ha.lrm.LrmMemory;
 import org.quorate.ha.lrm.LrmReading;
 import org.quorate.ha.lrm.Remedy;
+import org.quorate.ha.round.ActiveGuests;
 import org.quorate.ha.round.AgentLock;
 import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.LrmStatus;
@@ -143,7 +144,11 @@ final class LrmLoop {
         tree != null,
         tree == null ? null : tree.managerStatus(),
         tree == null ? null : tree.services(),
-        self.running,
+        ActiveGuests.of(
+            self.running,
+            world.brokenRules.stopsWithoutRelease() ? Set.of() : self.attached.guests(),
+            tree == null ? null : tree.managerStatus(),
+            self.name),
         List.copyOf(finished),
         process.shutdown(),
         LrmReading.MAX_WORKERS_DEFAULT,

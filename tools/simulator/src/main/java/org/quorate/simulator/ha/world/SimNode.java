@@ -14,6 +14,7 @@ import org.quorate.ha.NodeReading;
 import org.quorate.ha.crm.CrmMemory;
 import org.quorate.ha.lrm.LrmMemory;
 import org.quorate.ha.lrm.ShutdownRequest;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -42,6 +43,8 @@ public final class SimNode {
   final StatusValues startValues;
 
   final Set<ServiceId> running = new TreeSet<>();
+
+  final AttachedVolumes attached;
 
   /** Guests with an API job in progress. */
   final Set<ServiceId> busy = new TreeSet<>();
@@ -123,6 +126,7 @@ public final class SimNode {
     this.values = new StatusValues(world, this, node -> node.values);
     this.storageValues = new StatusValues(world, this, node -> node.storageValues);
     this.startValues = new StatusValues(world, this, node -> node.startValues);
+    this.attached = new AttachedVolumes(world, this);
     this.profile = profile;
   }
 
@@ -194,6 +198,7 @@ public final class SimNode {
       for (ServiceId guest : List.copyOf(running)) {
         closed(guest);
       }
+      attached.powerLost();
       world.cluster.changed();
     }
   }
@@ -375,6 +380,7 @@ public final class SimNode {
         && process.shutdown() == null
         && writes(0)
         && !watchdog.isBroken()
+        && !attached.isHanging()
         && results == Results.COME;
   }
 
@@ -399,18 +405,30 @@ public final class SimNode {
     return !unstartable.contains(guest) && !hasObstacle(guest);
   }
 
-  /** Kills the guests' processes; false while one may still be about to run. */
+  /** Kills the guests' processes; false while one may still write, or be about to run. */
   boolean stopAllGuests() {
     boolean ended = List.copyOf(running).stream().filter(guest -> !end(guest)).findAny().isEmpty();
-    return ended && busy.isEmpty() || world.brokenRules.forgetsStarts();
+    boolean released = attached.guests().isEmpty() || world.brokenRules.provesWithoutRelease();
+    return ended && released && busy.isEmpty() || world.brokenRules.forgetsStarts();
   }
 
   public boolean runs(ServiceId guest) {
     return running.contains(guest);
   }
 
+  /** Whether any guest runs here, or has volumes attached. */
   public boolean runsGuests() {
-    return !running.isEmpty();
+    return !running.isEmpty() || !attached.guests().isEmpty();
+  }
+
+  /** Whether the guest's processes have ended here, and the release of its volumes hangs. */
+  public boolean cannotRelease(ServiceId guest) {
+    return attached.guests().contains(guest) && (attached.isHanging() || storageAway);
+  }
+
+  /** While this is set, no container's volumes are released. */
+  public void hangReleases(boolean now) {
+    attached.setHanging(now);
   }
 
   /** Kills the guest's process. */
@@ -605,7 +623,11 @@ public final class SimNode {
   void closed(ServiceId guest) {
     stuck.remove(guest);
     if (running.remove(guest)) {
-      world.storage.close(guest, name);
+      if (GuestType.CONTAINER.matches(guest)) {
+        attached.processesEnded(guest);
+      } else {
+        world.storage.close(guest, name);
+      }
       world.lives.ended(guest, name);
     }
   }

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorate.fencing.storage.Reservation;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -92,11 +93,12 @@ public final class Storage {
     reserved = true;
   }
 
-  /** Whatever still runs there may write again. */
+  /** Whatever still runs there, or is cached there, may write again. */
   void readmit(NodeName node) {
     if (refused.remove(node) && reserved) {
       world.tell(() -> "the storage takes " + node + " again");
-      world.node(node).running.stream()
+      SimNode host = world.node(node);
+      Stream.concat(host.running.stream(), host.attached.guests().stream())
           .filter(world.around.inStorage()::contains)
           .forEach(guest -> open(guest, node));
     }

@@ -1,0 +1,49 @@
+package org.quorate.api.ha;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.quorate.api.Verb;
+import org.quorate.api.qemu.MigrationObstacles;
+import org.quorate.guest.vm.Guests;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.ha.manage.commands.CrmCommands;
+import org.quorate.ha.manage.live.Evacuation;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+import org.quorate.storage.node.Storages;
+
+/** A move of a stopped VM that its node would refuse is not queued. */
+class HaOfflineMoveTest extends HaStory {
+  private static final ServiceId VM = ServiceId.parse("vm:100");
+  private static final NodeName TARGET = new NodeName("node2");
+
+  @Test
+  void aLocalDiskPreventsItAndADeviceDoesNot() throws IOException {
+    write("storage.cfg", "dir: tank\n\tpath " + directory + "\n\tcontent images\n");
+    write("nodes/node1/qemu-server/100.conf", "scsi0: tank:100/vm-100-disk-0.raw\n");
+    call(Verb.POST, RESOURCES, Map.of("sid", "vm:100", "state", "stopped"));
+    Guests guests =
+        new Guests(
+            GuestSettings.of(NODE1, directory, directory.resolve("run")),
+            new Storages(directory.resolve("storage.cfg"), NODE1));
+    var obstacles = new MigrationObstacles(guests.migrationConditions());
+    CrmCommands queue =
+        new CrmCommands(
+            resources, cluster(), new Evacuation(resources.files(), cluster(), obstacles));
+
+    for (String how : new String[] {"migrate", "relocate"}) {
+      assertThatThrownBy(() -> queue.order(VM, how, TARGET))
+          .hasMessageStartingWith("cannot " + how + " vm:100 to node 'node2': ")
+          .hasMessageContaining("tank");
+    }
+    assertThat(directory.resolve("ha/crm_commands")).doesNotExist();
+
+    write("nodes/node1/qemu-server/100.conf", "usb0: host=1-1\n");
+    assertThat(queue.move(VM, TARGET)).isEmpty();
+    assertThat(directory.resolve("ha/crm_commands")).hasContent("migrate vm:100 node2\n");
+  }
+}
