@@ -32,6 +32,7 @@ class PvesmTest {
               Parameters.builder()
                   .optional("vmid", Type.LIST, "Whom")
                   .optional("storage", Type.STRING, "Where")
+                  .optional("exclude-path", Type.repeatableText(100), "Without")
                   .build(),
               Permission.rootOnly(),
               Target.ANY_NODE,
@@ -95,6 +96,16 @@ class PvesmTest {
             "POST /nodes/node1/vzdump {storage=local, vmid=100,101}",
             "POST /nodes/node1/vzdump {storage=local, vmid=100}",
             "POST /nodes/node1/vzdump {storage=local}");
+  }
+
+  @Test
+  void anExcludedPathCanBeRepeated() {
+    Terminal terminal = new Terminal(TABLE, (verb, path, parameters) -> null);
+    assertThat(terminal.run("vzdump", "--exclude-path", "/a,b", "--exclude-path", "*.log", "100"))
+        .as(terminal.complained())
+        .isZero();
+    assertThat(terminal.called)
+        .containsExactly("POST /nodes/node1/vzdump {exclude-path=/a,b\0*.log, vmid=100}");
   }
 
   @Test

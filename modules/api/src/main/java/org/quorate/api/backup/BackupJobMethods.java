@@ -128,11 +128,7 @@ public final class BackupJobMethods implements MethodSet {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("id", job.id());
     row.put("type", job.type());
-    job.properties().forEach((key, value) -> row.put(key, typed(key, value)));
-    List<String> patterns = job.all(BackupRequest.EXCLUDE_PATH);
-    if (patterns.size() > 1) { // a single one has always been a string
-      row.put(BackupRequest.EXCLUDE_PATH, patterns);
-    }
+    BackupRequest.options(job).forEach((key, value) -> row.put(key, typed(key, value)));
     row.putIfAbsent("enabled", 1);
     JobSchedule.next(job, now(clock.instant().getEpochSecond()))
         .ifPresent(time -> row.put("next-run", seconds(time)));

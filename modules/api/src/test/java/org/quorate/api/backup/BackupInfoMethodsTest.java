@@ -23,6 +23,9 @@ import org.quorate.model.tree.Tree;
 
 /** Guests that no backup job covers are reported. */
 class BackupInfoMethodsTest {
+  private static final String CONTAINER =
+      "rootfs: tank:subvol-102-disk-0\nmp0: tank:subvol-102-disk-1,mp=/a\nmp1: /srv,mp=/b,backup=1\n";
+
   @TempDir private Path directory;
 
   private List<Integer> uncovered(String... jobs) throws IOException {
@@ -48,13 +51,22 @@ class BackupInfoMethodsTest {
                     .<Map<String, Object>>mapToObj(
                         vmid ->
                             Map.of(
-                                "type", "qemu", "vmid", vmid, "name", "a", "node", "node" + vmid))
+                                "type",
+                                vmid == 102 ? "lxc" : "qemu",
+                                "vmid",
+                                vmid,
+                                "name",
+                                "a",
+                                "node",
+                                "node" + vmid))
                     .toList(),
             vmid ->
                 GuestConfig.parse(
-                    "scsi0: local:100/vm-100-disk-0.raw,size=1G\n"
-                        + "scsi1: local:100/vm-100-disk-1.raw,backup=0\n"
-                        + "ide2: none,media=cdrom\nsata0: local:iso/a.iso,media=cdrom\n"),
+                    vmid.equals(new VmId(102))
+                        ? CONTAINER
+                        : "scsi0: local:100/vm-100-disk-0.raw,size=1G\n"
+                            + "scsi1: local:100/vm-100-disk-1.raw,backup=0\n"
+                            + "ide2: none,media=cdrom\nsata0: local:iso/a.iso,media=cdrom\n"),
             pool -> pool.equals("web") ? List.of(new VmId(101)) : List.of());
     return new MethodTable(List.of(methods))
         .answer(Verb.GET, path, Map.of(), new TasksAtOnce(new NodeName("node1"), List.of()));
@@ -121,5 +133,14 @@ class BackupInfoMethodsTest {
             "id=scsi1, name=local:100/vm-100-disk-1.raw, included=0, reason=excluded by backup=0")
         .contains("id=sata0, name=local:iso/a.iso, included=0")
         .doesNotContain("id=101", "ide2");
+  }
+
+  @Test
+  void aJobNamesTheMountPointsThatItSaves() throws IOException {
+    assertThat(answer("/cluster/backup/job0/included_volumes", "vmid 102"))
+        .asString()
+        .contains("type=lxc", "id=rootfs, name=tank:subvol-102-disk-0, included=1")
+        .contains("id=mp0, name=tank:subvol-102-disk-1, included=0")
+        .contains("id=mp1, name=/srv, included=0, reason=not a storage volume");
   }
 }

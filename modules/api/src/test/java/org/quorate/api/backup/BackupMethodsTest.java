@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +36,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
+import org.quorate.model.process.Program;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.Tasks;
@@ -347,5 +350,52 @@ class BackupMethodsTest {
 
   private List<String> due(LocalDateTime from, LocalDateTime to) throws IOException {
     return jobs.due(from, to).stream().map(Section::id).toList();
+  }
+
+  @Test
+  void aContainersArchiveIsReadAndChecked() throws Exception {
+    Files.writeString(
+        Files.createDirectories(dir.resolve("tree/etc/vzdump")).resolve("pct.conf"),
+        "hostname: web\n");
+    String name = "vzdump-lxc-200-2026_12_19-18_00_07.tar.gz";
+    Path archive = Files.createDirectories(dir.resolve("store/dump")).resolve(name);
+    List<String> tar =
+        List.of("tar", "-C", dir + "/tree", "-czf", archive.toString(), "./etc/vzdump/pct.conf");
+    assertThat(Program.run(tar, Duration.ofMinutes(1)).exitCode()).isZero();
+    Map<String, String> volume = Map.of("volume", "local:backup/" + name);
+    String verify = "/nodes/node1/storage/local/quorate/verify-backup";
+
+    assertThat(call(Verb.GET, VZDUMP + "/extractconfig", volume)).isEqualTo("hostname: web\n");
+    call(Verb.POST, verify, volume);
+    assertThat(log).anyMatch(line -> line.contains("no digests"));
+    byte[] bytes = Files.readAllBytes(archive);
+    Files.write(archive, Arrays.copyOf(bytes, bytes.length - 4));
+    call(Verb.POST, verify, volume);
+    assertThat(log).last().asString().contains("damaged");
+  }
+
+  @Test
+  void aJobKeepsSeveralExcludedPathsWhichDoNotAffectAVm() throws Exception {
+    String patterns = "/my files\0*.log";
+    call(
+        Verb.POST,
+        "/cluster/backup",
+        Map.of("id", "a", "all", "1", "schedule", "02:00", "exclude-path", patterns));
+    assertThat(dir.resolve("pve/jobs.cfg"))
+        .content()
+        .contains("\texclude-path /my files\n\texclude-path *.log\n");
+    assertThat(call(Verb.GET, "/cluster/backup/a", Map.of()))
+        .asString()
+        .contains("exclude-path=" + patterns);
+    call(Verb.PUT, "/cluster/backup/a", Map.of("exclude-path", "/one"));
+    assertThat(dir.resolve("pve/jobs.cfg"))
+        .content()
+        .containsOnlyOnce("exclude-path")
+        .contains("/one");
+
+    call(Verb.POST, VZDUMP, Map.of("vmid", "101", "exclude-path", patterns));
+    assertThat(log)
+        .contains("INFO: option 'exclude-path' has no effect: it applies only to containers")
+        .endsWith("TASK OK");
   }
 }

@@ -612,7 +612,7 @@ class ChecksTest {
     cluster.write("nodes/node1/lxc/300.conf", "hostname: other\n");
     backup("");
     cluster.pass(Duration.ofDays(30));
-    cluster.write("jobs.cfg", DAILY + "\texclude 100\n");
+    cluster.write("jobs.cfg", DAILY + "\texclude 100,300\n");
     is("backups", OK); // the new job has missed no run
     cluster.module.saveBackups();
     comesAndGoes(
@@ -626,6 +626,17 @@ class ChecksTest {
         WARNING,
         "the last one is 3 days old",
         () -> cluster.pass(Duration.ofDays(3)),
+        () -> backup(""));
+  }
+
+  @Test
+  void aContainersBackupFails() throws Throwable {
+    cluster.write("nodes/node1/lxc/200.conf", "hostname: db\n");
+    comesAndGoes(
+        "backups/200",
+        WARNING,
+        "backup of CT 200 failed",
+        () -> backup("no space left"),
         () -> backup(""));
   }
 

@@ -29,7 +29,7 @@ import org.quorate.storage.StorageDefinition;
  * @param notes a template with {@code {{vmid}}} and other variables
  * @param warnings about ignored settings that a user may rely on
  * @param remarks about other ignored settings
- * @param fileRemarks the same for a run that also copies files, to which more options apply
+ * @param fileRemarks the same for a backup that copies files, to which more options apply
  */
 public record BackupRequest(
     List<VmId> guests,

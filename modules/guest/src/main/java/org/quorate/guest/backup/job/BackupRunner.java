@@ -181,9 +181,7 @@ public final class BackupRunner {
       throws IOException, InterruptedException {
     BackupReport.Recorder report = new BackupReport.Recorder(log, clock);
     request.warnings().forEach(report::warn);
-    boolean files = chosen.stream().anyMatch(vmid -> source(vmid).archiver().copiesFiles());
-    (files ? request.fileRemarks() : request.remarks())
-        .forEach(remark -> report.line("INFO: " + remark));
+    remarks(request, chosen).forEach(remark -> report.line("INFO: " + remark));
     try {
       for (VmId vmid : chosen) {
         backUp(request, vmid, prunable, report);
@@ -199,6 +197,25 @@ public final class BackupRunner {
               .formatted(
                   report.failures(), chosen.size(), chosen.size() == 1 ? "guest" : "guests"));
     }
+  }
+
+  /** An option may have an effect on one type of guest only, so a run of both says on which. */
+  private List<String> remarks(BackupRequest request, List<VmId> chosen) {
+    long files = chosen.stream().filter(vmid -> source(vmid).archiver().copiesFiles()).count();
+    if (files == 0) {
+      return request.remarks();
+    }
+    if (files == chosen.size()) {
+      return request.fileRemarks();
+    }
+    List<String> both = new ArrayList<>();
+    for (String remark : request.remarks()) {
+      both.add(request.fileRemarks().contains(remark) ? remark : "for VMs, " + remark);
+    }
+    request.fileRemarks().stream()
+        .filter(remark -> !request.remarks().contains(remark))
+        .forEach(remark -> both.add("for containers, " + remark));
+    return both;
   }
 
   private void backUp(

@@ -94,10 +94,7 @@ public record IgnoredOption(String name, String reason, boolean important) {
       case "exclude-path", "stdexcludes", "tmpdir" -> Optional.empty();
       case "pbs-change-detection-mode" ->
           Optional.of(new IgnoredOption(name, "Proxmox Backup Server is not supported", false));
-      case "fleecing" ->
-          Optional.of(
-              new IgnoredOption(
-                  name, "a VM's fleecing image is always kept on the backup's storage", false));
+      case "fleecing" -> Optional.of(new IgnoredOption(name, "it applies only to VMs", false));
       case "ionice", "performance", "pigz", "zstd" ->
           Optional.of(new IgnoredOption(name, "use bwlimit to limit the load", false));
       default -> Optional.of(this);

@@ -3,6 +3,7 @@ package org.quorate.guest.lxc.backup;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,9 +16,11 @@ import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.config.RootOnly;
 import org.quorate.guest.lxc.snapshot.SnapshotSections;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeId;
 
@@ -57,7 +60,8 @@ record RestorePlan(
   /** Refuses what only root@pam may take from an archive. */
   void requireHarmless() {
     List<String> found = new ArrayList<>(RootOnly.inConfig(inherited()));
-    if (!options.containsKey("unprivileged") && !saved.isUnprivileged()) {
+    if (!saved.isUnprivileged()
+        && !Flag.parse(options.getOrDefault("unprivileged", "")).orElse(false)) {
       found.add("a privileged container (--unprivileged 1 converts it)");
     }
     if (!found.isEmpty()) {
@@ -110,7 +114,21 @@ record RestorePlan(
                 + "'. Specify STORAGE:SIZE, or attach it afterwards with 'pct set'");
       }
     }
+    requireDistinctPaths(config);
     return config;
+  }
+
+  /** The upper of two volumes at one path would get the files, and hide the other. */
+  private static void requireDistinctPaths(ContainerConfig config) {
+    Map<String, String> keys = new HashMap<>();
+    for (MountPoint mount : config.mountPoints()) {
+      String other = keys.put(mount.path(), mount.key());
+      if (other != null) {
+        throw new InvalidInput(
+            "%s and %s both have the path '%s': override one of them, or specify --rootfs and all mount points"
+                .formatted(other, mount.key(), Quoted.of(mount.path())));
+      }
+    }
   }
 
   /**

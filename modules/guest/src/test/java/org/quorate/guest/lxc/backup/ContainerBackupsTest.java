@@ -228,7 +228,9 @@ class ContainerBackupsTest extends WithCopyNode {
     }
     assertThat(node.log)
         .contains("INFO: Starting Backup of VM 900500 (lxc)", "INFO: backup mode: stop")
-        .noneMatch(line -> line.contains("has no effect"));
+        .filteredOn(line -> line.contains("has no effect"))
+        .containsExactly(
+            "INFO: for VMs, option 'stdexcludes' has no effect: it applies only to containers");
     assertThat(node.containers.driver().running(CT)).isTrue();
     assertThat(CopyNode.names(directory.resolve("store/dump")))
         .filteredOn(name -> name.endsWith(".tar"))

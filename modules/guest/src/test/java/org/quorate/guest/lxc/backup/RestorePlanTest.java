@@ -93,4 +93,21 @@ class RestorePlanTest {
     assertThat(config.rootfs().orElseThrow().newVolume().orElseThrow().size().bytes())
         .isEqualTo((long) mebibytes << 20);
   }
+
+  @Test
+  void anOptionThatKeepsAnArchivePrivilegedIsRootsToo() {
+    assertThatThrownBy(plan(ROOT, "", Map.of("unprivileged", "0"))::requireHarmless)
+        .hasMessageContaining("a privileged container");
+  }
+
+  @Test
+  void anOptionCannotCoverAMountPointOfTheArchive() {
+    RestorePlan plan =
+        plan(
+            SAFE + "mp0: tank:subvol-100-disk-1,mp=/a,backup=1\n",
+            "",
+            Map.of("mp1", "fast:1,mp=/a"));
+    assertThatThrownBy(() -> plan.config(was -> was))
+        .hasMessageContaining("both have the path '/a'");
+  }
 }
