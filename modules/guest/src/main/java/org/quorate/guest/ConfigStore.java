@@ -57,11 +57,25 @@ public class ConfigStore<C extends GuestConfig> {
    * @param node this node
    */
   protected ConfigStore(Path nodes, NodeName node, GuestType type, Function<byte[], C> parser) {
+    this(nodes, node, type, parser, new ReplicaCatalogs(nodes, node));
+  }
+
+  /** For another type of guest on the same node. The two share the lock of the catalogs. */
+  protected ConfigStore(ConfigStore<?> other, GuestType type, Function<byte[], C> parser) {
+    this(other.nodes, other.node, type, parser, other.catalogs);
+  }
+
+  private ConfigStore(
+      Path nodes,
+      NodeName node,
+      GuestType type,
+      Function<byte[], C> parser,
+      ReplicaCatalogs catalogs) {
     this.nodes = nodes;
     this.node = node;
     this.type = type;
     this.parser = parser;
-    this.catalogs = new ReplicaCatalogs(nodes, node);
+    this.catalogs = catalogs;
   }
 
   /** The type of the guests in this store. */

@@ -78,7 +78,8 @@ public final class ApiDaemon implements AutoCloseable {
             settings,
             node.clusterFs(),
             node.cluster(),
-            new MigrationObstacles(guests.migrationConditions()));
+            new MigrationObstacles(
+                guests.migrationConditions(), guests.containers().migrationConditions()));
     ReplicationWiring replication = new ReplicationWiring(node, guests, configs);
     NoticeMethods notices = new NoticeMethods(ha.files());
     HealthWiring health =

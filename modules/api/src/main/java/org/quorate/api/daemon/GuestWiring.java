@@ -7,6 +7,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.lxc.ContainerMethods;
+import org.quorate.api.lxcnodes.ContainerTargetMethods;
 import org.quorate.api.qemu.ConsoleMethods;
 import org.quorate.api.qemu.MigrationCluster;
 import org.quorate.api.qemu.QemuMethods;
@@ -46,7 +47,7 @@ final class GuestWiring {
         new Guests(
             settings,
             storages,
-            new MigrationCluster(node.cluster(), node.https(), quorum),
+            new MigrationCluster(node.cluster(), node.https(), quorum, node.https().streams()),
             quorum,
             node.journal());
   }
@@ -78,6 +79,7 @@ final class GuestWiring {
             configs::datacenterCfg,
             new GuestRegistrations(node.tree(), node.lock()),
             consoles),
+        new ContainerTargetMethods(guests.containers()),
         new ConsoleMethods(guests, consoles));
   }
 

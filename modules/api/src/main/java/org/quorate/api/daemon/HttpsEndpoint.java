@@ -27,6 +27,7 @@ import org.quorate.cluster.pki.OwnKeys;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.guest.stream.StreamTls;
 import org.quorate.host.network.HostAddresses;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -116,6 +117,16 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
   Optional<Integer> port() {
     RestServer opened = server;
     return opened == null ? Optional.empty() : Optional.of(opened.port());
+  }
+
+  /** Secures the transfer of containers' volumes with the node's current certificate. */
+  StreamTls streams() {
+    return StreamTls.of(() -> identity().serving(), peer -> identity().asking(peer));
+  }
+
+  private NodeTls identity() {
+    return Optional.ofNullable(tls)
+        .orElseThrow(() -> new Refused("this node has no certificate yet"));
   }
 
   /** The CAs that this node trusts and its own issuer; empty while it has no certificate. */

@@ -5,13 +5,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.quorate.api.NodeForwarder;
+import org.quorate.api.lxcnodes.RemoteContainerTarget;
 import org.quorate.api.replication.RemoteReplicas;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.ContainerTarget;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.stream.StreamTls;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.tree.Quorum;
@@ -23,8 +26,11 @@ public final class MigrationCluster implements Cluster {
   private final ClusterView cluster;
   private final NodeForwarder others;
   private final Quorum quorum;
+  private final StreamTls streams;
 
-  public MigrationCluster(ClusterView cluster, NodeForwarder others, Quorum quorum) {
+  public MigrationCluster(
+      ClusterView cluster, NodeForwarder others, Quorum quorum, StreamTls streams) {
+    this.streams = streams;
     this.cluster = cluster;
     this.others = others;
     this.quorum = quorum;
@@ -77,5 +83,15 @@ public final class MigrationCluster implements Cluster {
   @Override
   public ReplicaHost replicas(NodeName node) {
     return new RemoteReplicas(node, others);
+  }
+
+  @Override
+  public ContainerTarget containers(NodeName node) {
+    return new RemoteContainerTarget(node, others);
+  }
+
+  @Override
+  public StreamTls streams() {
+    return streams;
   }
 }

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.migration.ContainerMigrationConditions;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.model.GuestType;
@@ -13,15 +15,22 @@ import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 
-/** What a migration would refuse about a VM's disks and devices, also for one of another node. */
-public record MigrationObstacles(MigrationPreconditions conditions)
+/**
+ * What a migration would refuse about a guest's disks and devices, also for one of another node.
+ */
+public record MigrationObstacles(
+    MigrationPreconditions conditions, ContainerMigrationConditions containers)
     implements Evacuation.Obstacles {
   @Override
   public List<String> of(ServiceId sid, String config, NodeName target) throws IOException {
-    if (!GuestType.VM.matches(sid)) {
+    if (!GuestType.VM.matches(sid) && !GuestType.CONTAINER.matches(sid)) {
       return List.of();
     }
     try {
+      if (GuestType.CONTAINER.matches(sid)) {
+        return containers.haObstacles(
+            VmId.parse(sid.name()), ContainerConfig.parse(config), target);
+      }
       VmConfig parsed = VmConfig.parse(config.getBytes(StandardCharsets.UTF_8));
       return conditions.diskAndDeviceObstacles(VmId.parse(sid.name()), parsed, target);
     } catch (InvalidInput broken) {

@@ -12,6 +12,7 @@ import org.quorate.api.Caller;
 import org.quorate.api.NodeForwarder;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
+import org.quorate.api.lxcnodes.StreamAnswer;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.SyncPoint;
@@ -20,6 +21,7 @@ import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.replication.nodes.TargetUnreachable;
+import org.quorate.guest.stream.StreamEndpoint;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -74,8 +76,7 @@ public final class RemoteReplicas implements ReplicaHost {
         : List.of();
   }
 
-  @Override
-  public Mirrors.Peer open(SyncRequest arrival, Optional<String> network) throws IOException {
+  private static Map<String, String> parameters(SyncRequest arrival, Optional<String> network) {
     Map<String, String> parameters = new LinkedHashMap<>();
     parameters.put("source", arrival.source().value());
     parameters.put("job", Integer.toString(arrival.job()));
@@ -84,7 +85,20 @@ public final class RemoteReplicas implements ReplicaHost {
         "disks",
         arrival.disks().stream().map(ReplicaDisk::toString).collect(Collectors.joining(",")));
     network.ifPresent(cidr -> parameters.put("network", cidr));
-    Map<?, ?> answer = call(Verb.POST, arrival.guest(), parameters);
+    return parameters;
+  }
+
+  @Override
+  public StreamEndpoint openStream(SyncRequest arrival, Optional<String> network)
+      throws IOException {
+    String path = "/lxc/" + arrival.guest() + "/quorate/replica-stream";
+    return StreamAnswer.read(
+        node, call(Verb.POST, path, parameters(arrival, network), "the replication of containers"));
+  }
+
+  @Override
+  public Mirrors.Peer open(SyncRequest arrival, Optional<String> network) throws IOException {
+    Map<?, ?> answer = call(Verb.POST, arrival.guest(), parameters(arrival, network));
     if (answer.get("address") instanceof String address
         && answer.get("port") instanceof Number port) {
       return new Mirrors.Peer(address, port.intValue(), node.value());
@@ -113,7 +127,12 @@ public final class RemoteReplicas implements ReplicaHost {
   }
 
   private Map<?, ?> call(Verb verb, VmId guest, Map<String, String> parameters) throws IOException {
-    String url = "/nodes/" + node + "/qemu/" + guest + "/quorate/replica";
+    return call(verb, "/qemu/" + guest + "/quorate/replica", parameters, "replication");
+  }
+
+  private Map<?, ?> call(Verb verb, String path, Map<String, String> parameters, String feature)
+      throws IOException {
+    String url = "/nodes/" + node + path;
     @Nullable Object answer;
     try {
       answer = others.ask(node, new Request(verb, url, parameters, Caller.LOCAL_ROOT));
@@ -126,7 +145,9 @@ public final class RemoteReplicas implements ReplicaHost {
             throw new Refused(
                 "the Quorate release on node '"
                     + node
-                    + "' does not support replication: upgrade that node");
+                    + "' does not support "
+                    + feature
+                    + ": upgrade that node");
         default -> throw new Refused(failed.sentence());
       }
     }

@@ -15,6 +15,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.lxcnodes.StreamAnswer;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
@@ -50,16 +51,15 @@ public final class ReplicaHostMethods implements MethodSet {
             Verb.POST,
             REPLICA,
             "Allocate the volumes for a point-in-time copy of a VM's disks; used between nodes.",
-            identified()
-                .required("source", Type.NODE, "Source node")
-                .required("job", Type.integer(0, Integer.MAX_VALUE), "Replication job number")
-                .required(
-                    "disks",
-                    Type.text(1 << 15),
-                    "Comma-separated list of disks. Each has four fields, separated by spaces: volume"
-                        + " ID, format, size in bytes, and synchronization base (NOTHING, REPLICA, REST or SAME)")
-                .optional("network", Type.text(64), "Network (CIDR) to listen on"),
+            syncing(),
             this::open),
+        method(
+            Verb.POST,
+            "/nodes/{node}/lxc/{vmid}/quorate/replica-stream",
+            "Listen for a point-in-time copy of a container's volumes; used between nodes.",
+            syncing(),
+            call ->
+                StreamAnswer.of(replication.openStream(arrival(call), call.optional("network")))),
         method(
             Verb.PUT,
             REPLICA,
@@ -78,6 +78,18 @@ public final class ReplicaHostMethods implements MethodSet {
             this::remove));
   }
 
+  private static Parameters.Builder syncing() {
+    return identified()
+        .required("source", Type.NODE, "Source node")
+        .required("job", Type.integer(0, Integer.MAX_VALUE), "Replication job number")
+        .required(
+            "disks",
+            Type.text(1 << 15),
+            "Comma-separated list of disks. Each has four fields, separated by spaces: volume"
+                + " ID, format, size in bytes, and synchronization base (NOTHING, REPLICA, REST or SAME)")
+        .optional("network", Type.text(64), "Network (CIDR) to listen on");
+  }
+
   private static Parameters.Builder identified() {
     return Parameters.builder()
         .required(
@@ -92,15 +104,17 @@ public final class ReplicaHostMethods implements MethodSet {
     return new Method(verb, path, what, parameters.build(), Permission.rootOnly(), handler);
   }
 
+  private static SyncRequest arrival(Call call) {
+    return new SyncRequest(
+        call.vmid(),
+        new NodeName(call.string("source")),
+        Integer.parseInt(call.string("job")),
+        point(call.string("point")),
+        Arrays.stream(call.string("disks").split(",")).map(ReplicaDisk::parse).toList());
+  }
+
   private Object open(Call call) throws IOException, InterruptedException {
-    SyncRequest arrival =
-        new SyncRequest(
-            call.vmid(),
-            new NodeName(call.string("source")),
-            Integer.parseInt(call.string("job")),
-            point(call.string("point")),
-            Arrays.stream(call.string("disks").split(",")).map(ReplicaDisk::parse).toList());
-    Mirrors.Peer here = replication.open(arrival, call.optional("network"));
+    Mirrors.Peer here = replication.open(arrival(call), call.optional("network"));
     return Map.of("address", here.address(), "port", here.port());
   }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.ContainerTarget;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vm.Guests;
@@ -143,6 +144,19 @@ final class GuestNode implements Cluster {
                 switch (method.getName()) {
                   case "obstacles" -> List.of();
                   case "drop" -> true;
+                  default -> throw new AssertionError("unexpected call to node2: " + method);
+                });
+  }
+
+  @Override
+  public ContainerTarget containers(NodeName node) {
+    return (ContainerTarget)
+        Proxy.newProxyInstance(
+            ContainerTarget.class.getClassLoader(),
+            new Class<?>[] {ContainerTarget.class},
+            (proxy, method, arguments) ->
+                switch (method.getName()) {
+                  case "arrive", "drop" -> true;
                   default -> throw new AssertionError("unexpected call to node2: " + method);
                 });
   }

@@ -73,7 +73,7 @@ final class GuestScenarios {
   private static final String MIGRATING = UNLOCKED + "lock: migrate\n";
   private static final SyncPoint ARRIVING = SyncPoint.of(7, 1_766_520_000);
 
-  private interface Step {
+  interface Step {
     void run(GuestNode node, String phase) throws Exception;
   }
 
@@ -171,7 +171,7 @@ final class GuestScenarios {
     return new Scenario(kind, crash, verify, true);
   }
 
-  private static CrashScenario staged(OperationKind kind, Step stage, Step verify) {
+  static CrashScenario staged(OperationKind kind, Step stage, Step verify) {
     Crash crash =
         (directory, phase) -> {
           stage.run(new GuestNode(directory), phase);

@@ -36,7 +36,8 @@ class RecoveryContractTest {
                   new CaRenewalScenario(),
                   new PackageInstallScenario()),
               GuestScenarios.all(),
-              ContainerCopyScenarios.all())
+              ContainerCopyScenarios.all(),
+              ContainerMoveScenarios.all())
           .flatMap(List::stream)
           .toList();
 

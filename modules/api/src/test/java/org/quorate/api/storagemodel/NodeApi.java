@@ -19,6 +19,8 @@ import org.quorate.api.replication.ManualScheduler;
 import org.quorate.api.replication.NodeReplicationMethods;
 import org.quorate.api.replication.ReplicaHostMethods;
 import org.quorate.api.replication.ReplicationMethods;
+import org.quorate.cluster.pki.ClusterKeys;
+import org.quorate.cluster.pki.NodeTls;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterInfo;
@@ -29,6 +31,7 @@ import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.replication.job.GuestReplicator;
 import org.quorate.guest.replication.job.ReplicationConfig;
 import org.quorate.guest.replication.job.ReplicationJobs;
+import org.quorate.guest.stream.StreamTls;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.ha.manage.config.HaResources;
@@ -64,8 +67,10 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
     ClusterView view = view(daemon, cluster);
     Quorum quorum = Quorum.of(() -> view.info().quorate());
     Storages storages = new Storages(cluster.storageCfg(daemon.node()), node);
+    NodeTls tls = NodeTls.load(new ClusterKeys(etcPve), node);
+    StreamTls streams = StreamTls.of(tls::serving, tls::asking);
     Guests guests =
-        new Guests(settings, storages, new MigrationCluster(view, daemon, quorum), quorum);
+        new Guests(settings, storages, new MigrationCluster(view, daemon, quorum, streams), quorum);
     Tree tree = new Tree(etcPve, Tree.LIMIT);
     FileLock lock = cluster.fileLock();
     GuestConfigs configs = new GuestConfigs(etcPve);

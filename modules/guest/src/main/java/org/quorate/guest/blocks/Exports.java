@@ -9,9 +9,9 @@ public final class Exports {
   /**
    * The port range follows that of memory migration; its size limits the concurrent NBD servers.
    */
-  private static final int FIRST_PORT = 60_051;
+  public static final int FIRST_PORT = 60_051;
 
-  private static final int LAST_PORT = 60_100;
+  public static final int LAST_PORT = 60_100;
 
   private final BlockLayer blocks;
 

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
-import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
@@ -187,7 +186,7 @@ public final class ReplicaCatalogs {
   }
 
   private Optional<String> config(VmId vmid) throws IOException {
-    return text(GuestType.VM.configPath(node, vmid));
+    return ReplicaLookup.config(this::text, node, vmid);
   }
 
   private Optional<String> text(String path) throws IOException {

@@ -2,6 +2,7 @@ package org.quorate.guest.vm;
 
 import org.quorate.guest.lxc.driver.ContainerWiring;
 import org.quorate.guest.lxc.driver.SharedWithVms;
+import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.recovery.GuestRecovery;
 import org.quorate.guest.recovery.ReleasedMarkers;
@@ -77,7 +78,13 @@ public final class GuestWiring {
                 runtime.replicas::takeOver,
                 volumes.strandedDisks,
                 runtime.bootQueue,
-                runtime.taps));
+                runtime.taps,
+                new SharedWithVms.Moving(
+                    runtime.replicas,
+                    replicating.replicaHandOverFactory,
+                    migration.migrationPreconditions,
+                    replicating.syncViews)),
+            new ContainerStore(store));
     monitoring.nicReconnect.include(containers.run.live);
   }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.replication.ReplicaState.Gap;
 import org.quorate.model.replication.ReplicaState.Reason;
@@ -97,6 +98,8 @@ public record GuestReplicas(
         : Optional.of(
             "its local disks have snapshots ("
                 + String.join(", ", disks.snapshots())
-                + "), which are not copied: delete them first with 'qm delsnapshot'");
+                + "), which are not copied: delete them first with '"
+                + (disks.type() == GuestType.CONTAINER ? "pct" : "qm")
+                + " delsnapshot'");
   }
 }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.FileDigest;
 import org.quorate.model.config.Flag;
@@ -18,8 +19,8 @@ import org.quorate.model.config.OptionLine;
 import org.quorate.model.config.PropertyString;
 
 /**
- * The disks in a VM's configuration that only its node can reach. ISO images and the cloud-init
- * drive are left out: they hold no guest data. Source: qm.conf(5).
+ * The disks in a guest's configuration that only its node can reach. ISO images and the cloud-init
+ * drive are left out: they hold no guest data. Source: qm.conf(5), pct.conf(5).
  *
  * @param generation changes when the configuration belongs to another guest or an earlier state
  * @param createdSeconds the guest's creation time; 0 if the configuration has none
@@ -39,9 +40,14 @@ public record LocalDisks(
 
   private static final Pattern DRIVE =
       Pattern.compile("(ide|sata|scsi|virtio|efidisk|tpmstate)[0-9]{1,2}");
+  private static final Pattern MOUNT_POINT = Pattern.compile("rootfs|mp[0-9]{1,3}");
+
+  /** A pending mount point whose volume is allocated at the next start. */
+  private static final Pattern NEW_VOLUME = Pattern.compile("[^/:]+:[0-9.]+");
+
   private static final Pattern SEED =
       Pattern.compile("[^/:]+:(.*/)?(vm-[0-9]+-)?cloudinit(\\..*)?");
-  private static final Pattern BASE_PREFIX = Pattern.compile(":(?:[0-9]+/)?base-[^/]+/");
+  private static final Pattern BASE_PREFIX = Pattern.compile(":(?:[0-9]+/)?base(?:vol)?-[^/]+/");
   private static final Pattern SIZE = Pattern.compile("([0-9]{1,15}(?:\\.[0-9]{1,9})?)([KMGT]?)");
   private static final Pattern CREATED = Pattern.compile("(?:^|,)ctime=([0-9]{1,12})(?:,|$)");
   private static final String PENDING = "PENDING";
@@ -150,6 +156,13 @@ public record LocalDisks(
     return drive.get("media").filter("cdrom"::equals).isPresent();
   }
 
+  /** The type of the guest, as far as its local disks show it. */
+  public GuestType type() {
+    return disks.stream().anyMatch(disk -> MOUNT_POINT.matcher(disk.key()).matches())
+        ? GuestType.CONTAINER
+        : GuestType.VM;
+  }
+
   /** The disk with that volume. */
   public Optional<Disk> disk(String volume) {
     return disks.stream().filter(disk -> disk.volume().equals(volume)).findFirst();
@@ -166,7 +179,9 @@ public record LocalDisks(
     for (String line : config.lines().toList()) {
       if (OptionLine.isHeader(line)) {
         String header = line.strip().replaceAll("^\\[|\\]$", "");
-        name = header.equalsIgnoreCase(PENDING) ? PENDING : header.isEmpty() ? "special:" : header;
+        boolean pending =
+            header.equalsIgnoreCase(PENDING) || header.equalsIgnoreCase("pve:pending");
+        name = pending ? PENDING : header.isEmpty() ? "special:" : header;
       } else if (!OptionLine.isComment(line)) {
         Map<String, String> values = sections.computeIfAbsent(name, n -> new LinkedHashMap<>());
         OptionLine.read(line).ifPresent(option -> values.putIfAbsent(option.key(), option.value()));
@@ -181,6 +196,10 @@ public record LocalDisks(
         (key, value) -> {
           if (DRIVE.matcher(key).matches()) {
             disk(key, value, drives, shared).ifPresent(disks::add);
+          } else if (MOUNT_POINT.matcher(key).matches()) {
+            disk(key, value, drives, shared)
+                .filter(disk -> !NEW_VOLUME.matcher(disk.volume()).matches())
+                .ifPresent(disks::add);
           } else if (key.matches("unused[0-9]+")) {
             disk(key, value, Use.UNUSED, shared).ifPresent(disks::add);
           } else if (key.equals("vmstate")) {

@@ -69,8 +69,7 @@ public final class ReplicaLookup {
    */
   public Optional<GuestReplicas> of(VmId vmid, NodeName owner) throws IOException {
     List<ReplicationJob> own = jobs(vmid);
-    Optional<String> config =
-        own.isEmpty() ? Optional.empty() : files.read(GuestType.VM.configPath(owner, vmid));
+    Optional<String> config = own.isEmpty() ? Optional.empty() : config(files, owner, vmid);
     if (config.isEmpty()) {
       return Optional.empty();
     }
@@ -83,6 +82,12 @@ public final class ReplicaLookup {
             : uncatalogued(owner, own, disks);
     replicas.remove(owner);
     return Optional.of(new GuestReplicas(owner, disks, replicas));
+  }
+
+  /** The configuration of a guest of any type; empty if it is not on that node. */
+  public static Optional<String> config(Files files, NodeName owner, VmId vmid) throws IOException {
+    Optional<String> vm = files.read(GuestType.VM.configPath(owner, vmid));
+    return vm.isPresent() ? vm : files.read(GuestType.CONTAINER.configPath(owner, vmid));
   }
 
   /** Whether a node of an earlier release, which keeps no catalog, has synced the guest since. */

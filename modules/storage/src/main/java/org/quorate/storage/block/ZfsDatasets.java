@@ -19,6 +19,8 @@ record ZfsDatasets(ProgramRunner programs, String parent) {
   private static final Logger LOG = LoggerFactory.getLogger(ZfsDatasets.class);
   private static final String NOT_MOUNTED = "canmount=noauto";
 
+  static final List<String> PROPERTIES = List.of("acltype=posixacl", "xattr=sa", NOT_MOUNTED);
+
   static boolean isOne(String name) {
     return name.startsWith("subvol-") || name.startsWith("basevol-");
   }
@@ -37,14 +39,15 @@ record ZfsDatasets(ProgramRunner programs, String parent) {
 
   private static List<String> command(String verb, long bytes, String... names) {
     List<String> argv = new ArrayList<>(List.of("zfs", verb));
-    for (String property : List.of("acltype=posixacl", "xattr=sa", NOT_MOUNTED, quota(bytes))) {
+    for (String property : PROPERTIES) {
       argv.addAll(List.of("-o", property));
     }
+    argv.addAll(List.of("-o", quota(bytes)));
     argv.addAll(List.of(names));
     return argv;
   }
 
-  private static String quota(long bytes) {
+  static String quota(long bytes) {
     return "refquota=" + (bytes == 0 ? "none" : Long.toString(bytes));
   }
 

@@ -76,7 +76,9 @@ final class ZfsSnapshots implements VolumeSnapshots {
 
   /** No configuration names these, and a rollback makes them useless. */
   private static boolean isOfReplication(String name) {
-    return name.equals(ZfsChanges.NOW) || FOREIGN_REPLICATION.matcher(name).matches();
+    return name.equals(ZfsChanges.NOW)
+        || ZfsStreams.isOwn(name)
+        || FOREIGN_REPLICATION.matcher(name).matches();
   }
 
   void deleteForeignReplicationSnapshots() throws IOException {

@@ -32,6 +32,7 @@ import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.block.BlockStorage;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.block.VolumeGroupUsers;
+import org.quorate.storage.block.ZfsStreams;
 import org.quorate.storage.ceph.CephClient;
 import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.directory.DirectoryStorage;
@@ -460,6 +461,13 @@ public final class Storages {
   /** As {@link Storage#snapshots}. */
   public Optional<VolumeSnapshots> snapshots(VolumeId disk) throws IOException {
     return storage(disk.storage()).snapshots(disk);
+  }
+
+  /** How a ZFS dataset, which need not exist, is sent and received; empty for other volumes. */
+  public Optional<ZfsStreams> streams(VolumeId volume) throws IOException {
+    return volume.isSubvolume() && definition(volume.storage()).type().equals("zfspool")
+        ? Optional.of(new ZfsStreams(ProgramRunner.REAL, address(volume)))
+        : Optional.empty();
   }
 
   /** As {@link Storage#changes}. */

@@ -27,10 +27,7 @@ public final class ContainerWiring {
   public final CopyWiring copies;
 
   public final ContainerStart start;
-
-  public ContainerWiring(SharedWithVms node) {
-    this(node, new ContainerStore(node.settings().nodes(), node.settings().node()));
-  }
+  public final MoveWiring move;
 
   public ContainerWiring(SharedWithVms node, ContainerStore store) {
     this.node = node;
@@ -49,5 +46,6 @@ public final class ContainerWiring {
     disks = new ContainerDisks(context, edit.newVolumes, reassignment);
 
     start = run.start(edit.changes::applyPending);
+    move = new MoveWiring(node, run, volumes, start);
   }
 }

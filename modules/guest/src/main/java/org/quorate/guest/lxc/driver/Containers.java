@@ -1,7 +1,9 @@
 package org.quorate.guest.lxc.driver;
 
 import java.io.IOException;
+import java.util.function.Supplier;
 import org.quorate.guest.Ownership;
+import org.quorate.guest.bulk.action.EvacuationDriver;
 import org.quorate.guest.disk.ReassignmentRecord;
 import org.quorate.guest.lxc.access.ContainerCommands;
 import org.quorate.guest.lxc.access.ContainerFiles;
@@ -21,6 +23,13 @@ import org.quorate.guest.lxc.launch.CpuSets;
 import org.quorate.guest.lxc.lifecycle.ContainerStartCheck;
 import org.quorate.guest.lxc.lifecycle.ContainerStatusReader;
 import org.quorate.guest.lxc.lifecycle.MisplacedContainers;
+import org.quorate.guest.lxc.migration.Arrival;
+import org.quorate.guest.lxc.migration.ContainerEvacuation;
+import org.quorate.guest.lxc.migration.ContainerMigration;
+import org.quorate.guest.lxc.migration.ContainerMigrationConditions;
+import org.quorate.guest.lxc.migration.Departures;
+import org.quorate.guest.lxc.migration.IncomingContainers;
+import org.quorate.guest.lxc.replication.SyncViews;
 import org.quorate.guest.lxc.snapshot.ContainerSnapshots;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.model.VmId;
@@ -50,6 +59,9 @@ public final class Containers {
     wiring.node.journal().register(OrphanedVolumes.KIND, wiring.edit.orphans::recover);
     wiring.node.journal().register(ReassignmentRecord.CONTAINER_KIND, wiring.reassignment::recover);
     new CopyRecovery(wiring.node, wiring.store, wiring.copies).start();
+    wiring.node.journal().register(Departures.KIND, wiring.move.departures::recover);
+    wiring.node.journal().register(Arrival.KIND, wiring.move.incoming::recover);
+    wiring.node.journal().register(SyncViews.KIND, wiring.node.moving().syncViews()::recover);
     wiring.run.exitWatcher.start(scheduler);
   }
 
@@ -116,6 +128,30 @@ public final class Containers {
   /** Creates containers from backup archives. */
   public ContainerRestores restores() {
     return wiring.copies.restores;
+  }
+
+  /** Migrates containers to other nodes. */
+  public ContainerMigration migration() {
+    return wiring.move.outgoing;
+  }
+
+  /** What a container needs in order to migrate. */
+  public ContainerMigrationConditions migrationConditions() {
+    return migration().conditions();
+  }
+
+  /** Receives the containers that migrate to this node. */
+  public IncomingContainers incoming() {
+    return wiring.move.incoming;
+  }
+
+  /**
+   * Migrates containers for bulk actions.
+   *
+   * @param datacenter the text of datacenter.cfg
+   */
+  public EvacuationDriver evacuation(Supplier<String> datacenter) {
+    return new ContainerEvacuation(migration(), datacenter);
   }
 
   /** Whether this node may start containers. */

@@ -10,6 +10,7 @@ import org.quorate.guest.GuestStatus;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.lxc.lifecycle.ContainerStatus;
+import org.quorate.guest.lxc.migration.ContainerMigrationRequest;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
@@ -156,6 +157,7 @@ public final class LxcDriver implements GuestDriver {
   public void migrateOffline(
       VmId vmid, NodeName target, MigrationOptions options, boolean ignoreLock, Progress progress)
       throws IOException, InterruptedException {
-    throw new Refused("migrating a container is not supported yet");
+    wiring.move.outgoing.migrate(
+        ContainerMigrationRequest.of(vmid, target, false, options, ignoreLock), progress);
   }
 }

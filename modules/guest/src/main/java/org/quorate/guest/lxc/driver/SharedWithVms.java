@@ -4,8 +4,12 @@ import org.quorate.guest.BootQueue;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.LockWaiters;
+import org.quorate.guest.lxc.replication.SyncViews;
+import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.network.Taps;
+import org.quorate.guest.replication.replica.LocalReplicas;
+import org.quorate.guest.replication.source.ReplicaHandOver;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.volume.StrandedDisks;
 import org.quorate.model.tree.Quorum;
@@ -29,4 +33,12 @@ public record SharedWithVms(
     GuestLocker.Takeover takeover,
     StrandedDisks strandedDisks,
     BootQueue bootQueue,
-    Taps taps) {}
+    Taps taps,
+    Moving moving) {
+  /** What migrates guests of any type: the replicas, and the checks of the target node. */
+  public record Moving(
+      LocalReplicas replicas,
+      ReplicaHandOver.Factory handOvers,
+      MigrationPreconditions nodes,
+      SyncViews syncViews) {}
+}

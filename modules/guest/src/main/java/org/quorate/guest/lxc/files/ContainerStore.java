@@ -15,4 +15,9 @@ public class ContainerStore extends ConfigStore<ContainerConfig> {
   public ContainerStore(Path nodes, NodeName node) {
     super(nodes, node, GuestType.CONTAINER, ContainerConfig::parse);
   }
+
+  /** The store beside that of the same node's VMs. */
+  public ContainerStore(ConfigStore<?> vms) {
+    super(vms, GuestType.CONTAINER, ContainerConfig::parse);
+  }
 }

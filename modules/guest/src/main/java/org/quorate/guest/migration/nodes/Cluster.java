@@ -3,6 +3,7 @@ package org.quorate.guest.migration.nodes;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.stream.StreamTls;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 
@@ -52,5 +53,15 @@ public interface Cluster {
   /** The client for a node that stores replicas. */
   default ReplicaHost replicas(NodeName node) {
     throw new InvalidInput("node '" + node + "' does not support replication");
+  }
+
+  /** Secures the connections over which containers' volumes are sent. */
+  default StreamTls streams() {
+    throw new InvalidInput("this node cannot exchange container volumes with other nodes");
+  }
+
+  /** The client for the target of a container's migration. */
+  default ContainerTarget containers(NodeName node) {
+    throw new InvalidInput("node '" + node + "' does not support containers");
   }
 }

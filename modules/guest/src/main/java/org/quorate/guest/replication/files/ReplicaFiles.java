@@ -14,6 +14,9 @@ import java.util.regex.Pattern;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.stream.BlockLog;
+import org.quorate.guest.stream.BlockTransfer;
+import org.quorate.guest.stream.Transfer;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -28,7 +31,8 @@ import org.quorate.storage.node.Storages;
 
 /**
  * Replicas on file-based storages. Incoming data is stored beside the disk under a hidden name:
- * either as a full image, or as a qcow2 overlay on the replica with only the changes.
+ * either as a full image, or as a qcow2 overlay on the replica with only the changes. A container's
+ * changes are a {@link BlockLog}.
  */
 final class ReplicaFiles implements ReplicaStore {
   private static final String WHOLE = ".arriving";
@@ -67,6 +71,12 @@ final class ReplicaFiles implements ReplicaStore {
     return path.resolveSibling("." + path.getFileName() + CHANGES);
   }
 
+  /** The log that receives the changes of a container's image. */
+  private BlockLog blocks(VolumeId volume) throws IOException {
+    Path path = storages.path(volume);
+    return new BlockLog(path.resolveSibling("." + path.getFileName() + ".blocks"));
+  }
+
   /** The guest's directory. On btrfs a disk can be a file in a subvolume below it. */
   static Path directory(Storages storages, VolumeId volume) throws IOException {
     Path parent = storages.path(volume).toAbsolutePath().resolveSibling("");
@@ -95,6 +105,14 @@ final class ReplicaFiles implements ReplicaStore {
     options.put("discard", "unmap");
     options.put("file.discard", "unmap");
     return new Destination(onTop ? changes : whole, BlockOptions.nested(options), false);
+  }
+
+  @Override
+  public Transfer receive(ReplicaDisk disk) throws IOException {
+    drop(disk);
+    return disk.basis() == SyncBase.REPLICA
+        ? BlockTransfer.receiver(storages.path(disk.volume()), disk.bytes(), blocks(disk.volume()))
+        : BlockTransfer.receiver(make(disk).path(), disk.bytes(), BlockTransfer.Base.ZEROS);
   }
 
   /** The changes with the replica as their backing file. */
@@ -129,6 +147,8 @@ final class ReplicaFiles implements ReplicaStore {
   public void apply(VmId guest, ReplicaDisk disk) throws IOException, InterruptedException {
     if (Files.exists(changes(disk.volume()))) {
       merge(guest, disk.volume());
+    } else if (Files.exists(blocks(disk.volume()).file())) {
+      patch(guest, disk);
     } else if (replaces(disk)) {
       replace(guest, disk);
     }
@@ -146,6 +166,17 @@ final class ReplicaFiles implements ReplicaStore {
       }
     }
     Files.delete(changes);
+  }
+
+  private void patch(VmId guest, ReplicaDisk disk) throws IOException {
+    BlockLog log = blocks(disk.volume());
+    Path replica = storages.path(disk.volume());
+    if (Files.exists(replica)) {
+      storages.requireExclusive("overwrite", disk.volume(), guest);
+      log.applyTo(replica, disk.bytes());
+    }
+    Files.delete(log.file());
+    DurableFile.sync(replica.resolveSibling(""));
   }
 
   private void replace(VmId guest, ReplicaDisk disk) throws IOException {
@@ -193,11 +224,13 @@ final class ReplicaFiles implements ReplicaStore {
   public void drop(ReplicaDisk disk) throws IOException {
     Files.deleteIfExists(whole(disk.volume()));
     Files.deleteIfExists(changes(disk.volume()));
+    Files.deleteIfExists(blocks(disk.volume()).file());
   }
 
   @Override
   public void requireRoom(ReplicaDisk disk) throws IOException {
-    Path changes = changes(disk.volume());
+    Path log = blocks(disk.volume()).file();
+    Path changes = Files.exists(log) ? log : changes(disk.volume());
     if (!Files.exists(changes)) {
       return;
     }

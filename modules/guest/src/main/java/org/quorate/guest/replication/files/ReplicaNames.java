@@ -12,7 +12,8 @@ import org.quorate.storage.VolumeId;
 public final class ReplicaNames {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
-  private static final Pattern OWNED = Pattern.compile("(.*/|)(vm|base)-([0-9]+)-([^/]+)");
+  private static final Pattern OWNED =
+      Pattern.compile("(.*/|)(vm|base|subvol|basevol)-([0-9]+)-([^/]+)");
   private static final Pattern IN_DIRECTORY = Pattern.compile("([0-9]+)/([^/]+)");
 
   private ReplicaNames() {}
@@ -29,15 +30,22 @@ public final class ReplicaNames {
 
   /** Whether it is a conflict copy, or receives a replica. */
   public static boolean isReserved(VolumeId volume) {
-    return volume.name().matches("(.*/)?vm-[0-9]+-(arriving-replica|conflict)-.*");
+    return volume.name().matches("(.*/)?(vm|subvol)-[0-9]+-(arriving-replica|conflict)-.*");
   }
 
   private static VolumeId named(VolumeId volume, String word) {
     Matcher owned = OWNED.matcher(volume.name());
     if (owned.matches()) {
-      String rest = (owned.group(2).equals("base") ? "base-" : "") + owned.group(4);
+      String rest = (owned.group(2).startsWith("base") ? "base-" : "") + owned.group(4);
       return new VolumeId(
-          volume.storage(), owned.group(1) + "vm-" + owned.group(3) + "-" + word + "-" + rest);
+          volume.storage(),
+          owned.group(1)
+              + (volume.isSubvolume() ? "subvol-" : "vm-")
+              + owned.group(3)
+              + "-"
+              + word
+              + "-"
+              + rest);
     }
     Matcher file = IN_DIRECTORY.matcher(volume.name());
     if (file.matches()) {

@@ -14,7 +14,7 @@ import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.qmp.QmpClient;
 
 /** The NBD server to which a source writes one recovery point. */
-public final class ReplicaReceiver implements AutoCloseable {
+public final class ReplicaReceiver implements SyncReceiver {
   private final StorageDaemon daemon;
   private final Exports exports;
 
@@ -58,6 +58,7 @@ public final class ReplicaReceiver implements AutoCloseable {
   }
 
   /** Ends the exports, and returns only if everything written to them is durable. */
+  @Override
   public void confirm() throws IOException, InterruptedException {
     exports.stop();
     for (Map.Entry<String, DurableWrites> disk : writes.entrySet()) {

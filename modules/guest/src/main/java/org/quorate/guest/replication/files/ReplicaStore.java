@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.stream.Transfer;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 
@@ -27,6 +28,9 @@ public interface ReplicaStore {
    * @throws InvalidInput if this node cannot store the disk
    */
   Destination make(ReplicaDisk disk) throws IOException, InterruptedException;
+
+  /** As {@link #make}, for a container's volume. */
+  Transfer receive(ReplicaDisk disk) throws IOException, InterruptedException;
 
   /** Whether a full copy has arrived that is to replace the volume of the disk's name. */
   boolean replaces(ReplicaDisk disk) throws IOException;

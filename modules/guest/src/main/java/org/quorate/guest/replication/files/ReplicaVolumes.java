@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.stream.BlockTransfer;
+import org.quorate.guest.stream.Transfer;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
@@ -63,12 +65,16 @@ final class ReplicaVolumes implements ReplicaStore {
     } else if (disk.basis() == SyncBase.NOTHING) {
       storages.free(arriving);
       var made =
-          storages.create(
-              volume.storage(),
-              volume.owner().orElseThrow(() -> new InvalidInput("'" + volume + "' is not a disk")),
-              arriving.name(),
-              DiskFormat.RAW,
-              size);
+          storages.definition(volume.storage()).holdsImages()
+              ? storages.create(
+                  volume.storage(),
+                  volume
+                      .owner()
+                      .orElseThrow(() -> new InvalidInput("'" + volume + "' is not a disk")),
+                  arriving.name(),
+                  DiskFormat.RAW,
+                  size)
+              : storages.createForContainer(arriving, size);
     }
     VolumeId open = isOnTop(volume) ? volume : arriving;
     if (storages.find(open).isEmpty()) {
@@ -97,6 +103,16 @@ final class ReplicaVolumes implements ReplicaStore {
                 "discard",
                 "unmap")),
         disk.basis() == SyncBase.NOTHING && storages.allocatesZeroed(volume.storage()));
+  }
+
+  @Override
+  public Transfer receive(ReplicaDisk disk) throws IOException, InterruptedException {
+    Destination to = make(disk);
+    BlockTransfer.Base fresh = to.zeroed() ? BlockTransfer.Base.ZEROS : BlockTransfer.Base.UNKNOWN;
+    return BlockTransfer.receiver(
+        to.path(),
+        disk.bytes(),
+        disk.basis() == SyncBase.REPLICA ? BlockTransfer.Base.EARLIER_STATE : fresh);
   }
 
   @Override

@@ -6,9 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.stream.Transfer;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.storage.DiskFormat;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -37,12 +39,31 @@ public final class Replicas {
   }
 
   private ReplicaStore of(ReplicaDisk disk) throws IOException {
+    if (disk.volume().isSubvolume()) {
+      return new ReplicaSubvolumes(storages);
+    }
     StorageDefinition storage = storages.definition(disk.volume().storage());
     return ReplicaVolumes.supports(storage) ? volumes : files;
   }
 
   /** As {@link ReplicaStore#make}. */
   public ReplicaStore.Destination make(ReplicaDisk disk) throws IOException, InterruptedException {
+    requireSupport(disk);
+    storages.requireImages(disk.volume().storage());
+    return of(disk).make(disk);
+  }
+
+  /** As {@link ReplicaStore#receive}. */
+  public Transfer receive(ReplicaDisk disk) throws IOException, InterruptedException {
+    if (disk.basis() == SyncBase.REST || disk.format() == DiskFormat.QCOW2) {
+      throw new InvalidInput("'" + disk + "' is not a transfer of a container's volume");
+    }
+    requireSupport(disk);
+    storages.requireContainers(disk.volume().storage());
+    return of(disk).receive(disk);
+  }
+
+  private void requireSupport(ReplicaDisk disk) throws IOException {
     StorageDefinition storage = storages.definition(disk.volume().storage());
     if (!supports(storage)) {
       throw new InvalidInput(
@@ -52,8 +73,6 @@ public final class Replicas {
               + node
               + "' does not support replication");
     }
-    storages.requireImages(storage.id());
-    return of(disk).make(disk);
   }
 
   /**
@@ -65,7 +84,7 @@ public final class Replicas {
       throws IOException, InterruptedException {
     for (ReplicaDisk disk : sent(arrived)) {
       if (of(disk).replaces(disk) && !contains(known, disk.volume())) {
-        keepAsConflict(disk.volume(), "its name conflicts with a replica of VM " + guest);
+        keepAsConflict(disk.volume(), "its name conflicts with a replica of guest " + guest);
       }
       of(disk).apply(guest, disk);
     }

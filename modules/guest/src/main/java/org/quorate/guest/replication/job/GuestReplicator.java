@@ -9,7 +9,7 @@ import org.quorate.guest.replication.source.Replication;
 import org.quorate.model.Progress;
 import org.quorate.model.replication.ReplicationJob;
 
-/** Replicates guests' disks with QEMU. */
+/** Replicates the disks of VMs and the volumes of containers. */
 public final class GuestReplicator implements Replicator {
   private final Replication replication;
   private final Supplier<String> datacenter;

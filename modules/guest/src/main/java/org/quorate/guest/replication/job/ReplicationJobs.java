@@ -25,7 +25,6 @@ import java.util.function.UnaryOperator;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.replication.nodes.TargetUnreachable;
 import org.quorate.guest.vm.Guests;
-import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -148,7 +147,7 @@ public final class ReplicationJobs {
 
   /** The jobs of this node's guests, as they stand in the file. */
   public List<Section> here() throws IOException {
-    Set<VmId> local = guests.driver().local();
+    Set<VmId> local = guests.replication().guests().local();
     List<Section> jobs = new ArrayList<>();
     for (Section job : file.read().sections()) {
       if (job.type().equals(ReplicationJob.TYPE) && isOf(local, job)) {
@@ -206,7 +205,9 @@ public final class ReplicationJobs {
   /** The row of the API for a job. */
   public Map<String, Object> row(JobStatus status) {
     Map<String, Object> row = ReplicationConfig.row(status.job());
-    row.put("vmtype", GuestType.VM.apiName());
+    row.put(
+        "vmtype",
+        guests.replication().guests().type(ReplicationJob.guest(status.job().id())).apiName());
     status.into(row, node, clock.instant().getEpochSecond());
     if (running.containsValue(status.job().id())) {
       row.put("pid", ProcessHandle.current().pid());

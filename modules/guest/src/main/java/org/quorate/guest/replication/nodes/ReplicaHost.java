@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.replication.SyncPoint;
+import org.quorate.guest.stream.StreamEndpoint;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
@@ -22,6 +23,12 @@ public interface ReplicaHost {
    * @param network the CIDR of the network to use; empty for the cluster's
    */
   Mirrors.Peer open(SyncRequest arrival, Optional<String> network) throws IOException;
+
+  /** As {@link #open}, for a container. */
+  default StreamEndpoint openStream(SyncRequest arrival, Optional<String> network)
+      throws IOException {
+    throw new Refused("the target node does not support the replication of containers");
+  }
 
   /** Has the node keep the received data, so that the source can resume. */
   void keep(VmId guest, SyncPoint point) throws IOException;

@@ -1,7 +1,11 @@
 package org.quorate.guest.replication.nodes;
 
 import java.util.List;
+import java.util.Optional;
 import org.quorate.guest.replication.Replica;
+import org.quorate.guest.replication.SyncPoint;
+import org.quorate.model.NodeName;
+import org.quorate.model.replication.ReplicaCatalog;
 
 /**
  * The state of a guest's replica on a node.
@@ -24,5 +28,36 @@ public record ReplicaInventory(
   public ReplicaInventory with(Replica next) {
     boolean nothing = next.phase() == Replica.Phase.NOTHING;
     return new ReplicaInventory(job, next, disks, nothing ? List.of() : arriving);
+  }
+
+  /**
+   * Whether the complete recovery point has an earlier state of this disk.
+   *
+   * @param node the one that has this inventory
+   */
+  public boolean holds(ReplicaDisk disk, ReplicaCatalog catalog, NodeName node) {
+    return replica.whole().filter(point -> isOf(disk, point, catalog, node)).isPresent()
+        && among(disks, disk).filter(old -> old.bytes() <= disk.bytes()).isPresent();
+  }
+
+  /** As {@link #holds}, for the incoming recovery point. */
+  public boolean canResume(ReplicaDisk disk, ReplicaCatalog catalog, NodeName node) {
+    return replica.arriving().filter(point -> isOf(disk, point, catalog, node)).isPresent()
+        && among(arriving, disk).filter(old -> old.bytes() == disk.bytes()).isPresent();
+  }
+
+  private static boolean isOf(
+      ReplicaDisk disk, SyncPoint point, ReplicaCatalog catalog, NodeName node) {
+    return catalog
+        .point(node, point.id())
+        .filter(listed -> disk.volume().isBase() || !listed.diverged())
+        .filter(listed -> catalog.holds(listed, disk.volume().toString()))
+        .isPresent();
+  }
+
+  private static Optional<ReplicaDisk> among(List<ReplicaDisk> disks, ReplicaDisk now) {
+    return disks.stream()
+        .filter(old -> old.volume().equals(now.volume()) && old.format() == now.format())
+        .findFirst();
   }
 }

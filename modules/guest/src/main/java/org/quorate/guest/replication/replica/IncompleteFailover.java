@@ -1,10 +1,12 @@
 package org.quorate.guest.replication.replica;
 
 import java.io.IOException;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -29,32 +31,44 @@ public final class IncompleteFailover {
   }
 
   public static String advice(VmId vmid) {
-    return "VM "
-        + vmid
+    return advice(GuestType.VM, vmid);
+  }
+
+  public static String advice(GuestType type, VmId vmid) {
+    return type.label(vmid)
         + " failed over to a replica that lacks a disk: migrate it to a node with a complete replica"
-        + " or back to its former node, or remove that disk with 'qm set --delete'";
+        + " or back to its former node, or remove that disk with '"
+        + (type == GuestType.VM ? "qm" : "pct")
+        + " set --delete'";
   }
 
   /** Hands the guest over to a node that has its disks. Call with its lock held. */
   public void handOver(VmId vmid, NodeName target, Progress progress)
       throws IOException, InterruptedException {
+    requireDisks(store, settings.node(), vmid, target, progress);
+    store.handOver(vmid, target);
+    cleanup.afterExit(vmid);
+  }
+
+  /** Refuses a target that is neither the guest's former node nor has a complete replica. */
+  public static void requireDisks(
+      ConfigStore<?> store, NodeName node, VmId vmid, NodeName target, Progress progress)
+      throws IOException {
     ReplicaCatalogs catalogs = store.catalogs();
     boolean former =
         catalogs.read(vmid).flatMap(ReplicaCatalog::owner).filter(target::equals).isPresent();
     boolean complete =
         catalogs
             .lookup()
-            .of(vmid, settings.node())
+            .of(vmid, node)
             .flatMap(replicas -> replicas.on(target))
             .filter(ReplicaState::canStart)
             .isPresent();
     if (!former && !complete) {
-      throw new Refused(advice(vmid));
+      throw new Refused(advice(store.type(), vmid));
     }
     progress.line(
-        "the replica on this node lacks a disk: VM %s will use its disks on node '%s'"
-            .formatted(vmid, target));
-    store.handOver(vmid, target);
-    cleanup.afterExit(vmid);
+        "the replica on this node lacks a disk: %s will use its disks on node '%s'"
+            .formatted(store.type().label(vmid), target));
   }
 }

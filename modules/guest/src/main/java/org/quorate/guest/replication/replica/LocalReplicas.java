@@ -10,10 +10,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.quorate.guest.ConfigLock;
+import org.quorate.guest.GuestConfig;
 import org.quorate.guest.blocks.Mirrors;
-import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.CleanupNotes;
+import org.quorate.guest.lxc.files.ContainerPaths;
+import org.quorate.guest.lxc.volume.ContainerMounts;
+import org.quorate.guest.lxc.volume.ContainerVolumes;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.Replica.Input;
@@ -23,13 +27,20 @@ import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.files.ReplicaReceiver;
 import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.files.Replicas;
+import org.quorate.guest.replication.files.ReplicatedGuests;
 import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.guest.replication.files.StoppedDiskTracker;
+import org.quorate.guest.replication.files.SyncReceiver;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.nodes.SyncRequest;
+import org.quorate.guest.stream.StreamEndpoint;
+import org.quorate.guest.stream.StreamServer;
+import org.quorate.guest.stream.StreamTls;
+import org.quorate.guest.stream.Transfer;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -57,7 +68,7 @@ public final class LocalReplicas {
           .retriedEvery(Duration.ofSeconds(1));
 
   private final GuestSettings settings;
-  private final VmConfigStore store;
+  private final ReplicatedGuests store;
   private final Replicas files;
   private final ReplicaRecords replicaRecords;
   private final StoppedDiskTracker still;
@@ -67,7 +78,7 @@ public final class LocalReplicas {
   private final CleanupNotes notes;
 
   /** The receivers that sources are currently writing to. */
-  private final Map<VmId, ReplicaReceiver> open = new ConcurrentHashMap<>();
+  private final Map<VmId, SyncReceiver> open = new ConcurrentHashMap<>();
 
   /** The guests whose latest recovery point is being applied to the replica. */
   private final Set<VmId> completing = ConcurrentHashMap.newKeySet();
@@ -77,16 +88,24 @@ public final class LocalReplicas {
 
   private final Map<VmId, ReentrantLock> turns = new ConcurrentHashMap<>();
 
-  public LocalReplicas(GuestSettings settings, VmConfigStore store, Storages storages) {
+  public LocalReplicas(GuestSettings settings, VmConfigStore vms, Storages storages) {
     this.settings = settings;
-    this.store = store;
+    this.store = new ReplicatedGuests(vms);
     this.files = new Replicas(storages, settings.node());
     this.replicaRecords = new ReplicaRecords(settings.replicas());
     this.still = new StoppedDiskTracker(settings.replicas());
     this.storages = storages;
     this.takeover =
-        new ReplicaTakeover(settings.node(), store, storages, files, still, replicaRecords);
-    this.integrity = new ReplicaIntegrity(settings, store, storages, files, still);
+        new ReplicaTakeover(
+            settings.node(),
+            store,
+            storages,
+            files,
+            still,
+            replicaRecords,
+            new ContainerVolumes(
+                storages, new ContainerMounts(ContainerPaths.of(settings), storages)));
+    this.integrity = new ReplicaIntegrity(settings, vms, storages, files, still);
     this.notes = store.catalogs().notes();
   }
 
@@ -128,8 +147,8 @@ public final class LocalReplicas {
       apply(guest, Optional.empty());
       if (failure != null) {
         throw new Refused(
-            "node '%s' cannot update the replica of VM %s: %s"
-                .formatted(settings.node(), guest, failure));
+            "node '%s' cannot update the replica of %s: %s"
+                .formatted(settings.node(), store.label(guest), failure));
       }
     }
     return kept;
@@ -228,35 +247,72 @@ public final class LocalReplicas {
     VmId guest = arrival.guest();
     ReentrantLock turn = turn(guest);
     try {
-      requireLeft(arrival);
-      SourceTokens.requireNone(storages, settings.node(), volumes(arrival.disks()));
-      followNotes(guest);
-      ReplicaInventory before = replicaRecords.read(guest);
-      if (before.replica().phase() == Phase.COMPLETE) {
-        throw new Refused(
-            "the previous sync of VM " + guest + " is still being written: try again");
-      }
-      files.requireReplaceable(guest, arrival.disks());
-      endWriting(guest);
-      Replica replica = before.replica().step(Input.OPEN, Optional.of(arrival.point()));
-      List<ReplicaDisk> known = before.disks();
-      // Before any write: a crash from here on invalidates the data kept from the earlier round.
-      replicaRecords.write(
-          guest, new ReplicaInventory(arrival.job(), replica, known, arrival.disks()));
-      files.drop(before.arriving(), arrival.disks());
+      begin(arrival, GuestType.VM);
       return listen(arrival, address);
     } finally {
       turn.unlock();
     }
   }
 
-  private void requireLeft(SyncRequest arrival) throws IOException {
+  /** As {@link #open}, for a container. */
+  public StreamEndpoint openStream(SyncRequest arrival, String address, StreamTls tls)
+      throws IOException, InterruptedException {
+    ReentrantLock turn = turn(arrival.guest());
+    try {
+      begin(arrival, GuestType.CONTAINER);
+      return listen(arrival, address, tls);
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  private StreamEndpoint listen(SyncRequest arrival, String address, StreamTls tls)
+      throws IOException, InterruptedException {
+    try {
+      List<Transfer> receivers = new ArrayList<>();
+      for (ReplicaDisk disk : Replicas.sent(arrival.disks())) {
+        receivers.add(files.receive(disk));
+      }
+      StreamServer server = new StreamServer(tls, settings.node(), address, receivers);
+      open.put(arrival.guest(), SyncReceiver.of(server));
+      return server.endpoint();
+    } finally {
+      if (!open.containsKey(arrival.guest())) {
+        drop(arrival.guest());
+      }
+    }
+  }
+
+  private void begin(SyncRequest arrival, GuestType type) throws IOException, InterruptedException {
+    VmId guest = arrival.guest();
+    requireLeft(arrival, type);
+    SourceTokens.requireNone(storages, settings.node(), volumes(arrival.disks()));
+    followNotes(guest);
+    ReplicaInventory before = replicaRecords.read(guest);
+    if (before.replica().phase() == Phase.COMPLETE) {
+      throw new Refused(
+          "the previous sync of " + type.label(guest) + " is still being written: try again");
+    }
+    files.requireReplaceable(guest, arrival.disks());
+    endWriting(guest);
+    Replica replica = before.replica().step(Input.OPEN, Optional.of(arrival.point()));
+    List<ReplicaDisk> known = before.disks();
+    // Before any write: a crash from here on invalidates the data kept from the earlier round.
+    replicaRecords.write(
+        guest, new ReplicaInventory(arrival.job(), replica, known, arrival.disks()));
+    files.drop(before.arriving(), arrival.disks());
+  }
+
+  private void requireLeft(SyncRequest arrival, GuestType type) throws IOException {
     VmId guest = arrival.guest();
     boolean theirs =
         !arrival.source().equals(settings.node())
-            && store.read(arrival.source(), guest).isPresent();
+            && store
+                .read(arrival.source(), guest)
+                .filter(config -> config.type() == type)
+                .isPresent();
     if (!theirs || store.read(guest).isPresent()) {
-      throw new Refused("VM " + guest + " is not on node '" + arrival.source() + "'");
+      throw new Refused(type.label(guest) + " is not on node '" + arrival.source() + "'");
     }
   }
 
@@ -288,16 +344,17 @@ public final class LocalReplicas {
 
   /** Closes a source's receiver without confirming its writes. */
   private void endWriting(VmId guest) throws IOException {
-    ReplicaReceiver receiver = open.remove(guest);
+    SyncReceiver receiver = open.get(guest);
     if (receiver != null) {
-      receiver.close();
+      receiver.close(); // it stays listed while it may still write
+      open.remove(guest);
     }
   }
 
   /** Closes the receiver and confirms that all writes are durable. */
   private boolean close(VmId guest, List<ReplicaDisk> arriving)
       throws IOException, InterruptedException {
-    ReplicaReceiver receiver = open.get(guest);
+    SyncReceiver receiver = open.get(guest);
     if (receiver == null) {
       return false;
     }
@@ -473,7 +530,7 @@ public final class LocalReplicas {
       if (!replicaRecords.has(guest)) {
         return;
       }
-      Optional<VmConfig> config = store.read(guest);
+      Optional<? extends GuestConfig> config = store.read(guest);
       if (config.isEmpty()) {
         verify(guest); // a disk that is allocated next may get the name of one that is gone
         return;
@@ -518,6 +575,13 @@ public final class LocalReplicas {
     } finally {
       turn.unlock();
     }
+  }
+
+  /** Whether the volume is part of this node's replica of the guest. */
+  public boolean contains(VmId guest, VolumeId volume) throws IOException {
+    ReplicaInventory kept = replicaRecords.read(guest);
+    return Stream.concat(kept.disks().stream(), kept.arriving().stream())
+        .anyMatch(disk -> disk.volume().isSameAs(volume));
   }
 
   /** Whether this node has a replica of the guest, or incoming data for one. */

@@ -37,7 +37,7 @@ record ReplicaIntegrity(
     if (!files.isAvailable(disk)) {
       return storages.config().storage(volume.storage()).isPresent(); // disabled, not lost
     }
-    Optional<Path> file = Optional.of(storages.path(volume)).filter(StoppedDiskTracker::supports);
+    Optional<Path> file = file(volume);
     boolean unchanged =
         !(file.isPresent() && still.isModified(guest, whole, volume, file.get()))
             && storages
@@ -45,6 +45,12 @@ record ReplicaIntegrity(
                 .filter(found -> found.size().bytes() >= disk.bytes())
                 .isPresent();
     return unchanged || file.isPresent() && Files.size(file.get()) > 0 && isTpmState(guest, volume);
+  }
+
+  private Optional<Path> file(VolumeId volume) throws IOException {
+    return volume.isSubvolume()
+        ? Optional.empty()
+        : Optional.of(storages.path(volume)).filter(StoppedDiskTracker::supports);
   }
 
   /** swtpm rewrites and truncates its file on both sides of a live migration. */
@@ -63,7 +69,7 @@ record ReplicaIntegrity(
   void noteFiles(VmId guest, SyncPoint point, List<ReplicaDisk> disks) throws IOException {
     for (ReplicaDisk disk : disks) {
       VolumeId volume = disk.volume();
-      if (StoppedDiskTracker.supports(storages.path(volume))) {
+      if (file(volume).isPresent()) {
         still.note(guest, point, volume, storages.path(volume));
       }
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -11,23 +12,26 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.quorate.guest.ConfigLock;
+import org.quorate.guest.GuestConfig;
 import org.quorate.guest.cloudinit.CloudInit;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.CleanupNotes;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.lifecycle.Hibernation;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.volume.ContainerVolumes;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.files.ReplicaNames;
 import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.files.Replicas;
+import org.quorate.guest.replication.files.ReplicatedGuests;
 import org.quorate.guest.replication.files.StoppedDiskTracker;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.snapshot.LostSnapshots;
-import org.quorate.guest.vmfiles.VmConfigStore;
-import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -47,11 +51,12 @@ import org.slf4j.LoggerFactory;
  */
 record ReplicaTakeover(
     NodeName node,
-    VmConfigStore store,
+    ReplicatedGuests store,
     Storages storages,
     Replicas files,
     StoppedDiskTracker still,
-    ReplicaRecords replicaRecords) {
+    ReplicaRecords replicaRecords,
+    ContainerVolumes containerVolumes) {
   private static final Logger log = LoggerFactory.getLogger(ReplicaTakeover.class);
 
   /**
@@ -60,7 +65,7 @@ record ReplicaTakeover(
    * repeated until it has removed the replica's record. If the guest cannot start here for lack of
    * a disk, the replica stays one, and the disks on the failed node keep their names.
    */
-  void takeOver(VmId guest, VmConfig config, ReplicaInventory kept, SyncPoint whole)
+  void takeOver(VmId guest, GuestConfig config, ReplicaInventory kept, SyncPoint whole)
       throws IOException, InterruptedException {
     ReplicaCatalogs catalogs = store.catalogs();
     LocalDisks disks = catalogs.lookup().disks(config.text());
@@ -69,7 +74,9 @@ record ReplicaTakeover(
         catalog.point(node, catalog.listedId(node, whole.id(), whole.seconds()));
     // A node of an earlier release lists no points; the guest's age shows whose replica it made.
     boolean migrated = ConfigLock.isMigrating(config);
-    boolean sameGuest = listed.isPresent() || migrated || whole.seconds() >= disks.createdSeconds();
+    boolean unlistedCounts =
+        config.type() == GuestType.VM && (migrated || whole.seconds() >= disks.createdSeconds());
+    boolean sameGuest = listed.isPresent() || unlistedCounts;
     // After a cancelled migration the guest never left, and has written since the point.
     boolean arrived = !catalog.owner().equals(Optional.of(node));
     for (ReplicaDisk disk : kept.disks()) {
@@ -78,7 +85,8 @@ record ReplicaTakeover(
           disks.disk(volume).isPresent()
               && listed.filter(point -> !catalog.holds(point, volume)).isPresent();
       if (!sameGuest || replaced) {
-        files.keepAsConflict(disk.volume(), "it is not a copy of VM " + guest + "'s current disk");
+        files.keepAsConflict(
+            disk.volume(), "it is not a copy of " + store.label(guest) + "'s current disk");
       }
     }
     if (!sameGuest) {
@@ -98,20 +106,18 @@ record ReplicaTakeover(
         continued.add(disk);
       }
     }
-    log.info("VM {} fails over to this node from recovery point {}", guest, whole.seconds());
+    log.info(
+        "{} fails over to this node from recovery point {}", store.label(guest), whole.seconds());
     if (!migrated) {
       noteAbandoned(guest, config, catalog, disks);
       if (failedNode(catalog).isPresent()) {
         catalogs.unpublish(failedNode(catalog).get(), guest);
       }
-      dropWhatStayedBehind(guest, config, disks, failedNode(catalog).isPresent());
-      try {
-        CloudInit.allocateMissing(storages, guest, config);
-      } catch (IOException | InvalidInput later) { // the start tries again, and reports it
-        log.warn(
-            "VM {}: cannot allocate its cloud-init drive on this node, will retry at its start: {}",
-            guest,
-            later.getMessage());
+      if (config instanceof VmConfig vm) {
+        dropWhatStayedBehind(guest, vm, disks, failedNode(catalog).isPresent());
+        allocateSeed(guest, vm);
+      } else if (config instanceof ContainerConfig container) {
+        dropWhatStayedBehind(guest, container, disks);
       }
     }
     long sequence = listed.map(RecoveryPoint::sequence).orElse(0L);
@@ -122,7 +128,40 @@ record ReplicaTakeover(
     // Last, because it writes to the files: a repeated takeover would find them modified.
     for (ReplicaDisk disk : continued) {
       String identity = Objects.requireNonNull(catalog.disks().get(disk.volume().toString()));
-      trackChanges(guest, kept.job(), whole, identity, disk);
+      if (config.type() == GuestType.VM) {
+        trackChanges(guest, kept.job(), whole, identity, disk);
+      } else {
+        clearMountProtection(guest, disk);
+      }
+    }
+  }
+
+  private void allocateSeed(VmId guest, VmConfig config) throws InterruptedException {
+    try {
+      CloudInit.allocateMissing(storages, guest, config);
+    } catch (IOException | InvalidInput later) { // the start tries again, and reports it
+      log.warn(
+          "VM {}: cannot allocate its cloud-init drive on this node, will retry at its start: {}",
+          guest,
+          later.getMessage());
+    }
+  }
+
+  /**
+   * The copy of a mounted image claims to be in use, so ext4's multi-mount protection would delay
+   * the start. No other node can reach a replica.
+   */
+  private void clearMountProtection(VmId guest, ReplicaDisk disk) throws InterruptedException {
+    try {
+      if (disk.format() == DiskFormat.RAW && !disk.volume().isBase()) {
+        containerVolumes.clearCopiedMark(disk.volume());
+      }
+    } catch (IOException | InvalidInput failed) {
+      log.warn(
+          "CT {}: the first mount of '{}' may be delayed: {}",
+          guest,
+          disk.volume(),
+          failed.getMessage());
     }
   }
 
@@ -135,7 +174,8 @@ record ReplicaTakeover(
       if (exists(disk.volume())) {
         present.add(disk.volume());
       } else if (disk.use() == LocalDisks.Use.DRIVE) {
-        log.warn("VM {} cannot start from its replica here: {} is missing", guest, disk.key());
+        log.warn(
+            "{} cannot start from its replica here: {} is missing", store.label(guest), disk.key());
         lacks = true;
       }
     }
@@ -151,9 +191,10 @@ record ReplicaTakeover(
       if (Drive.isSeedVolume(volume)) {
         return; // earlier releases replicated it, and the guest still names it
       }
-      files.keepAsConflict(volume, "it was removed from VM " + guest + " after the last sync");
+      files.keepAsConflict(
+          volume, "it was removed from " + store.label(guest) + " after the last sync");
     } catch (InvalidInput stays) {
-      log.warn("VM {}: cannot rename '{}': {}", guest, volume, stays.getMessage());
+      log.warn("{}: cannot rename '{}': {}", store.label(guest), volume, stays.getMessage());
     }
   }
 
@@ -181,8 +222,8 @@ record ReplicaTakeover(
   }
 
   /** After a failover the former node still has the guest's disks under their names. */
-  private void noteAbandoned(VmId guest, VmConfig config, ReplicaCatalog catalog, LocalDisks disks)
-      throws IOException {
+  private void noteAbandoned(
+      VmId guest, GuestConfig config, ReplicaCatalog catalog, LocalDisks disks) throws IOException {
     Optional<NodeName> former = failedNode(catalog);
     if (former.isPresent()) {
       List<String> volumes = new ArrayList<>();
@@ -190,7 +231,7 @@ record ReplicaTakeover(
           .filter(disk -> disk.use() != LocalDisks.Use.HOST_DEVICE)
           .forEach(disk -> volumes.add(disk.volume()));
       // Also the cloud-init drive, saved memory, and disks that only snapshots name.
-      GuestDisks.owned(guest, config).stream()
+      ReplicatedGuests.owned(guest, config).stream()
           .map(volume -> volume.own().toString())
           .sorted()
           .filter(volume -> !volumes.contains(volume))
@@ -212,19 +253,38 @@ record ReplicaTakeover(
           "VM {} boots from its disks: its saved state '{}' is discarded", guest, memory.get());
       changed = changed.without("lock"); // the next start frees it
     }
+    for (String key : lostUnused(guest, disks)) {
+      changed = changed.without(key);
+    }
+    if (!changed.text().equals(config.text())) {
+      store.vms().write(guest, changed);
+    }
+  }
+
+  private void dropWhatStayedBehind(VmId guest, ContainerConfig config, LocalDisks disks)
+      throws IOException {
+    ContainerConfig changed = LostSnapshots.mark(config, disks.snapshots());
+    for (String key : lostUnused(guest, disks)) {
+      changed = changed.without(key);
+    }
+    if (!changed.text().equals(config.text())) {
+      store.containers().write(guest, changed);
+    }
+  }
+
+  private List<String> lostUnused(VmId guest, LocalDisks disks) throws IOException {
+    List<String> keys = new ArrayList<>();
     for (LocalDisks.Disk disk : disks.disks()) {
       if (disk.use() == LocalDisks.Use.UNUSED && !exists(disk.volume())) {
         log.warn(
-            "VM {}: removed {} from the configuration: volume '{}' exists only on the failed node",
-            guest,
+            "{}: removed {} from the configuration: volume '{}' exists only on the failed node",
+            store.label(guest),
             disk.key(),
             disk.volume());
-        changed = changed.without(disk.key());
+        keys.add(disk.key());
       }
     }
-    if (!changed.text().equals(config.text())) {
-      store.write(guest, changed);
-    }
+    return keys;
   }
 
   private boolean exists(String volume) throws IOException {
@@ -258,7 +318,7 @@ record ReplicaTakeover(
     // A note to all nodes may name a volume that the guest has acquired here since.
     Set<VolumeId> attached = new HashSet<>();
     if (abandoned.guest().isEmpty()) {
-      store.read(guest).map(GuestDisks::references).ifPresent(attached::addAll);
+      store.read(guest).map(ReplicatedGuests::references).ifPresent(attached::addAll);
     }
     Set<String> names = new TreeSet<>(abandoned.volumes());
     if (!abandoned.guest().isEmpty()) {
@@ -266,8 +326,8 @@ record ReplicaTakeover(
         names.addAll(unnamed(guest));
       } catch (IOException unlisted) { // a broken storage must not keep the guest from this node
         log.warn(
-            "VM {}: cannot scan this node's storages for old disks of the VM: {}",
-            guest,
+            "{}: cannot scan this node's storages for its old disks: {}",
+            store.label(guest),
             unlisted.getMessage());
       }
     }
@@ -283,10 +343,10 @@ record ReplicaTakeover(
         if (Drive.isSeedVolume(volume)) {
           storages.freeReplaced(volume, guest); // each start generates it
         } else {
-          files.keepAsConflict(volume, "VM " + guest + " failed over to another node");
+          files.keepAsConflict(volume, store.label(guest) + " failed over to another node");
         }
       } catch (InvalidInput stays) {
-        log.warn("VM {}: cannot rename '{}': {}", guest, name, stays.getMessage());
+        log.warn("{}: cannot rename '{}': {}", store.label(guest), name, stays.getMessage());
       }
     }
   }
@@ -298,7 +358,11 @@ record ReplicaTakeover(
   private List<String> unnamed(VmId guest) throws IOException {
     VolumeUsage usage = storages.usage();
     List<String> names = new ArrayList<>();
-    for (VolumeId volume : storages.localVolumes(guest)) {
+    Set<VolumeId> local = new LinkedHashSet<>(storages.localVolumes(guest));
+    if (store.type(guest) == GuestType.CONTAINER) {
+      local.addAll(storages.containerVolumes(guest, storage -> !storage.shared()));
+    }
+    for (VolumeId volume : local) {
       // The name counts on any node: its directory may be one that this node sees, too.
       boolean named = usage.fileNames().contains(volume.name().replaceFirst(".*/", ""));
       if (!named && !ReplicaNames.isReserved(volume)) {
@@ -319,7 +383,7 @@ record ReplicaTakeover(
     if (catalog.get().point(node, id).filter(RecoveryPoint::diverged).isPresent()) {
       for (VolumeId volume : kept.disks().stream().map(ReplicaDisk::volume).toList()) {
         if (!volume.isBase()) {
-          files.keepAsConflict(volume, "VM " + guest + " failed over to an older replica");
+          files.keepAsConflict(volume, store.label(guest) + " failed over to an older replica");
         }
       }
     }

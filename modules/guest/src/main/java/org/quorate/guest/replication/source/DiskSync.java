@@ -3,12 +3,10 @@ package org.quorate.guest.replication.source;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.DiskTransfer;
@@ -108,21 +106,9 @@ final class DiskSync {
       throws IOException, InterruptedException {
     persistent = disk.volume().format() == DiskFormat.QCOW2 && !open.isReadOnly(disk);
     Replica replica = there.replica();
-    long bytes = disk.volume().size().bytes();
     boolean base = disk.volume().id().isBase();
-    Predicate<SyncPoint> ofThisDisk =
-        point ->
-            catalog
-                .point(target, point.id())
-                .filter(listed -> base || !listed.diverged())
-                .filter(listed -> catalog.holds(listed, copy().volume().toString()))
-                .isPresent();
-    boolean held =
-        replica.whole().filter(ofThisDisk).isPresent()
-            && among(there.disks()).filter(old -> old.bytes() <= bytes).isPresent();
-    boolean resumable =
-        replica.arriving().filter(ofThisDisk).isPresent()
-            && among(there.arriving()).filter(old -> old.bytes() == bytes).isPresent();
+    boolean held = there.holds(copy(), catalog, target);
+    boolean resumable = there.canResume(copy(), catalog, target);
     if (held && base) {
       basis = SyncBase.SAME;
     } else if (held && settled && idle) {
@@ -139,13 +125,6 @@ final class DiskSync {
       unchanged = basis == SyncBase.NOTHING && held && isUnchanged(replica.whole().orElseThrow());
       basis = unchanged ? SyncBase.REPLICA : basis;
     }
-  }
-
-  private Optional<ReplicaDisk> among(List<ReplicaDisk> disks) {
-    ReplicaDisk now = copy();
-    return disks.stream()
-        .filter(old -> old.volume().equals(now.volume()) && old.format() == now.format())
-        .findFirst();
   }
 
   private Set<String> reliableBitmaps(Replica there) throws IOException, InterruptedException {

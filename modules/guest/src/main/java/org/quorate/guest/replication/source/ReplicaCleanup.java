@@ -2,6 +2,7 @@ package org.quorate.guest.replication.source;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
@@ -9,9 +10,9 @@ import org.quorate.guest.GuestLocks;
 import org.quorate.guest.files.CleanupNotes;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.replication.files.ReplicatedGuests;
 import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.guest.vmfiles.GuestSettings;
-import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -25,17 +26,20 @@ import org.quorate.storage.node.Storages;
 public final class ReplicaCleanup {
 
   private final GuestSettings settings;
-  private final VmConfigStore store;
+  private final ReplicatedGuests store;
   private final Storages storages;
   private final GuestLocker locker;
   private final Cluster cluster;
+  private final ReplicaSource.Factory sources;
 
   public ReplicaCleanup(
       GuestSettings settings,
-      VmConfigStore store,
+      ReplicatedGuests store,
       Storages storages,
       GuestLocker locker,
-      Cluster cluster) {
+      Cluster cluster,
+      ReplicaSource.Factory sources) {
+    this.sources = sources;
     this.settings = settings;
     this.store = store;
     this.storages = storages;
@@ -48,7 +52,7 @@ public final class ReplicaCleanup {
   void remove(VmId vmid, NodeName target) throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) { // a migration may be about to use the replica
       if (ConfigLock.isMigrating(store.require(vmid))) {
-        throw new Refused("VM " + vmid + " is being migrated: its replica is removed later");
+        throw new Refused(store.label(vmid) + " is being migrated: its replica is removed later");
       }
       removeLocked(vmid, target);
     }
@@ -67,6 +71,10 @@ public final class ReplicaCleanup {
             .toList();
     try (SourceTokens tokens = SourceTokens.place(storages, settings.node(), volumes)) {
       cluster.replicas(target).remove(vmid);
+    }
+    Optional<RecoveryPoint> last = emptied.flatMap(catalog -> catalog.replica(target));
+    if (last.isPresent()) {
+      sources.disks(store.type(vmid)).forget(last.get().job(), volumes);
     }
     var gone = catalogs.change(vmid, now -> now.without(target));
   }

@@ -12,11 +12,12 @@ import org.quorate.guest.process.PollBackoff;
 import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.SyncRound;
+import org.quorate.guest.replication.files.ReplicatedGuests;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.vmfiles.GuestSettings;
-import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -31,7 +32,7 @@ public final class ReplicaHandOver {
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   private final GuestSettings settings;
-  private final VmConfigStore store;
+  private final ReplicatedGuests store;
   private final LocalReplicas replicas;
   private final ReplicaSource.Factory replicaSourceFactory;
   private final VmId vmid;
@@ -153,8 +154,9 @@ public final class ReplicaHandOver {
   }
 
   private int job() throws IOException {
-    return ReplicatedDisks.job(store, vmid, target)
-        .orElseThrow(() -> new Refused("the replication job of VM " + vmid + " was removed"));
+    return ReplicatedDisks.job(store.vms(), vmid, target)
+        .orElseThrow(
+            () -> new Refused("the replication job of " + store.label(vmid) + " was removed"));
   }
 
   private static Replica shows(SyncPoint point) {
@@ -177,10 +179,11 @@ public final class ReplicaHandOver {
     return replicaSourceFactory.create(request, way.get(), () -> {}, progress);
   }
 
-  private static ReplicaSource run(ReplicaSource source) throws IOException, InterruptedException {
+  private ReplicaSource run(ReplicaSource source) throws IOException, InterruptedException {
     SyncRound end = source.run();
     if (end.stage() != SyncRound.Stage.WHOLE) {
-      throw new IOException("the VM's replica is not up to date: " + end.reason());
+      String guest = store.type(vmid) == GuestType.VM ? "VM" : "container";
+      throw new IOException("the " + guest + "'s replica is not up to date: " + end.reason());
     }
     return source;
   }
@@ -188,7 +191,7 @@ public final class ReplicaHandOver {
   /** Creates instances from the dependencies that they share. */
   public record Factory(
       GuestSettings settings,
-      VmConfigStore store,
+      ReplicatedGuests store,
       LocalReplicas replicas,
       ReplicaSource.Factory replicaSourceFactory) {
     public ReplicaHandOver create(

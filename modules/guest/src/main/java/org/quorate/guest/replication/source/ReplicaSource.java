@@ -3,29 +3,23 @@ package org.quorate.guest.replication.source;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.LockWaiters;
-import org.quorate.guest.blocks.Mirrors;
-import org.quorate.guest.config.Drive;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.process.PollBackoff;
 import org.quorate.guest.replication.Replica;
-import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.SyncRound;
 import org.quorate.guest.replication.SyncRound.Answer;
-import org.quorate.guest.replication.files.ReplicaReceiver;
+import org.quorate.guest.replication.files.ReplicatedGuests;
 import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaHost;
@@ -33,25 +27,17 @@ import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.replication.replica.IncompleteFailover;
 import org.quorate.guest.replication.replica.LocalReplicas;
-import org.quorate.guest.runtime.GuestFreeze;
-import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
-import org.quorate.guest.vmfiles.VmConfigStore;
-import org.quorate.guest.volume.DiskCopy;
-import org.quorate.guest.volume.PointInTimeDisks;
-import org.quorate.guest.volume.PointInTimeDisks.Disk;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
-import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.LocalDisks;
 import org.quorate.model.replication.ReplicaCatalog;
-import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
-import org.quorate.storage.node.VolumeChains;
 
 /**
  * The source side of one replication round: executes the decisions of {@link SyncRound}. It holds
@@ -63,13 +49,11 @@ public final class ReplicaSource {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final GuestSettings settings;
-  private final VmConfigStore store;
+  private final ReplicatedGuests store;
   private final Storages storages;
   private final LocalReplicas replicas;
   private final LockWaiters lockWaiters;
-  private final QemuProcesses processes;
-  private final GuestFreeze guestFreeze;
-  private final PointInTimeDisks.Factory pointInTimeDisksFactory;
+  private final SourceDisks disks;
   private final Replication.Request request;
   private final VmId vmid;
   private final ReplicaHost host;
@@ -78,15 +62,11 @@ public final class ReplicaSource {
   /** Released when the disks are no longer needed. */
   private GuestLocks.@Nullable Held lock;
 
-  /** The guest's drives, then the disks that its QEMU does not have open; empty when closed. */
-  private final List<PointInTimeDisks> open = new ArrayList<>();
-
-  /** Set when the disks are opened. */
-  private List<DiskSync> disks = List.of();
-
   private ReplicaInventory there = ReplicaInventory.NONE;
   private SyncPoint point = new SyncPoint("0000000000000000", 0);
-  private Mirrors.@Nullable Peer peer;
+
+  /** Whether the other node waits for this round. */
+  private boolean announced;
 
   /** The wait for the other node; each stage has a new one. */
   private PollBackoff polling = new PollBackoff(PAUSE);
@@ -105,9 +85,7 @@ public final class ReplicaSource {
     this.storages = factory.storages;
     this.replicas = factory.replicas;
     this.lockWaiters = factory.lockWaiters;
-    this.processes = factory.processes;
-    this.guestFreeze = factory.guestFreeze;
-    this.pointInTimeDisksFactory = factory.pointInTimeDisksFactory;
+    this.disks = factory.disks(store.type(request.guest())).create(request, progress);
 
     this.request = request;
     this.vmid = request.guest();
@@ -123,7 +101,7 @@ public final class ReplicaSource {
 
   /** The disks in the replica. */
   List<ReplicaDisk> copied() {
-    return disks.stream().map(DiskSync::copy).toList();
+    return disks.copies();
   }
 
   /**
@@ -172,8 +150,7 @@ public final class ReplicaSource {
 
   void close() throws IOException {
     try (GuestLocks.Held held = lock;
-        PointInTimeDisks drives = open.isEmpty() ? null : open.removeFirst();
-        PointInTimeDisks detached = open.isEmpty() ? null : open.removeFirst()) {
+        disks) {
       lock = null;
     }
   }
@@ -190,8 +167,8 @@ public final class ReplicaSource {
   }
 
   private Answer ask() throws IOException, InterruptedException {
-    if (peer != null) {
-      return Answer.DONE; // the other node waits for this round
+    if (announced) {
+      return Answer.DONE;
     }
     there = host.holding(vmid);
     if (there.replica().phase() != Replica.Phase.COMPLETE) {
@@ -213,7 +190,7 @@ public final class ReplicaSource {
     return store
         .catalogs()
         .change(vmid, change)
-        .orElseThrow(() -> new Refused("VM " + vmid + " is no longer on this node"));
+        .orElseThrow(() -> new Refused(store.label(vmid) + " is no longer on this node"));
   }
 
   /** From now on the replica counts only as far as its node still has it. */
@@ -244,7 +221,7 @@ public final class ReplicaSource {
   /** Opens the disks, and has the other node allocate space and listen. */
   private void open() throws IOException, InterruptedException {
     if (replicas.has(vmid)) {
-      throw new Refused(IncompleteFailover.advice(vmid));
+      throw new Refused(IncompleteFailover.advice(store.type(vmid), vmid));
     }
     ReplicatedDisks wanted = ReplicatedDisks.of(storages, store.require(vmid), request.target());
     if (!request.migrating() && !wanted.obstacles().isEmpty()) {
@@ -255,17 +232,10 @@ public final class ReplicaSource {
     ReplicaCatalog catalog =
         change(
             now -> now.identifying(volumes, ReplicaCatalogs::random).without(node).ownedBy(node));
-    disks = openDisks(wanted, catalog);
     point = SyncPoint.of(RANDOM.nextLong(), System.currentTimeMillis() / 1000);
+    disks.open(wanted, there, catalog, point);
     Map<String, Long> bytes = new HashMap<>();
-    for (DiskSync disk : disks) {
-      disk.plan(there, catalog, request.target(), request.inPlace());
-      if (request.inPlace() && disk.copy().basis() == SyncBase.NOTHING) {
-        throw new Refused(disk.key() + " has not been replicated to the target node yet");
-      }
-      disk.markOnStorage(point);
-      bytes.put(disk.copy().volume().toString(), disk.copy().bytes());
-    }
+    copied().forEach(disk -> bytes.put(disk.volume().toString(), disk.bytes()));
     // A configured size above the real one must not make the replica look too small.
     wanted
         .disks()
@@ -277,124 +247,31 @@ public final class ReplicaSource {
     announce(new SyncRequest(vmid, settings.node(), request.job(), point, copied()));
   }
 
-  private List<DiskSync> openDisks(ReplicatedDisks wanted, ReplicaCatalog catalog)
-      throws IOException, InterruptedException {
-    List<Disk> drives = new ArrayList<>();
-    List<Disk> detached = new ArrayList<>();
-    for (LocalDisks.Disk disk : wanted.disks()) {
-      Optional<Volume> volume = storages.find(VolumeId.parse(disk.volume()));
-      if (volume.isEmpty() && disk.use() != LocalDisks.Use.UNUSED) {
-        throw new Refused(disk.key() + ": '" + disk.volume() + "' does not exist");
-      }
-      new VolumeChains(storages)
-          .require(VolumeChains.Operation.REPLICATE, VolumeId.parse(disk.volume()));
-      boolean seen = !Drive.isFirmwareKey(disk.key());
-      String key = disk.use() == LocalDisks.Use.PENDING ? "pending-" + disk.key() : disk.key();
-      volume.ifPresent(
-          found ->
-              (disk.use() == LocalDisks.Use.DRIVE ? drives : detached)
-                  .add(new Disk(key, found, seen)));
-    }
-    if (drives.isEmpty() && detached.isEmpty()) {
-      throw new Refused("VM " + vmid + " has no local disks to replicate");
-    }
-    boolean stopped = processes.find(vmid).isEmpty();
-    List<DiskSync> all = new ArrayList<>();
-    for (List<Disk> group : List.of(drives, detached)) {
-      if (group.isEmpty()) {
-        continue;
-      }
-      boolean attached = drives.contains(group.getFirst());
-      PointInTimeDisks now =
-          attached
-              ? pointInTimeDisksFactory.create(vmid, group, request.still())
-              : pointInTimeDisksFactory.detached(vmid, group);
-      open.add(now);
-      for (Disk disk : group) {
-        String identity =
-            Objects.requireNonNull(catalog.disks().get(disk.volume().id().own().toString()));
-        all.add(
-            new DiskSync(
-                settings,
-                storages,
-                replicas,
-                request,
-                disk,
-                now,
-                stopped || !attached,
-                identity,
-                progress));
-      }
-    }
-    return all;
-  }
-
   private void announce(SyncRequest arrival) throws IOException, InterruptedException {
     List<VolumeId> volumes = arrival.disks().stream().map(ReplicaDisk::volume).toList();
     try (SourceTokens tokens = SourceTokens.place(storages, arrival.source(), volumes)) {
-      FutureTask<Mirrors.Peer> listening =
-          new FutureTask<>(() -> host.open(arrival, request.network()));
-      Thread.ofVirtual().name("replica-open-" + vmid).start(listening);
-      try {
-        for (PointInTimeDisks group : open) {
-          group.prepare();
-        }
-      } finally { // the next request to the other node must not overtake this one
-        peer = Uninterruptible.resultOf(listening);
-      }
+      disks.announce(host, arrival);
+      announced = true;
     }
   }
 
   private Answer take() throws IOException, InterruptedException {
-    if (peer == null) {
+    if (!announced) {
       open();
     }
-    Map<String, String> bitmaps = new HashMap<>();
-    disks.forEach(disk -> disk.bitmap().ifPresent(name -> bitmaps.put(disk.key(), name)));
-    PointInTimeDisks first = open.getFirst(); // the others do not change
-    if (first.isRunning() && !request.migrating()) {
-      guestFreeze.during(
-          vmid, store.require(vmid), progress, () -> first.take(this::mark, bitmaps));
-    } else {
-      first.take(this::mark, bitmaps);
-    }
-    if (disks.stream().anyMatch(disk -> Drive.isFirmwareKey(disk.key()))) {
-      first.identify(); // the process that has only just opened them
-    }
-    for (DiskSync disk : disks) {
-      disk.prepareTransfer();
-    }
+    disks.take(point);
     return Answer.DONE;
   }
 
-  private void mark() throws IOException, InterruptedException {
-    for (DiskSync disk : disks) {
-      disk.mark(point);
-    }
-  }
-
   private Answer send() throws IOException, InterruptedException {
-    Mirrors.Peer to = Objects.requireNonNull(peer, "the target node did not report an NBD address");
-    for (int i = 0; i < disks.size(); i++) {
-      DiskSync disk = disks.get(i);
-      try {
-        disk.send(
-            to,
-            ReplicaReceiver.name(i),
-            request.bytesPerSecond(),
-            () -> !isWanted() && request.there().getAsBoolean(),
-            DiskCopy.percent(disk.key(), progress));
-      } catch (IOException failed) {
-        if (isWanted()) {
-          throw new Refused(Replication.PASSED);
-        }
-        throw new IOException(
-            "cannot copy %s to node '%s': %s"
-                .formatted(disk.key(), request.target(), failed.getMessage()),
-            failed);
+    try {
+      disks.send(() -> !isWanted() && request.there().getAsBoolean());
+    } catch (IOException failed) {
+      if (isWanted()) {
+        throw new Refused(Replication.PASSED);
       }
+      throw failed;
     }
-    open.getFirst().confirm();
     return Answer.DONE;
   }
 
@@ -415,15 +292,13 @@ public final class ReplicaSource {
                     now.point(request.target(), point.id()).isPresent()
                         ? now.reported(request.target(), Optional.of(point.id()), volumes(copied()))
                         : now);
+    disks.committed(point);
     return Answer.DONE;
   }
 
   private Answer keep() throws IOException, InterruptedException {
     try {
-      open.getFirst().confirm();
-      for (DiskSync disk : disks) {
-        disk.keep(point);
-      }
+      disks.keep(point);
     } finally {
       close(); // waiters for the guest's lock need not wait for the other node
     }
@@ -434,13 +309,19 @@ public final class ReplicaSource {
   /** Creates instances from the dependencies that they share. */
   public record Factory(
       GuestSettings settings,
-      VmConfigStore store,
+      ReplicatedGuests store,
       Storages storages,
       LocalReplicas replicas,
       LockWaiters lockWaiters,
-      QemuProcesses processes,
-      GuestFreeze guestFreeze,
-      PointInTimeDisks.Factory pointInTimeDisksFactory) {
+      SourceDisks.Factory vms,
+      SourceDisks.Factory containers) {
+    SourceDisks.Factory disks(GuestType type) {
+      return switch (type) {
+        case VM -> vms;
+        case CONTAINER -> containers;
+      };
+    }
+
     public ReplicaSource create(
         Replication.Request request, ReplicaHost host, GuestLocks.Held lock, Progress progress) {
       return new ReplicaSource(this, request, host, lock, progress);

@@ -6,12 +6,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestConfig;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.replication.files.Replicas;
-import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.replication.LocalDisks;
@@ -19,8 +22,10 @@ import org.quorate.model.replication.RecoveryPoint;
 import org.quorate.model.replication.ReplicationJob;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeChains;
 
 /**
  * The disks of a guest that a replica on one node holds. The cloud-init drive is not among them:
@@ -33,7 +38,7 @@ public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacle
   public static final ReplicatedDisks NONE = new ReplicatedDisks(List.of(), List.of());
 
   /** Decides from the configurations alone, so also for another node's guest. */
-  public static ReplicatedDisks of(Storages nodeStorages, VmConfig config, NodeName target)
+  public static ReplicatedDisks of(Storages nodeStorages, GuestConfig config, NodeName target)
       throws IOException {
     StorageConfig storages = nodeStorages.config();
     List<LocalDisks.Disk> disks = new ArrayList<>();
@@ -50,7 +55,9 @@ public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacle
               disk.key()
                   + " cannot be replicated: "
                   + why.get()
-                  + "; move it with 'qm disk move', or set replicate=0 for it");
+                  + "; move it with '"
+                  + (config.type() == GuestType.VM ? "qm disk move" : "pct move-volume")
+                  + "', or set replicate=0 for it");
         }
       }
     }
@@ -62,13 +69,14 @@ public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacle
    * replica or a job for one there are none.
    */
   public static ReplicatedDisks forMigration(
-      VmConfigStore store, Storages nodeStorages, VmId vmid, VmConfig config, NodeName target)
+      ConfigStore<?> store, Storages nodeStorages, VmId vmid, GuestConfig config, NodeName target)
       throws IOException {
     return job(store, vmid, target).isPresent() ? of(nodeStorages, config, target) : NONE;
   }
 
   /** The number of the job that keeps, or kept, the guest's replica on that node. */
-  static Optional<Integer> job(VmConfigStore store, VmId vmid, NodeName target) throws IOException {
+  static Optional<Integer> job(ConfigStore<?> store, VmId vmid, NodeName target)
+      throws IOException {
     ReplicaCatalogs catalogs = store.catalogs();
     Optional<Integer> listed =
         catalogs.read(vmid).flatMap(catalog -> catalog.replica(target)).map(RecoveryPoint::job);
@@ -93,6 +101,17 @@ public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacle
         : Optional.of(
             "storage '%s' has type '%s', but replication requires a directory, thin LVM or ZFS storage"
                 .formatted(id, storage.get().type()));
+  }
+
+  /** One of them on this node's storage; empty for an unused one that does not exist. */
+  public static Optional<Volume> find(Storages storages, LocalDisks.Disk disk) throws IOException {
+    VolumeId id = VolumeId.parse(disk.volume());
+    Optional<Volume> volume = storages.find(id);
+    if (volume.isEmpty() && disk.use() != LocalDisks.Use.UNUSED) {
+      throw new Refused(disk.key() + ": '" + disk.volume() + "' does not exist");
+    }
+    new VolumeChains(storages).require(VolumeChains.Operation.REPLICATE, id);
+    return volume;
   }
 
   public boolean contains(VolumeId volume) {

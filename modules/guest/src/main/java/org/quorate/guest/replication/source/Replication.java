@@ -5,25 +5,27 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.quorate.guest.ConfigLock;
+import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.DiskTransfer;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.blocks.PointInTimeView;
-import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.migration.nodes.Cidr;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.SyncRound;
+import org.quorate.guest.replication.files.ReplicatedGuests;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.stream.StreamEndpoint;
 import org.quorate.guest.vmfiles.GuestSettings;
-import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -41,7 +43,7 @@ public final class Replication {
   private static final Duration LOCK_WAIT = Duration.ofMillis(100);
 
   private final GuestSettings settings;
-  private final VmConfigStore store;
+  private final ReplicatedGuests store;
   private final Storages storages;
   private final GuestLocks locks;
   private final LocalReplicas localReplicas;
@@ -51,7 +53,7 @@ public final class Replication {
 
   public Replication(
       GuestSettings settings,
-      VmConfigStore store,
+      ReplicatedGuests store,
       Storages storages,
       GuestLocks locks,
       LocalReplicas localReplicas,
@@ -82,7 +84,7 @@ public final class Replication {
    * @param inPlace whether the other node has the replica's files open, so that they must not be
    *     replaced
    */
-  record Request(
+  public record Request(
       VmId guest,
       NodeName target,
       int job,
@@ -115,13 +117,13 @@ public final class Replication {
     var there = cluster.replicas(target).holding(vmid);
     GuestLocks.Held held = locks.take(vmid, LOCK_WAIT);
     if (held == null) {
-      progress.line(PASSED);
+      progress.line(passed(vmid));
       return Optional.empty();
     }
     boolean begun = false;
     try {
       localReplicas.takeOver(vmid);
-      VmConfig config = store.require(vmid);
+      GuestConfig config = store.require(vmid);
       begun = config.get("lock").isEmpty() && ConfigLock.unfinishedRollback(config).isEmpty();
     } finally {
       if (!begun) {
@@ -129,7 +131,8 @@ public final class Replication {
       }
     }
     if (!begun) {
-      progress.line("VM " + vmid + " is locked: replication waits for that operation to finish");
+      progress.line(
+          store.label(vmid) + " is locked: replication waits for that operation to finish");
       return Optional.empty();
     }
     Request request =
@@ -155,10 +158,19 @@ public final class Replication {
       return Optional.of(source.point());
     }
     if (end.reason().equals(PASSED)) {
-      progress.line(PASSED);
+      progress.line(passed(vmid));
       return Optional.empty();
     }
     throw new IOException(end.reason());
+  }
+
+  private String passed(VmId vmid) {
+    return store.type(vmid) == GuestType.VM ? PASSED : PASSED.replace("the VM", "the container");
+  }
+
+  /** The VMs and containers that jobs refer to. */
+  public ReplicatedGuests guests() {
+    return store;
   }
 
   /** Removes the replica that another node keeps. */
@@ -193,8 +205,7 @@ public final class Replication {
         .flatMap(replicas -> GuestReplicas.snapshotObstacle(replicas.disks()))
         .map(
             why ->
-                "VM "
-                    + vmid
+                store.label(vmid)
                     + " cannot be migrated now, and a failover would lose its snapshots: "
                     + why);
   }
@@ -213,6 +224,13 @@ public final class Replication {
   public Mirrors.Peer open(SyncRequest arrival, Optional<String> network)
       throws IOException, InterruptedException {
     return localReplicas.open(arrival, Cidr.localAddress(settings.node(), cluster, network));
+  }
+
+  /** As {@link ReplicaHost#openStream}, on the node that keeps it. */
+  public StreamEndpoint openStream(SyncRequest arrival, Optional<String> network)
+      throws IOException, InterruptedException {
+    return localReplicas.openStream(
+        arrival, Cidr.localAddress(settings.node(), cluster, network), cluster.streams());
   }
 
   /** As {@link ReplicaHost#keep}, on the node that keeps it. */

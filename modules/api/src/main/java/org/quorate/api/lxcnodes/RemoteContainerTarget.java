@@ -1,0 +1,166 @@
+package org.quorate.api.lxcnodes;
+
+import static org.quorate.api.lxcnodes.ContainerTargetMethods.INCOMING;
+import static org.quorate.api.lxcnodes.ContainerTargetMethods.OBSTACLES;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.ApiException;
+import org.quorate.api.Caller;
+import org.quorate.api.NodeForwarder;
+import org.quorate.api.Request;
+import org.quorate.api.Verb;
+import org.quorate.guest.StartObstacle;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.nodes.ContainerTarget;
+import org.quorate.guest.migration.nodes.VolumeRequest;
+import org.quorate.guest.stream.StreamEndpoint;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.Upid;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+
+/** The client for another node's {@link ContainerTargetMethods}, called as root. */
+public record RemoteContainerTarget(NodeName node, NodeForwarder others)
+    implements ContainerTarget {
+  private static final int NO_SUCH_METHOD = 501;
+
+  /** The request was sent, but no response arrived. */
+  private static final int ANSWER_FAILED = 596;
+
+  private static final Duration FILE_WAIT = Duration.ofSeconds(5);
+
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  /** Longer than a start takes with all of its own time limits. */
+  private static final Duration START_LIMIT = Duration.ofMinutes(10);
+
+  @Override
+  public List<StartObstacle> obstacles(VmId vmid) throws IOException {
+    Object answer = map(call(Verb.GET, "/lxc/" + vmid + OBSTACLES, Map.of())).get("obstacles");
+    if (!(answer instanceof List<?> rows)) {
+      throw new IOException("unexpected response from node '" + node + "'");
+    }
+    return rows.stream()
+        .map(RemoteContainerTarget::map)
+        .map(RemoteContainerTarget::obstacle)
+        .toList();
+  }
+
+  /** A kind of a later release is an obstacle all the same. */
+  private static StartObstacle obstacle(Map<?, ?> row) {
+    StartObstacle.Kind kind =
+        Arrays.stream(StartObstacle.Kind.values())
+            .filter(one -> one.word().equals(row.get("kind")))
+            .findFirst()
+            .orElse(StartObstacle.Kind.MACHINE);
+    return new StartObstacle(
+        kind, String.valueOf(row.get("name")), String.valueOf(row.get("text")));
+  }
+
+  @Override
+  public void allocate(Migration migration, List<VolumeRequest> volumes) throws IOException {
+    String text = volumes.stream().map(VolumeRequest::toString).collect(Collectors.joining(","));
+    var unused = ask(Verb.POST, "", migration, text.isEmpty() ? Map.of() : Map.of("volumes", text));
+  }
+
+  @Override
+  public StreamEndpoint open(Migration migration, Optional<String> network) throws IOException {
+    return StreamAnswer.read(
+        node,
+        ask(
+            Verb.POST,
+            "/open",
+            migration,
+            network.map(cidr -> Map.of("network", cidr)).orElse(Map.of())));
+  }
+
+  @Override
+  public void confirm(Migration migration) throws IOException {
+    var unused = ask(Verb.PUT, "", migration, Map.of());
+  }
+
+  @Override
+  public boolean arrive(Migration migration) throws IOException {
+    return Flag.isOn(
+        String.valueOf(ask(Verb.POST, "/finish", migration, Map.of()).get("complete")));
+  }
+
+  @Override
+  public void drop(Migration migration) throws IOException {
+    var unused = ask(Verb.DELETE, "", migration, Map.of());
+  }
+
+  @Override
+  public void start(VmId vmid) throws IOException, InterruptedException {
+    long end = System.nanoTime() + START_LIMIT.toNanos();
+    String task = String.valueOf(startTask(vmid));
+    while (System.nanoTime() - end < 0) {
+      Map<?, ?> status =
+          map(call(Verb.GET, "/tasks/" + Upid.pathSegment(task) + "/status", Map.of()));
+      if ("stopped".equals(status.get("status"))) {
+        String result = String.valueOf(status.get("exitstatus"));
+        if (!result.equals("OK") && !result.startsWith("WARNINGS")) {
+          throw new Refused(result);
+        }
+        return;
+      }
+      Thread.sleep(POLL);
+    }
+    throw new IOException("the task " + task + " has not finished");
+  }
+
+  /** That node may not have applied the rename of the configuration file yet. */
+  private @Nullable Object startTask(VmId vmid) throws IOException, InterruptedException {
+    long end = System.nanoTime() + FILE_WAIT.toNanos();
+    while (true) {
+      try {
+        return call(Verb.POST, "/lxc/" + vmid + "/status/start", Map.of());
+      } catch (Refused no) {
+        if (System.nanoTime() - end >= 0) {
+          throw no;
+        }
+        Thread.sleep(POLL);
+      }
+    }
+  }
+
+  private Map<?, ?> ask(Verb verb, String path, Migration migration, Map<String, String> more)
+      throws IOException {
+    Map<String, String> parameters = new LinkedHashMap<>(more);
+    parameters.put("id", migration.id().value());
+    parameters.put("source", migration.source().value());
+    return map(call(verb, "/lxc/" + migration.vmid() + INCOMING + path, parameters));
+  }
+
+  private static Map<?, ?> map(@Nullable Object answer) {
+    return answer instanceof Map<?, ?> map ? map : Map.of();
+  }
+
+  private @Nullable Object call(Verb verb, String path, Map<String, String> parameters)
+      throws IOException {
+    try {
+      return others.ask(
+          node, new Request(verb, "/nodes/" + node + path, parameters, Caller.LOCAL_ROOT));
+    } catch (ApiException failed) {
+      switch (failed.status()) {
+        case ANSWER_FAILED -> throw new IOException(failed.sentence(), failed);
+        case NO_SUCH_METHOD ->
+            throw new Refused(
+                "the Quorate release on node '"
+                    + node
+                    + "' does not support containers: upgrade that node",
+                failed);
+        default -> throw new Refused(failed.sentence(), failed);
+      }
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package org.quorate.api.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.api.recovery.GuestNode.HERE;
+import static org.quorate.api.recovery.GuestNode.PEER;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.migration.Arrival;
+import org.quorate.guest.lxc.migration.Departures;
+import org.quorate.guest.lxc.replication.SyncViews;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.MigrationId;
+import org.quorate.guest.migration.nodes.VolumeRequest;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+
+/** The crashes of containers' migrations and replication. Their states are set up directly. */
+final class ContainerMoveScenarios {
+  private static final VmId CT = new VmId(900_215);
+  private static final String RAW = "vm-900215-disk-0.raw";
+  private static final VolumeId VOLUME = VolumeId.parse("store:900215/" + RAW);
+  private static final String UNLOCKED = "rootfs: " + VOLUME + ",size=1M\n";
+  private static final String MIGRATING = "lock: migrate\n" + UNLOCKED;
+
+  private ContainerMoveScenarios() {}
+
+  static List<CrashScenario> all() {
+    return List.of(departure(), arrival(), syncView());
+  }
+
+  private static Path file(GuestNode node, NodeName owner) throws IOException {
+    return Files.createDirectories(node.settings.nodes().resolve(owner + "/lxc"))
+        .resolve(CT + ".conf");
+  }
+
+  private static void isHere(GuestNode node) throws IOException {
+    assertThat(file(node, HERE)).hasContent(UNLOCKED);
+    assertThat(node.images(CT)).containsExactly(RAW);
+  }
+
+  private static void isOnPeerOnly(GuestNode node) throws IOException {
+    assertThat(file(node, PEER)).hasContent(UNLOCKED);
+    assertThat(file(node, HERE)).doesNotExist();
+    assertThat(node.images(CT)).isEmpty();
+  }
+
+  /** In the first phase the file is still here; in the others the target has it. */
+  private static CrashScenario departure() {
+    return GuestScenarios.staged(
+        Departures.KIND,
+        (node, phase) -> {
+          boolean here = phase.equals("locked");
+          Files.writeString(file(node, here ? HERE : PEER), here ? MIGRATING : UNLOCKED);
+          node.image(CT, RAW);
+          Migration migration = new Migration(CT, MigrationId.of(7), HERE);
+          node.journal.write(
+              Departures.record(migration, PEER, ContainerConfig.parse(UNLOCKED), List.of(VOLUME))
+                  .inPhase(phase));
+        },
+        (node, phase) -> {
+          if (phase.equals("locked")) {
+            isHere(node);
+          } else {
+            isOnPeerOnly(node);
+          }
+        });
+  }
+
+  /** The source has given up an incomplete copy, and has handed a complete one over. */
+  private static CrashScenario arrival() {
+    return GuestScenarios.staged(
+        Arrival.KIND,
+        (node, phase) -> {
+          Files.writeString(file(node, PEER), UNLOCKED);
+          node.guests
+              .containers()
+              .incoming()
+              .allocate(
+                  new Migration(CT, MigrationId.of(7), PEER),
+                  List.of(new VolumeRequest(VOLUME, 1 << 20, VOLUME.storage())));
+          assertThat(node.images(CT)).hasSize(1);
+          if (phase.equals("complete")) {
+            node.journal.write(node.journal.list(Arrival.KIND).getFirst().inPhase(phase));
+            Files.delete(file(node, PEER));
+            Files.writeString(file(node, HERE), MIGRATING);
+          }
+        },
+        (node, phase) -> {
+          if (phase.equals("complete")) {
+            isHere(node);
+          } else {
+            isOnPeerOnly(node);
+          }
+        });
+  }
+
+  private static CrashScenario syncView() {
+    return GuestScenarios.staged(
+        SyncViews.KIND,
+        (node, phase) -> {
+          Files.writeString(file(node, HERE), UNLOCKED);
+          node.image(CT, RAW);
+          node.image(CT, "." + RAW + ".sync");
+          node.journal.write(
+              SyncViews.KIND
+                  .of(CT.toString())
+                  .withAllocated(List.of(VOLUME))
+                  .with("thaw", 1)
+                  .inPhase(phase));
+        },
+        (node, phase) -> isHere(node));
+  }
+}

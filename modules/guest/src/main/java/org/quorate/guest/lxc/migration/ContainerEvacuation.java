@@ -1,0 +1,56 @@
+package org.quorate.guest.lxc.migration;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.quorate.guest.bulk.action.EvacuationDriver;
+import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.TargetStorages;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+
+/**
+ * Evacuates containers: running ones are restarted on their target.
+ *
+ * @param datacenter the text of datacenter.cfg
+ */
+public record ContainerEvacuation(ContainerMigration migration, Supplier<String> datacenter)
+    implements EvacuationDriver {
+  private static final String NO_COPIES = "add --with-local-disks, or move it to shared storage";
+
+  @Override
+  public Collection<NodeName> targets() {
+    return migration.conditions().others();
+  }
+
+  @Override
+  public Candidate candidate(VmId vmid, boolean withLocalDisks) throws IOException {
+    ContainerMigrationConditions conditions = migration.conditions();
+    boolean copies = withLocalDisks || !conditions.processes().isRunning(vmid);
+    return new Candidate() {
+      @Override
+      public List<String> obstacles(NodeName target) throws IOException {
+        return conditions.reasons(
+            vmid, target, TargetStorages.SAME, copies ? Optional.empty() : Optional.of(NO_COPIES));
+      }
+
+      @Override
+      public void migrate(NodeName target, Progress progress)
+          throws IOException, InterruptedException {
+        List<String> obstacles = copies ? List.of() : obstacles(target);
+        if (!obstacles.isEmpty()) {
+          throw new Refused(obstacles.getFirst());
+        }
+        MigrationOptions options =
+            MigrationOptions.of(-1, Optional.empty(), Map.of(), datacenter.get());
+        migration.migrate(
+            ContainerMigrationRequest.of(vmid, target, true, options, false), progress);
+      }
+    };
+  }
+}

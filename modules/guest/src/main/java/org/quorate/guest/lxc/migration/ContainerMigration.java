@@ -1,0 +1,36 @@
+package org.quorate.guest.lxc.migration;
+
+import java.io.IOException;
+import org.quorate.guest.Ownership;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.lifecycle.ContainerStart;
+import org.quorate.guest.lxc.lifecycle.ContainerStop;
+import org.quorate.guest.replication.source.ReplicaHandOver;
+import org.quorate.model.Progress;
+
+/**
+ * Migrates containers. A running one is shut down first, and started again on the node that has it
+ * in the end. HA's containers are not started: the LRM that holds the lease does that.
+ */
+public record ContainerMigration(
+    MigrationContext node,
+    ContainerMigrationConditions conditions,
+    Ownership ownership,
+    ContainerStop stop,
+    ContainerStart start,
+    ReplicaHandOver.Factory replicaHandOvers) {
+  /** Runs the checks of {@link #migrate} without side effects. */
+  public void check(ContainerMigrationRequest request) throws IOException {
+    ContainerConfig config = node.store().require(request.vmid());
+    conditions.requireAllowed(request, config);
+    if (!node.replicas().has(request.vmid())) { // else the takeover decides which volumes it has
+      var route = conditions.require(request, config);
+    }
+  }
+
+  /** After a failure the container is on this node as before, unless the message says otherwise. */
+  public void migrate(ContainerMigrationRequest request, Progress progress)
+      throws IOException, InterruptedException {
+    new OutgoingContainer(this, request, progress).run();
+  }
+}

@@ -1,0 +1,251 @@
+package org.quorate.guest.lxc.migration;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.StartObstacle;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.guest.lxc.files.ContainerStore;
+import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
+import org.quorate.guest.migration.MigrationRequest;
+import org.quorate.guest.migration.TargetStorages;
+import org.quorate.guest.migration.check.MigrationPreconditions;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.replication.source.ReplicatedDisks;
+import org.quorate.guest.snapshot.LostSnapshots;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.model.replication.GuestReplicas;
+import org.quorate.storage.DirectoryLayout;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.StorageConfig;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+
+/** Checks whether a container can migrate to another node, without changing anything. */
+public record ContainerMigrationConditions(
+    ContainerStore store,
+    Storages storages,
+    Cluster cluster,
+    ContainerProcesses processes,
+    MigrationPreconditions nodes) {
+  /** The other online nodes. */
+  public SortedSet<NodeName> others() {
+    return nodes.others();
+  }
+
+  /** The other nodes of the cluster, online or not. */
+  public SortedSet<NodeName> allOthers() {
+    return nodes.allOthers();
+  }
+
+  /** All known reasons why a container of this node cannot migrate there; one sentence each. */
+  public List<String> reasons(VmId vmid, NodeName target, TargetStorages mapping)
+      throws IOException {
+    return reasons(vmid, target, mapping, Optional.empty());
+  }
+
+  /**
+   * @param noCopies why local volumes may not be copied; empty if they may
+   */
+  List<String> reasons(
+      VmId vmid, NodeName target, TargetStorages mapping, Optional<String> noCopies)
+      throws IOException {
+    ContainerConfig config = store.require(vmid);
+    try {
+      nodes.requireOnline(target);
+    } catch (Refused offline) {
+      return List.of(String.valueOf(offline.getMessage()));
+    }
+    VolumeRoute route = route(vmid, config, target, mapping, noCopies);
+    return route.obstacles().isEmpty() ? onTarget(vmid, config, target, route) : route.obstacles();
+  }
+
+  /** What keeps HA from migrating a container of any node, according to the configurations. */
+  public List<String> haObstacles(VmId vmid, ContainerConfig config, NodeName target)
+      throws IOException {
+    return route(
+            vmid, config, target, TargetStorages.SAME, noCopies(MigrationRequest.HaRole.CALLER))
+        .obstacles();
+  }
+
+  private static Optional<String> noCopies(MigrationRequest.HaRole ha) {
+    return ha == MigrationRequest.HaRole.NONE
+        ? Optional.empty()
+        : Optional.of(
+            "HA does not copy volumes. Move it to shared storage, or replicate it with 'pvesr create-local-job'");
+  }
+
+  /** Refuses a request for what this node alone can see, apart from the volumes. */
+  void requireAllowed(ContainerMigrationRequest request, ContainerConfig config)
+      throws IOException {
+    VmId vmid = request.vmid();
+    if (store.read(request.target(), vmid).isPresent()) {
+      throw new Refused("CT " + vmid + " is already on node '" + request.target() + "'");
+    }
+    nodes.requireOnline(request.target());
+    ConfigLock.requireUnlocked(vmid, config, request.ignoreLock());
+    if (!cluster.quorate()) {
+      throw new Refused("the cluster has no quorum: see 'pvecm status'");
+    }
+    request.validate(processes.isRunning(vmid));
+  }
+
+  /** The route of a request; refused with the first obstacle here or on the target. */
+  VolumeRoute require(ContainerMigrationRequest request, ContainerConfig config)
+      throws IOException {
+    VmId vmid = request.vmid();
+    VolumeRoute route =
+        route(vmid, config, request.target(), request.options().storages(), noCopies(request.ha()));
+    List<String> reasons =
+        route.obstacles().isEmpty()
+            ? onTarget(vmid, config, request.target(), route)
+            : route.obstacles();
+    if (!reasons.isEmpty()) {
+      throw new Refused(
+          "cannot migrate CT %s to node '%s': %s"
+              .formatted(vmid, request.target(), reasons.getFirst()));
+    }
+    return route;
+  }
+
+  /**
+   * A running container must be able to start there. A stopped one only needs a node that manages
+   * containers. A hook script may provide bridges, devices and volumes.
+   */
+  private List<String> onTarget(
+      VmId vmid, ContainerConfig config, NodeName target, VolumeRoute route) throws IOException {
+    List<StartObstacle> obstacles;
+    try {
+      obstacles = Uninterruptible.get(() -> cluster.containers(target).obstacles(vmid));
+    } catch (Refused | IOException silent) {
+      return List.of(String.valueOf(silent.getMessage()));
+    }
+    boolean running = processes.isRunning(vmid);
+    Optional<String> script = config.get("hookscript");
+    return obstacles.stream()
+        .filter(obstacle -> running && !route.resolves(obstacle))
+        .filter(
+            obstacle ->
+                script.isEmpty()
+                    || script.get().equals(obstacle.name())
+                    || !obstacle.kind().isTransient())
+        .map(StartObstacle::text)
+        .toList();
+  }
+
+  private VolumeRoute route(
+      VmId vmid,
+      ContainerConfig stored,
+      NodeName target,
+      TargetStorages mapping,
+      Optional<String> noCopies)
+      throws IOException {
+    ContainerConfig config = LostSnapshots.without(stored);
+    StorageConfig known = storages.config();
+    ReplicatedDisks synced = ReplicatedDisks.forMigration(store, storages, vmid, config, target);
+    VolumeRoute route = new VolumeRoute(new TreeMap<>(), new TreeSet<>(), hostPaths(config));
+    Set<VolumeId> seen = new HashSet<>();
+    for (VolumeId volume : config.volumes()) {
+      if (!seen.add(volume.own())) {
+        continue;
+      }
+      StorageDefinition from = known.storage(volume.storage()).orElse(null);
+      if (from == null) {
+        route.obstacles().add("the storage of '" + volume + "' does not exist");
+        continue;
+      }
+      StorageId to = mapping.of(from.id(), from.shared()).orElse(null);
+      if (to == null) {
+        from.refusal(target).ifPresent(route.obstacles()::add);
+      } else if (synced.contains(volume)) {
+        route.replicated().add(volume);
+        if (!to.equals(from.id())) {
+          route
+              .obstacles()
+              .add(
+                  "'%s' has a replica on node '%s', which the migration reuses: omit --target-storage, or remove the replica with 'pvesr delete'"
+                      .formatted(volume, target));
+        }
+      } else {
+        route.copied().put(volume, to);
+        noCopies
+            .map(why -> "'" + volume + "' is on local storage: " + why)
+            .or(() -> copyObstacle(vmid, config, volume, known, to))
+            .or(
+                () ->
+                    storageObstacle(known, to, target)
+                        .map(why -> why + "; choose another storage with --target-storage"))
+            .ifPresent(route.obstacles()::add);
+      }
+    }
+    if (!route.replicated().isEmpty()) {
+      GuestReplicas.snapshotObstacle(store.catalogs().lookup().disks(config.text()))
+          .ifPresent(route.obstacles()::add);
+    }
+    return route;
+  }
+
+  private static List<String> hostPaths(ContainerConfig config) {
+    List<String> obstacles = new ArrayList<>();
+    try {
+      for (Map<String, String> values :
+          List.<Map<String, String>>of(config.values(), config.pending().values())) {
+        for (MountPoint mount : MountPoint.in(values)) {
+          if (mount.hostPath().isPresent() && !mount.shared()) {
+            obstacles.add(
+                "%s: '%s' is a path of this host: set shared=1 if every node has it, or remove the mount point"
+                    .formatted(mount.key(), mount.source()));
+          }
+        }
+      }
+    } catch (InvalidInput invalid) {
+      obstacles.add(String.valueOf(invalid.getMessage()));
+    }
+    return obstacles;
+  }
+
+  private static Optional<String> copyObstacle(
+      VmId vmid, ContainerConfig config, VolumeId volume, StorageConfig known, StorageId to) {
+    if (volume.own().isBase() || !volume.owner().equals(Optional.of(vmid))) {
+      return Optional.of(
+          "'%s' belongs to %s, and is not copied: move it to shared storage first"
+              .formatted(volume, volume.own().isBase() ? "a template" : "another guest"));
+    }
+    if (DirectoryLayout.format(volume) == DiskFormat.QCOW2) {
+      return Optional.of("'" + volume + "' is not a container's volume: remove its entry");
+    }
+    return config.snapshotVolumes().stream().anyMatch(volume::isSameAs)
+            && CopyMethod.of(known, volume, to) != CopyMethod.DATASET
+        ? Optional.of(
+            "'"
+                + volume
+                + "' has snapshots, which are copied only between ZFS storages: delete them first with 'pct delsnapshot'")
+        : Optional.empty();
+  }
+
+  private static Optional<String> storageObstacle(
+      StorageConfig known, StorageId id, NodeName target) {
+    StorageDefinition storage = known.storage(id).orElse(null);
+    if (storage == null) {
+      return Optional.of(known.absence(id));
+    }
+    return storage.holdsContainers()
+        ? storage.refusal(target)
+        : Optional.of("storage '" + id + "' does not have content type 'rootdir'");
+  }
+}

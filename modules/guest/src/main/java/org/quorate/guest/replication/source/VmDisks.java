@@ -1,0 +1,218 @@
+package org.quorate.guest.replication.source;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.quorate.guest.blocks.Mirrors;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.SyncPoint;
+import org.quorate.guest.replication.files.ReplicaReceiver;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.replication.nodes.ReplicaHost;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
+import org.quorate.guest.replication.nodes.SyncRequest;
+import org.quorate.guest.replication.replica.LocalReplicas;
+import org.quorate.guest.runtime.GuestFreeze;
+import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.guest.volume.PointInTimeDisks;
+import org.quorate.guest.volume.PointInTimeDisks.Disk;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.model.replication.LocalDisks;
+import org.quorate.model.replication.ReplicaCatalog;
+import org.quorate.storage.Volume;
+import org.quorate.storage.node.Storages;
+
+/** A VM's disks in one round of replication, which QEMU sends over NBD. */
+public final class VmDisks implements SourceDisks {
+  private final Factory shared;
+  private final Replication.Request request;
+  private final VmId vmid;
+  private final Progress progress;
+
+  /** The guest's drives, then the disks that its QEMU does not have open; empty when closed. */
+  private final List<PointInTimeDisks> open = new ArrayList<>();
+
+  /** Set when the disks are opened. */
+  private List<DiskSync> disks = List.of();
+
+  /** Set by {@link #announce}. */
+  private Mirrors.@Nullable Peer peer;
+
+  private VmDisks(Factory shared, Replication.Request request, Progress progress) {
+    this.shared = shared;
+    this.request = request;
+    this.vmid = request.guest();
+    this.progress = progress;
+  }
+
+  @Override
+  public void open(
+      ReplicatedDisks wanted, ReplicaInventory there, ReplicaCatalog catalog, SyncPoint point)
+      throws IOException, InterruptedException {
+    disks = openDisks(wanted, catalog);
+    for (DiskSync disk : disks) {
+      disk.plan(there, catalog, request.target(), request.inPlace());
+      if (request.inPlace() && disk.copy().basis() == SyncBase.NOTHING) {
+        throw new Refused(disk.key() + " has not been replicated to the target node yet");
+      }
+      disk.markOnStorage(point);
+    }
+  }
+
+  private List<DiskSync> openDisks(ReplicatedDisks wanted, ReplicaCatalog catalog)
+      throws IOException, InterruptedException {
+    List<Disk> drives = new ArrayList<>();
+    List<Disk> detached = new ArrayList<>();
+    for (LocalDisks.Disk disk : wanted.disks()) {
+      Optional<Volume> volume = ReplicatedDisks.find(shared.storages, disk);
+      boolean seen = !Drive.isFirmwareKey(disk.key());
+      String key = disk.use() == LocalDisks.Use.PENDING ? "pending-" + disk.key() : disk.key();
+      volume.ifPresent(
+          found ->
+              (disk.use() == LocalDisks.Use.DRIVE ? drives : detached)
+                  .add(new Disk(key, found, seen)));
+    }
+    if (drives.isEmpty() && detached.isEmpty()) {
+      throw new Refused("VM " + vmid + " has no local disks to replicate");
+    }
+    boolean stopped = shared.processes.find(vmid).isEmpty();
+    List<DiskSync> all = new ArrayList<>();
+    for (List<Disk> group : List.of(drives, detached)) {
+      if (group.isEmpty()) {
+        continue;
+      }
+      boolean attached = drives.contains(group.getFirst());
+      PointInTimeDisks now =
+          attached
+              ? shared.pointInTimeDisksFactory.create(vmid, group, request.still())
+              : shared.pointInTimeDisksFactory.detached(vmid, group);
+      open.add(now);
+      for (Disk disk : group) {
+        String identity =
+            Objects.requireNonNull(catalog.disks().get(disk.volume().id().own().toString()));
+        all.add(
+            new DiskSync(
+                shared.settings,
+                shared.storages,
+                shared.replicas,
+                request,
+                disk,
+                now,
+                stopped || !attached,
+                identity,
+                progress));
+      }
+    }
+    return all;
+  }
+
+  @Override
+  public List<ReplicaDisk> copies() {
+    return disks.stream().map(DiskSync::copy).toList();
+  }
+
+  @Override
+  public void announce(ReplicaHost host, SyncRequest arrival)
+      throws IOException, InterruptedException {
+    FutureTask<Mirrors.Peer> listening =
+        new FutureTask<>(() -> host.open(arrival, request.network()));
+    Thread.ofVirtual().name("replica-open-" + vmid).start(listening);
+    try {
+      for (PointInTimeDisks group : open) {
+        group.prepare();
+      }
+    } finally { // the next request to the other node must not overtake this one
+      peer = Uninterruptible.resultOf(listening);
+    }
+  }
+
+  @Override
+  public void take(SyncPoint point) throws IOException, InterruptedException {
+    Map<String, String> bitmaps = new HashMap<>();
+    disks.forEach(disk -> disk.bitmap().ifPresent(name -> bitmaps.put(disk.key(), name)));
+    PointInTimeDisks first = open.getFirst(); // the others do not change
+    if (first.isRunning() && !request.migrating()) {
+      shared.guestFreeze.during(
+          vmid, shared.store.require(vmid), progress, () -> first.take(() -> mark(point), bitmaps));
+    } else {
+      first.take(() -> mark(point), bitmaps);
+    }
+    if (disks.stream().anyMatch(disk -> Drive.isFirmwareKey(disk.key()))) {
+      first.identify(); // the process that has only just opened them
+    }
+    for (DiskSync disk : disks) {
+      disk.prepareTransfer();
+    }
+  }
+
+  private void mark(SyncPoint point) throws IOException, InterruptedException {
+    for (DiskSync disk : disks) {
+      disk.mark(point);
+    }
+  }
+
+  @Override
+  public void send(BooleanSupplier goOn) throws IOException, InterruptedException {
+    Mirrors.Peer to = Objects.requireNonNull(peer, "the target node did not report an NBD address");
+    for (int i = 0; i < disks.size(); i++) {
+      DiskSync disk = disks.get(i);
+      try {
+        disk.send(
+            to,
+            ReplicaReceiver.name(i),
+            request.bytesPerSecond(),
+            goOn,
+            DiskCopy.percent(disk.key(), progress));
+      } catch (IOException failed) {
+        throw SourceDisks.notCopied(disk.key(), request.target(), failed);
+      }
+    }
+    open.getFirst().confirm();
+  }
+
+  @Override
+  public void keep(SyncPoint point) throws IOException, InterruptedException {
+    open.getFirst().confirm();
+    for (DiskSync disk : disks) {
+      disk.keep(point);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (PointInTimeDisks drives = open.isEmpty() ? null : open.removeFirst();
+        PointInTimeDisks detached = open.isEmpty() ? null : open.removeFirst()) {
+      peer = null;
+    }
+  }
+
+  /** Creates instances from the dependencies that they share. */
+  public record Factory(
+      GuestSettings settings,
+      VmConfigStore store,
+      Storages storages,
+      LocalReplicas replicas,
+      QemuProcesses processes,
+      GuestFreeze guestFreeze,
+      PointInTimeDisks.Factory pointInTimeDisksFactory)
+      implements SourceDisks.Factory {
+    @Override
+    public SourceDisks create(Replication.Request request, Progress progress) {
+      return new VmDisks(this, request, progress);
+    }
+  }
+}
