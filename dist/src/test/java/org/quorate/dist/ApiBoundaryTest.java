@@ -54,7 +54,9 @@ class ApiBoundaryTest {
           "metrics.RemoteMetrics",
           "qemu.MigrationCluster",
           "qemu.RemoteTargetNode",
-          "lxcnodes.RemoteContainerTarget", "lxcnodes.StreamAnswer", "replication.RemoteReplicas",
+          "lxcnodes.RemoteContainerTarget",
+          "lxcnodes.StreamAnswer",
+          "replication.RemoteReplicas",
           "update.RemoteNodes",
           // Adapters between modules that must not depend on each other.
           "bulk.HaBulkControl",

@@ -93,9 +93,8 @@ class CodingRulesTest {
           Map.entry("VirtiofsDaemon", "virtiofsd outlives the daemon"),
           Map.entry("HostProgram", "qm and pct must survive a restart of quorate-ha"),
           Map.entry("IpmiSession", "ipmitool stays logged in between commands"),
+          Map.entry("StreamProgram", "streams a volume of any size to or from another node"),
           Map.entry(
-              "StreamProgram", "streams a volume of any size to or from another node"),
-Map.entry(
               "StreamProcess", "a container's archive streams through tar and a decompressor"),
           Map.entry("Foreground", "the program needs the caller's terminal"),
           Map.entry("TerminalMode", "stty needs the caller's terminal"),
