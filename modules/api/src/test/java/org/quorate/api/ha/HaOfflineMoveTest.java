@@ -30,7 +30,9 @@ class HaOfflineMoveTest extends HaStory {
         new Guests(
             GuestSettings.of(NODE1, directory, directory.resolve("run")),
             new Storages(directory.resolve("storage.cfg"), NODE1));
-    var obstacles = new MigrationObstacles(guests.migrationConditions());
+    var obstacles =
+        new MigrationObstacles(
+            guests.migrationConditions(), guests.containers().migrationConditions());
     CrmCommands queue =
         new CrmCommands(
             resources, cluster(), new Evacuation(resources.files(), cluster(), obstacles));
