@@ -61,11 +61,12 @@ suite_guests() {
 }
 
 suite_containers() {
+  local classes
+  mapfile -t classes < <(tagged_sources kernel-containers | class_names)
   prepare lab containers
   stage "a Debian template" bin/container-template debian # the tests' own hosts have no network to the outside
   QUORATE_OWN_CGROUPS=1 stage "tests tagged containers" tagged_tests containers -Djvm="$PWD/tools/laboratory/src/test/own-host/bin/java"
-  stage "containers under cgroup v2, AppArmor and systemd" bin/test-container-kernel "$(tagged_sources kernel-containers | class_names)" \
-    org.quorate.guest.lxc.lifecycle.{RunningContainer,ContainerOptions,DebianContainer}Test
+  stage "containers under cgroup v2, AppArmor and systemd" bin/test-container-kernel "${classes[@]}"
 }
 
 suite_container_failover() {

@@ -51,6 +51,7 @@ class CodingRulesTest {
           Map.entry("BlockLayer", "an empty marker in /run"),
           Map.entry("BootQueue", "an empty marker in /run"),
           Map.entry("BootStart", "a marker in /run"),
+          Map.entry("AppArmorProfile", "a file of the kernel"),
           Map.entry("CgroupTree", "the control files of cgroups"),
           Map.entry("CloudInit", "a record in /run"),
           Map.entry("ConfigStore", "/etc/pve: exclusive creation reserves the guest ID"),

@@ -68,6 +68,7 @@ public final class SystemdScope {
    * The command that runs {@code argv} without the daemon's seccomp filters, which forbid 32-bit
    * programs, and waits for it. It is {@code argv} itself on a host without systemd or D-Bus.
    *
+   * @param argv without line breaks, which systemd 252 copies unescaped into the unit's file
    * @param terminal whether the caller gives it a terminal instead of pipes
    */
   public static List<String> unfiltered(List<String> argv, boolean terminal) {

@@ -49,12 +49,12 @@ public record ContainerFiles(ContainerCommands commands) {
   /** Arguments: file, owner, mode. Owner and mode are set before the content is there to read. */
   private static final String RECEIVE =
       """
-      set -e
-      if [ -n "$3" ]; then umask 077; else umask 022; fi
-      : >"$1"
-      [ -z "$2" ] || chown "$2" "$1"
-      cat >"$1"
-      [ -z "$3" ] || chmod "$3" "$1"
+      set -e; \
+      if [ -n "$3" ]; then umask 077; else umask 022; fi; \
+      : >"$1"; \
+      [ -z "$2" ] || chown "$2" "$1"; \
+      cat >"$1"; \
+      [ -z "$3" ] || chmod "$3" "$1"\
       """;
 
   private static final String SEND =
@@ -121,6 +121,10 @@ public record ContainerFiles(ContainerCommands commands) {
   }
 
   private static String absolute(String path) {
+    if (path.chars().anyMatch(Character::isISOControl)) {
+      throw new InvalidInput(
+          "the path '" + Quoted.of(path) + "' has a control character: use another name");
+    }
     return path.startsWith("/") ? path : "/" + path;
   }
 

@@ -253,6 +253,9 @@ public final class LxcConfig {
   private void supervision() {
     ContainerCgroup cgroup = ContainerCgroup.of(files.vmid());
     set("lxc.rootfs.path", "dir:" + files.paths().rootfs(files.vmid()));
+    // Otherwise lxc-attach skips the container's seccomp policy if its caller has a filter of its
+    // own, as the daemon does, and the container's programs would run without that policy.
+    set("lxc.seccomp.allow_nesting", 1);
     set("lxc.cgroup.relative", 0);
     set("lxc.cgroup.dir.monitor", cgroup.monitorName() + "/" + Launcher.MONITOR_CGROUP);
     set("lxc.cgroup.dir.monitor.pivot", cgroup.monitorName());

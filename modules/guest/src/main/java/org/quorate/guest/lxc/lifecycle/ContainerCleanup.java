@@ -12,6 +12,7 @@ import org.quorate.guest.HookScript;
 import org.quorate.guest.LoggedProgress;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.files.ContainerStore;
+import org.quorate.guest.lxc.launch.AppArmorProfile;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.guest.network.Veths;
 import org.quorate.model.GuestType;
@@ -105,6 +106,7 @@ public record ContainerCleanup(
     mounts.release(vmid);
     cgroup.remove();
     veths.removeAll(vmid);
+    AppArmorProfile.unload(processes.files(vmid));
     processes.files(vmid).remove();
     boolean hookDue = Files.deleteIfExists(marker(vmid, STARTED));
     Files.deleteIfExists(marker(vmid, ACTIVE));

@@ -18,6 +18,7 @@ import org.quorate.guest.lxc.driver.LxcDriver;
 import org.quorate.guest.lxc.rootfs.RootArchive;
 import org.quorate.guest.lxc.rootfs.UnpackOptions;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.process.SystemdScope;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.NodeName;
@@ -119,8 +120,10 @@ final class ContainerHost implements Progress {
 
   /** Runs a shell command in the container, which must succeed. */
   String inside(String script) throws IOException, InterruptedException {
-    return run(
-        containers.commands().exec(CT, List.of("sh", "-c", script), false).toArray(String[]::new));
+    List<String> argv = containers.commands().exec(CT, List.of("sh", "-c", script), false);
+    // 'pct exec' runs in its caller, but these tests may have the daemon's restrictions.
+    boolean restricted = containers.config(CT).arch().equals("i386");
+    return run((restricted ? SystemdScope.unfiltered(argv, false) : argv).toArray(String[]::new));
   }
 
   /** Runs a program that ends the container, and with it itself. */

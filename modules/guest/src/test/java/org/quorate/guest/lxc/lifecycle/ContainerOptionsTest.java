@@ -77,6 +77,7 @@ class ContainerOptionsTest {
   }
 
   @Test
+  @Tag(Suite.KERNEL_CONTAINERS)
   void anIdMapPassesOneUserThroughToABindMount() throws Exception {
     Path share = Files.createDirectory(dir.resolve("share"));
     run("chown", "1000:1000", Files.writeString(share.resolve("mapped"), "").toString());
@@ -96,6 +97,7 @@ class ContainerOptionsTest {
   }
 
   @Test
+  @Tag(Suite.KERNEL_CONTAINERS)
   void aDeviceGetsItsOwnerAndCanBeReadOnly() throws Exception {
     Path device = Path.of("/dev/shm/quorate-zero" + dir.getFileName());
     run("mknod", device.toString(), "c", "1", "5");
@@ -126,7 +128,9 @@ class ContainerOptionsTest {
     return found;
   }
 
+  /** In the virtual machine, the caller has a seccomp filter of its own, as the daemon does. */
   @Test
+  @Tag(Suite.KERNEL_CONTAINERS)
   void featuresAreOffUnlessTheyAreSet() throws Exception {
     assertThat(features("")).isEmpty();
     assertThat(features("features: keyctl=1,fuse=1,nesting=1,force_rw_sys=1,mknod=1").lines())
@@ -167,6 +171,7 @@ class ContainerOptionsTest {
   }
 
   @Test
+  @Tag(Suite.KERNEL_CONTAINERS)
   void theHostObtainsAnAddressByDhcp() throws Exception {
     Path server =
         Files.writeString(
@@ -204,6 +209,7 @@ class ContainerOptionsTest {
   }
 
   @Test
+  @Tag(Suite.KERNEL_CONTAINERS)
   void filesAreCopiedWithinTheContainersRoot() throws Exception {
     host.start("unprivileged: 1", "arch: i386");
     ContainerFiles files = host.containers.files();
@@ -214,6 +220,9 @@ class ContainerOptionsTest {
     assertThat(host.inside("stat -c '%u %g %a' '/tmp/a $file %n'")).isEqualTo("0 44 640");
     files.pull(CT, "/tmp/a $file %n", dir.resolve("copy"), ContainerFiles.Attributes.DEFAULT);
     assertThat(dir.resolve("copy")).hasContent("text");
+
+    assertThatThrownBy(() -> files.push(CT, source, "/tmp/two\nlines", attributes))
+        .hasMessageContaining("control character");
 
     host.inside("ln -s " + source + " /link");
     assertThatThrownBy(
@@ -257,6 +266,7 @@ class ContainerOptionsTest {
   }
 
   @Test
+  @Tag(Suite.KERNEL_CONTAINERS)
   void eachConsoleModeReachesTheContainer() throws Exception {
     host.start("unprivileged: 1");
     assertConsoleShows("", "CT100 login:");

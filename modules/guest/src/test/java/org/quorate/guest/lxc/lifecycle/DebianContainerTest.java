@@ -45,6 +45,7 @@ class DebianContainerTest {
   }
 
   @Test
+  @Tag(Suite.KERNEL_CONTAINERS)
   void bootsWithItsNameAndAddressRebootsFromInsideAndShutsDown() throws Exception {
     Files.copy(
         Path.of(run(Checkout.ROOT.resolve("bin/container-template").toString(), "debian")),

@@ -66,6 +66,7 @@ class RunningContainerTest {
   }
 
   @Test
+  @Tag(Suite.KERNEL_CONTAINERS)
   void liveChangesSurviveARebootFromInside() throws Exception {
     host.start("unprivileged: 1", "memory: 64", "cores: 1");
     ContainerConfig changed =
@@ -83,7 +84,7 @@ class RunningContainerTest {
     ContainerCgroup cgroup = processes.cgroup(CT);
     host.endFromInside("reboot", "-f");
     await()
-        .pollInterval(Duration.ofMillis(5))
+        .pollInterval(Duration.ofMillis(20))
         .until(
             () -> {
               assertThat(cgroup.isRunning()).as("runs throughout its reboot").isTrue();
@@ -118,6 +119,7 @@ class RunningContainerTest {
   }
 
   @Test
+  @Tag(Suite.KERNEL_CONTAINERS)
   void aLaterDaemonCleansUpAfterAPoweroffFromInside() throws Exception {
     host.start(NET, host.hookScript(""));
     host.restartDaemon();
@@ -133,6 +135,7 @@ class RunningContainerTest {
   }
 
   @Test
+  @Tag(Suite.KERNEL_CONTAINERS)
   void aFrozenContainerWhoseMonitorWasKilledStillRunsAndCanBeStopped() throws Exception {
     host.start(
         "unprivileged: 1",
@@ -147,6 +150,9 @@ class RunningContainerTest {
     await().until(() -> Files.exists(processes.files(CT).run("ended")));
     assertThat(host.driver.running(CT)).isTrue();
     host.driver.stop(CT, false, host);
+    Path profiles = Path.of("/sys/kernel/security/apparmor/profiles");
+    assertThat(Files.exists(profiles) ? Files.readString(profiles) : "")
+        .doesNotContain(dir.toString());
     host.assertStopped();
   }
 
