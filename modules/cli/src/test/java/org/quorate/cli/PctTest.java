@@ -81,6 +81,7 @@ rescan --dryrun | POST /nodes/node1/quorate/container-rescan {dryrun=1}
 snapshot 200 one | POST CT/snapshot {snapname=one}
 rollback 200 one --start | POST CT/snapshot/one/rollback {start=1}
 clone 200 201 --full | POST CT/clone {full=1, newid=201}
+migrate 200 node2 --restart | POST CT/migrate {restart=1, target=node2}
 pull 200 /etc/a.conf a.conf | POST CT/quorate/pull {destination=/a.conf, path=/etc/a.conf}
 """)
   void aCommandIsOneCall(String line, String call) {
@@ -156,5 +157,20 @@ pull 200 /etc/a.conf a.conf | POST CT/quorate/pull {destination=/a.conf, path=/e
         .containsExactly(
             "MP Volume Size Used Avail Use% Path",
             "rootfs local:200/a.raw 1.0G 256.0M 768.0M 25.0 /");
+  }
+
+  @Test
+  void everySubcommandHasHelpWithAnExample() {
+    String names =
+        "clone config console cpusets create delsnapshot destroy df enter exec fsck fstrim list listsnapshot migrate mount move-volume move_volume pending pull push reboot rescan resize restore resume rollback set shutdown snapshot start status stop suspend template unlock unmount";
+    for (String name : names.split(" ", -1)) {
+      assertThat(pct(name + " --help", null).shown())
+          .as(name)
+          .contains("pct " + name + " ")
+          .contains("Example");
+    }
+    Terminal terminal = new Terminal(methods, (verb, path, parameters) -> null);
+    assertThat(terminal.run("quorate", "completion", "pct")).isZero();
+    assertThat(terminal.shown()).contains(names.split(" ", -1)).contains("--ssh-public-keys");
   }
 }

@@ -77,6 +77,7 @@ public final class ContainerMethods implements MethodSet {
                 node -> guests.migrationConditions().others().contains(node),
                 registrations,
                 speed),
+            new MigrateMethods(containers, ha, datacenter),
             new AccessMethods(containers, consoles));
   }
 

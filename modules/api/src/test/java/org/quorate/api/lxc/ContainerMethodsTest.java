@@ -303,4 +303,16 @@ unprivileged: 1
     assertThat(node.refusal(ROOT, move, "volume=hostname", "storage=local")).startsWith("400");
     assertThat(node.log).isEmpty();
   }
+
+  @Test
+  void aMigrationWithoutAnOnlineTargetIsRefusedBeforeATask() {
+    assertThat(node.get("/100/migrate"))
+        .isEqualTo(json("{'running':0,'allowed-nodes':[],'not-allowed-nodes':{}}"));
+    assertThat(node.refusal(ADMIN, "POST /100/migrate", "target=node1"))
+        .contains("already on node 'node1'");
+    assertThat(node.refusal(ADMIN, "POST /100/migrate", "target=node2")).contains("node2");
+    assertThat(node.refusal(ADMIN, "POST /100/migrate", "target=node2", "ha=1"))
+        .contains("Only root");
+    assertThat(node.log).isEmpty();
+  }
 }
