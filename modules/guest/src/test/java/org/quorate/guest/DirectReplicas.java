@@ -7,11 +7,12 @@ import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.nodes.SyncRequest;
+import org.quorate.guest.stream.StreamEndpoint;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.VmId;
 
 /** Calls the replication target directly, without a network. */
-record DirectReplicas(Guests there) implements ReplicaHost {
+public record DirectReplicas(Guests there) implements ReplicaHost {
   private interface Work<T> {
     T run() throws IOException, InterruptedException;
   }
@@ -58,5 +59,11 @@ record DirectReplicas(Guests there) implements ReplicaHost {
               there.replication().removeHere(guest);
               return true;
             });
+  }
+
+  @Override
+  public StreamEndpoint openStream(SyncRequest arrival, Optional<String> network)
+      throws IOException {
+    return surely(() -> there.replication().openStream(arrival, network));
   }
 }

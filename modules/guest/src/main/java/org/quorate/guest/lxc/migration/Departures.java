@@ -115,7 +115,11 @@ public record Departures(MigrationContext node) {
       return false;
     }
     node.journal().write(operation.inPhase(ARRIVED));
-    return free(operation, progress);
+    if (!free(operation, progress)) {
+      return false;
+    }
+    node.journal().remove(KIND, operation.subject()); // the journal keeps a record that has changed
+    return true;
   }
 
   /** The write also settles a rename whose outcome is unknown: it fails if the file has left. */

@@ -54,7 +54,12 @@ record VolumeTransfers(ContainerVolumes volumes) {
     DiskSize size = new DiskSize(request.bytes());
     switch (method(request.volume(), request.storage())) {
       case BLOCKS -> storages().createForContainer(copy, size);
-      case FILES -> volumes.create(copy, size, IdMap.PRIVILEGED, Progress.SILENT);
+      case FILES -> {
+        var made =
+            copy.isSubvolume()
+                ? storages().createForContainer(copy, size)
+                : volumes.create(copy, size, IdMap.PRIVILEGED, Progress.SILENT);
+      }
       case DATASET -> {}
     }
   }

@@ -1,0 +1,177 @@
+package org.quorate.guest.lxc.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.replication.ReplicaState;
+import org.quorate.storage.DiskSize;
+
+/** Replicas of a stopped container's images and directories. */
+class ContainerReplicationTest extends ContainerNodes {
+  private byte[] content;
+
+  @BeforeEach
+  void aReplicatedContainer() throws Exception {
+    content = image("own", RAW);
+    Files.writeString(
+        Files.createDirectories(path(NODE1, "own", DIRECTORY)).resolve("file"), "first");
+    configure("rootfs: own:" + RAW + ",size=1M", "mp0: own:" + DIRECTORY + ",mp=/data,size=0T");
+    replicateTo(NODE2);
+    sync(NODE1, NODE2);
+  }
+
+  /** Zeros replace data, and data replaces zeros. */
+  private void write(NodeName node, String text) throws IOException {
+    content = content.clone();
+    Arrays.fill(content, 0, 300_000, (byte) 0);
+    Arrays.fill(content, 700_000, 700_100, (byte) text.hashCode());
+    Files.write(path(node, "own", RAW), content);
+    Files.writeString(path(node, "own", DIRECTORY).resolve("file"), text);
+  }
+
+  private void assertHas(NodeName node, byte[] image, String text) {
+    assertThat(path(node, "own", RAW)).hasBinaryContent(image);
+    assertThat(path(node, "own", DIRECTORY).resolve("file")).hasContent(text);
+    assertThat(files(node, "own")).containsExactly(DIRECTORY, RAW);
+  }
+
+  private boolean canStartOn(NodeName node, NodeName owner) throws IOException {
+    return guests(node)
+        .replication()
+        .catalogs()
+        .lookup()
+        .of(CT, owner)
+        .flatMap(all -> all.on(node))
+        .filter(ReplicaState::canStart)
+        .isPresent();
+  }
+
+  @Test
+  void eachSyncUpdatesTheReplica() throws Exception {
+    assertHas(NODE2, content, "first");
+    assertThat(canStartOn(NODE2, NODE1)).isTrue();
+    write(NODE1, "second");
+
+    sync(NODE1, NODE2);
+
+    assertHas(NODE2, content, "second");
+    assertHas(NODE1, content, "second");
+  }
+
+  @Test
+  void aGrownImageInvalidatesTheReplicaUntilItsNextSync() throws Exception {
+    content = Arrays.copyOf(content, 2 << 20);
+    Files.write(path(NODE1, "own", RAW), content);
+    ContainerConfig config = containers(NODE1).config(CT);
+    wiring(NODE1)
+        .store
+        .write(CT, config.with(config.rootfs().orElseThrow().withSize(new DiskSize(2 << 20))));
+    assertThat(canStartOn(NODE2, NODE1)).isFalse();
+
+    sync(NODE1, NODE2);
+
+    assertHas(NODE2, content, "first");
+    assertThat(canStartOn(NODE2, NODE1)).isTrue();
+  }
+
+  @Test
+  void aSyncThatIsNotCommittedLeavesThePreviousRecoveryPoint() throws Exception {
+    byte[] before = content;
+    write(NODE1, "second");
+    hook =
+        step -> {
+          if (step.equals("before complete") || step.equals("before keep")) {
+            throw new Refused("unreachable");
+          }
+        };
+    assertThatThrownBy(() -> sync(NODE1, NODE2)).hasMessageContaining("unreachable");
+
+    failOver(NODE1, NODE2);
+
+    assertHas(NODE2, before, "first");
+  }
+
+  @Test
+  void afterAFailoverTheFailedNodeKeepsItsDataAsConflictCopies() throws Exception {
+    byte[] synced = content;
+    write(NODE1, "unreplicated");
+
+    failOver(NODE1, NODE2);
+    offline.clear();
+    guests(NODE1).replication().cleanUp();
+
+    assertHas(NODE2, synced, "first");
+    List<String> kept = files(NODE1, "own");
+    assertThat(kept).hasSize(2).allMatch(name -> name.contains("-conflict-"));
+    assertThat(path(NODE1, "own", kept.getFirst()).resolve("file")).hasContent("unreplicated");
+    assertThat(path(NODE1, "own", kept.getLast())).hasBinaryContent(content);
+    sync(NODE2, NODE1);
+    assertThat(path(NODE1, "own", RAW)).hasBinaryContent(synced);
+  }
+
+  @Test
+  void aMigrationSyncsTheReplicaAndLeavesOneBehind() throws Exception {
+    write(NODE1, "second");
+
+    migrate(NODE1, NODE2);
+
+    assertSettledOn(NODE2);
+    assertHas(NODE2, content, "second");
+    assertThat(guests(NODE1).replication().holding(CT).disks()).hasSize(2);
+    write(NODE2, "third");
+    migrate(NODE2, NODE1);
+    assertSettledOn(NODE1);
+    assertHas(NODE1, content, "third");
+  }
+
+  @Test
+  void aMigrationCopiesTheVolumesThatAreNotReplicated() throws Exception {
+    String extra = "900320/vm-900320-disk-2.raw";
+    byte[] excluded = image("other", extra);
+    wiring(NODE1)
+        .store
+        .write(
+            CT,
+            containers(NODE1).config(CT).with("mp1", "other:" + extra + ",mp=/cache,replicate=0"));
+    assertThatThrownBy(() -> migrate(NODE1, NODE2, to("other")))
+        .hasMessageContaining("has a replica on node 'node2'");
+
+    migrate(NODE1, NODE2);
+
+    assertSettledOn(NODE2);
+    assertThat(path(NODE2, "other", extra)).hasBinaryContent(excluded);
+    assertThat(files(NODE1, "other")).isEmpty();
+    assertHas(NODE1, content, "first");
+  }
+
+  @Test
+  void aContainerWhoseReplicaLacksAVolumeReturnsToItsFormerNode() throws Exception {
+    write(NODE1, "second");
+    Files.delete(path(NODE2, "own", RAW));
+    failOver(NODE1, NODE2);
+    offline.clear();
+    assertThatThrownBy(() -> migrate(NODE2, NODE3)).hasMessageContaining("lacks a disk");
+
+    migrate(NODE2, NODE1);
+
+    assertSettledOn(NODE1);
+    assertHas(NODE1, content, "second");
+  }
+
+  @Test
+  void removingTheReplicaFreesOnlyTheTargetsVolumes() throws Exception {
+    guests(NODE1).replication().remove(CT, NODE2);
+
+    assertThat(files(NODE2, "own")).isEmpty();
+    assertHas(NODE1, content, "first");
+  }
+}

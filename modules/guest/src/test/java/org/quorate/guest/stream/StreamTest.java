@@ -1,0 +1,145 @@
+package org.quorate.guest.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.model.NodeName;
+import org.quorate.model.Secret;
+
+/** Transfers over loopback, without encryption. */
+class StreamTest {
+  private static final NodeName NODE = new NodeName("node2");
+  private static final int BLOCK = ImageBlocks.BLOCK_BYTES;
+
+  @TempDir Path dir;
+
+  private static StreamServer server(Transfer receiver) throws IOException {
+    return new StreamServer(PlainStreams.TLS, NODE, "127.0.0.1", List.of(receiver));
+  }
+
+  private static void send(StreamEndpoint to, Transfer sender) throws Exception {
+    try (StreamClient client = new StreamClient(PlainStreams.TLS, to, 0)) {
+      client.send(sender, () -> true);
+    }
+  }
+
+  private static byte[] random(int seed, int length) {
+    byte[] bytes = new byte[length];
+    new Random(seed).nextBytes(bytes);
+    return bytes;
+  }
+
+  @Test
+  void onlyTheBlocksThatDifferAreLogged() throws Exception {
+    byte[] before = random(1, 5 * BLOCK + 512);
+    byte[] after = Arrays.copyOf(before, 8 * BLOCK);
+    Arrays.fill(after, BLOCK, 2 * BLOCK, (byte) 0);
+    after[3 * BLOCK + 7]++;
+    Path replica = Files.write(dir.resolve("replica"), before);
+    BlockLog log = new BlockLog(dir.resolve("log"));
+
+    try (StreamServer server = server(BlockTransfer.receiver(replica, after.length, log))) {
+      send(
+          server.endpoint(),
+          BlockTransfer.sender(
+              Files.write(dir.resolve("source"), after), after.length, percent -> {}));
+    }
+
+    assertThat(replica).hasBinaryContent(before);
+    assertThat(Files.size(log.file())).isBetween(2L * BLOCK, 2L * BLOCK + 100);
+    log.applyTo(replica, after.length);
+    log.applyTo(replica, after.length);
+    assertThat(replica).hasBinaryContent(after);
+  }
+
+  @Test
+  void zerosOverwriteADeviceOfUnknownContentBeyondTheFirstWindow() throws Exception {
+    long bytes = 1025L * BLOCK;
+    Path source = dir.resolve("source");
+    Path target = dir.resolve("target");
+    try (RandomAccessFile from = new RandomAccessFile(source.toFile(), "rw");
+        RandomAccessFile to = new RandomAccessFile(target.toFile(), "rw")) {
+      from.seek(bytes - 1);
+      from.write(1);
+      to.write(random(2, BLOCK));
+    }
+
+    try (StreamServer server =
+        server(BlockTransfer.receiver(target, bytes, BlockTransfer.Base.UNKNOWN))) {
+      send(server.endpoint(), BlockTransfer.sender(source, bytes, percent -> {}));
+    }
+
+    assertThat(Files.mismatch(source, target)).isEqualTo(-1);
+  }
+
+  @Test
+  void aWrongTicketIsRefusedAndTheServerKeepsWaiting() throws Exception {
+    try (StreamServer server = server(connection -> {})) {
+      StreamEndpoint real = server.endpoint();
+      StreamEndpoint other =
+          new StreamEndpoint(
+              NODE, real.address(), real.port(), Secret.of("0".repeat(real.ticket().length())));
+
+      assertThatThrownBy(() -> send(other, connection -> {}))
+          .hasMessageContaining("does not expect");
+      assertThat(server.isComplete()).isFalse();
+      send(real, connection -> {});
+      assertThat(server.isComplete()).isTrue();
+    }
+  }
+
+  @Test
+  void theSenderLearnsWhyTheReceiverFailed() throws Exception {
+    Path source = Files.createDirectory(dir.resolve("source"));
+    Files.write(source.resolve("file"), random(3, 8 << 20));
+
+    try (StreamServer server = server(TreeTransfer.receiver(dir.resolve("missing")))) {
+      assertThatThrownBy(() -> send(server.endpoint(), TreeTransfer.sender(source)))
+          .hasMessageContaining("on node 'node2'")
+          .hasMessageContaining("missing");
+      assertThat(server.isComplete()).isFalse();
+    }
+  }
+
+  @Test
+  void aTreeThatCannotBeReadIsNeverComplete() throws Exception {
+    StreamServer server = server(TreeTransfer.receiver(dir));
+    try (server) {
+      assertThatThrownBy(() -> send(server.endpoint(), TreeTransfer.sender(dir.resolve("missing"))))
+          .hasMessageContaining("tar failed");
+    }
+    assertThat(server.isComplete()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-1, 1})
+  void aBlockOutsideTheVolumeIsRefused(int index) throws Exception {
+    Path target = Files.write(dir.resolve("target"), new byte[BLOCK]);
+
+    try (StreamServer server =
+        server(BlockTransfer.receiver(target, BLOCK, BlockTransfer.Base.ZEROS))) {
+      Transfer stray =
+          connection -> {
+            connection.send(ByteBuffer.allocate(4).putInt(index).array());
+            connection.receive();
+            connection.receive();
+          };
+      assertThatThrownBy(() -> send(server.endpoint(), stray))
+          .hasMessageContaining("outside the volume");
+    }
+
+    assertThat(target).hasSize(BLOCK);
+  }
+}
