@@ -181,14 +181,6 @@ class ArchitectureTest {
                   "LocalGuestStates",
                   type -> topLevel(type).getSimpleName().equals("LocalGuestStates")));
 
-  /** Their remaining dependencies on QEMU. An entry that is not needed fails the test. */
-  private static final List<Edge> QEMU_EXEMPTIONS =
-      List.of(
-          // Telling a misplaced guest from a migrating one needs the records of live migration.
-          new Edge(
-              "org.quorate.api.daemon.LocalGuestStates",
-              "org.quorate.guest.runtime.MisplacedGuests"));
-
   /** A dependency between two top-level classes, including their nested ones. */
   private record Edge(String from, String to) {}
 
@@ -270,7 +262,7 @@ class ArchitectureTest {
                             topLevel(use.getOriginClass()).getName(),
                             topLevel(use.getTargetClass()).getName()))
                 .distinct())
-        .containsExactlyInAnyOrderElementsOf(QEMU_EXEMPTIONS);
+        .isEmpty();
   }
 
   /** The type comes from the driver or the configuration store. */

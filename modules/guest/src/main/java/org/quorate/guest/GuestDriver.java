@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.model.GuestType;
@@ -42,6 +43,12 @@ public interface GuestDriver {
    * migration does not count as running.
    */
   boolean running(VmId vmid) throws IOException;
+
+  /**
+   * The guests that run here although their configuration is elsewhere, each with the node that has
+   * it; empty where none has.
+   */
+  SortedMap<VmId, Optional<NodeName>> misplaced() throws IOException;
 
   /** The status of this node's guests, ordered by ID, without querying their processes. */
   List<GuestStatus> list() throws IOException, InterruptedException;
@@ -82,6 +89,12 @@ public interface GuestDriver {
   boolean shutdown(
       VmId vmid, Duration timeout, boolean force, boolean ignoreLock, Progress progress)
       throws IOException, InterruptedException;
+
+  /** What {@link #shutdown} requests, for messages: {@code ACPI shutdown}. */
+  String shutdownMethod();
+
+  /** Whether {@link #hibernate} is possible for guests of this type. */
+  boolean canHibernate();
 
   /** Pauses the guest; its memory stays allocated. */
   void pause(VmId vmid) throws IOException, InterruptedException;

@@ -2,6 +2,7 @@ package org.quorate.guest;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.quorate.model.VmId;
 
 /**
@@ -32,6 +33,7 @@ public record GuestStatus(
    * @param cpu usage since the last sample, as a fraction of all the guest's CPUs
    * @param memoryBytes host memory in use
    * @param disks as the process last reported them; empty if it has not, or no longer responds
+   * @param usedDiskBytes in its root file system; empty if the host cannot see that
    */
   public record Run(
       long pid,
@@ -41,7 +43,30 @@ public record GuestStatus(
       long memoryBytes,
       long netInBytes,
       long netOutBytes,
-      Optional<DiskTraffic> disks) {}
+      Optional<DiskTraffic> disks,
+      OptionalLong usedDiskBytes) {
+    /** For a guest whose file systems the host cannot see. */
+    public Run(
+        long pid,
+        Duration uptime,
+        String runState,
+        double cpu,
+        long memoryBytes,
+        long netInBytes,
+        long netOutBytes,
+        Optional<DiskTraffic> disks) {
+      this(
+          pid,
+          uptime,
+          runState,
+          cpu,
+          memoryBytes,
+          netInBytes,
+          netOutBytes,
+          disks,
+          OptionalLong.empty());
+    }
+  }
 
   /**
    * The bytes that a guest has read from and written to all its disks since its process started.

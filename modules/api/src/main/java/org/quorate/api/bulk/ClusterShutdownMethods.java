@@ -2,10 +2,8 @@ package org.quorate.api.bulk;
 
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -155,19 +153,25 @@ public final class ClusterShutdownMethods implements MethodSet {
     online.put(info.node(), true);
     SortedMap<VmId, NodeName> homes = configs.everywhere();
     Map<VmId, Startup> startups = new HashMap<>();
-    Set<VmId> containers = new HashSet<>();
+    Map<VmId, GuestType> types = new HashMap<>();
     for (Map.Entry<VmId, NodeName> home : homes.entrySet()) {
       VmId vmid = home.getKey();
-      GuestType type = GuestType.VM;
-      if (tree.exists(GuestType.CONTAINER.configPath(home.getValue(), vmid))) {
-        type = GuestType.CONTAINER;
-        containers.add(vmid);
+      startups.put(vmid, Startup.UNSAID); // it may be migrating
+      for (GuestType type : GuestType.values()) {
+        if (tree.exists(type.configPath(home.getValue(), vmid))) {
+          types.put(vmid, type);
+          startups.put(vmid, ShutdownOrder.startup(tree, type, home.getValue(), vmid));
+        }
       }
-      startups.put(vmid, ShutdownOrder.startup(tree, type, home.getValue(), vmid));
     }
     OrderFile order = OrderFile.parse(tree.read(OrderFile.PATH).orElse(""));
     return new ClusterShutdown.Inventory(
-        info.node(), online, containers, homes, startups, dependencies(order));
+        info.node(),
+        online,
+        vmid -> types.getOrDefault(vmid, configs.type()),
+        homes,
+        startups,
+        dependencies(order));
   }
 
   static List<StartDependency> dependencies(OrderFile order) {

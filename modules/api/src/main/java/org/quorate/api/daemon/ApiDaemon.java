@@ -147,7 +147,9 @@ public final class ApiDaemon implements AutoCloseable {
         new StatusPublisher(
             node.scheduler(),
             node.clusterFs(),
-            state.with(new LocalGuestStates(guests, metrics.store())));
+            state.with(
+                new LocalGuestStates(
+                    List.of(guests.driver(), guests.containers().driver()), metrics.store())));
     publishing.set(publisher);
     localGuests.recoverWhenMounted(node.scheduler(), settings.etcPve());
     bulk.schedule(update::isEmptied);

@@ -43,7 +43,11 @@ final class BulkWiring {
     actions =
         new BulkActions(
             List.of(guests.driver(), guests.containers().driver()),
-            Map.of(GuestType.VM, new VmEvacuation(guests, configs::datacenterCfg)),
+            Map.of(
+                GuestType.VM,
+                new VmEvacuation(guests, configs::datacenterCfg),
+                GuestType.CONTAINER,
+                guests.containers().evacuation(configs::datacenterCfg)),
             guests.ownership(),
             new HaBulkControl(ha, new HaAbsence(commands)),
             configs::datacenterCfg);

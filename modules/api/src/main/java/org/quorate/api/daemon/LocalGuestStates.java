@@ -8,45 +8,31 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.cluster.status.GuestStates;
 import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.guest.GuestDriver;
 import org.quorate.guest.GuestStatus;
-import org.quorate.guest.lxc.lifecycle.ContainerStatus;
-import org.quorate.guest.vm.Guests;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.GuestType;
 import org.quorate.model.VmId;
 
 /** Reads the status of this node's guests for the publisher, and records it in their metrics. */
-record LocalGuestStates(Guests guests, MetricStore history) implements GuestStates {
+record LocalGuestStates(List<GuestDriver> drivers, MetricStore history) implements GuestStates {
 
   @Override
   public Map<VmId, Map<String, Object>> now() throws IOException, InterruptedException {
     Map<VmId, Map<String, Object>> out = new TreeMap<>();
-    for (GuestStatus vm : guests.driver().list()) {
-      add(out, GuestType.VM, vm, Map.of());
-    }
-    for (ContainerStatus container : guests.containers().status().all()) {
-      add(out, GuestType.CONTAINER, container.guest(), Map.of("disk", container.diskBytes()));
-    }
-
-    // The node that owns their configuration must not start them while they run here.
-    for (var misplaced :
-        List.of(guests.misplaced().find(), guests.containers().misplaced().find())) {
-      misplaced.keySet().forEach(vmid -> out.put(vmid, Map.of("status", "running")));
+    for (GuestDriver driver : drivers) {
+      for (GuestStatus guest : driver.list()) {
+        add(out, driver.type(), guest);
+      }
+      // The node that owns their configuration must not start them while they run here.
+      driver.misplaced().keySet().forEach(vmid -> out.put(vmid, Map.of("status", "running")));
     }
     return out;
   }
 
-  /**
-   * @param more the metrics that only guests of this type have
-   */
-  private void add(
-      Map<VmId, Map<String, Object>> out,
-      GuestType type,
-      GuestStatus guest,
-      Map<String, Object> more) {
+  private void add(Map<VmId, Map<String, Object>> out, GuestType type, GuestStatus guest) {
     if (guest.run().isPresent()) {
       Map<String, Object> row = row(guest, guest.run().get());
-      row.putAll(more);
       out.put(guest.vmid(), row);
       history.guest(type, guest.vmid(), metrics(guest, row));
     } else if (guest.reason().isPresent()) {
@@ -67,6 +53,7 @@ record LocalGuestStates(Guests guests, MetricStore history) implements GuestStat
     out.put("mem", run.memoryBytes());
     out.put("netin", run.netInBytes());
     out.put("netout", run.netOutBytes());
+    run.usedDiskBytes().ifPresent(bytes -> out.put("disk", bytes));
     run.disks()
         .ifPresent(
             disks -> {

@@ -21,7 +21,7 @@ public final class ClusterFileView {
   private static final String STORAGES = "storage.cfg";
   private static final String DATACENTER = "datacenter.cfg";
   private static final Pattern GUEST =
-      Pattern.compile("nodes/[^/]+/(?:qemu-server|lxc)/([1-9][0-9]*)\\.conf");
+      Pattern.compile("nodes/[^/]+/qemu-server/([1-9][0-9]*)\\.conf");
 
   /** Files without credentials, all of whose settings are shown with Sys.Audit on /. */
   private static final Pattern PLAIN =

@@ -97,7 +97,11 @@ class BulkMethodsTest {
   private BulkActions actions(BooleanSupplier haAbsent, Supplier<String> datacenter) {
     return new BulkActions(
         List.of(guests.driver(), guests.containers().driver()),
-        Map.of(GuestType.VM, new VmEvacuation(guests, datacenter)),
+        Map.of(
+            GuestType.VM,
+            new VmEvacuation(guests, datacenter),
+            GuestType.CONTAINER,
+            guests.containers().evacuation(datacenter)),
         guests.ownership(),
         new HaBulkControl(new Ha(), haAbsent),
         datacenter);
@@ -272,6 +276,23 @@ class BulkMethodsTest {
         .contains("2 VMs remain on this node");
     call("migrateall", Map.of("vms", "102,103", "target", "node4"));
     assertThat(asked).contains("vm:102 to node4");
+  }
+
+  @Test
+  void containersLeaveThroughTheirOwnDriverOrThroughHa() throws Exception {
+    others.put(new NodeName("node2"), List.of());
+    Path lxc = Files.createDirectories(dir.resolve("pve/nodes/node1/lxc"));
+    Files.writeString(lxc.resolve("200.conf"), "rootfs: /srv/root\n");
+    Files.writeString(lxc.resolve("201.conf"), "rootfs: /srv/root,shared=1\n");
+    managed.add(ServiceId.parse("ct:201"));
+
+    call("migrateall", Map.of("target", "node2"));
+
+    assertThat(asked).containsExactly("ct:201 to node2");
+    assertThat(log)
+        .anyMatch(
+            line -> line.matches("WARN: CT 200 was not migrated: .* is a path of this host.*"))
+        .contains("2 guests remain on this node");
   }
 
   @Test

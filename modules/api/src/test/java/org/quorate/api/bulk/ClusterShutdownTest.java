@@ -21,6 +21,7 @@ import org.quorate.api.TasksAtOnce;
 import org.quorate.guest.Startup;
 import org.quorate.guest.bulk.shutdown.ClusterShutdown;
 import org.quorate.ha.order.OrderFile;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -61,7 +62,7 @@ class ClusterShutdownTest {
         new ClusterShutdown.Inventory(
             node(1),
             new TreeMap<>(Map.of(node(1), true, node(2), true, node(3), false)),
-            containers,
+            vmid -> containers.contains(vmid) ? GuestType.CONTAINER : GuestType.VM,
             homes,
             startups,
             ClusterShutdownMethods.dependencies(OrderFile.parse(rules)));

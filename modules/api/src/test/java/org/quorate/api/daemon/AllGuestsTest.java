@@ -133,7 +133,8 @@ class AllGuestsTest implements HaControl {
     bulk.startAll(new GuestSelection(new TreeSet<>(Set.of(FIRST)), false, 0), lines);
     try (MetricStore history =
         MetricStore.open(directory.resolve("rrd"), Set::of, InstantSource.system())) {
-      LocalGuestStates states = new LocalGuestStates(guests, history);
+      LocalGuestStates states =
+          new LocalGuestStates(List.of(guests.driver(), guests.containers().driver()), history);
       assertThat(states.now()).containsOnlyKeys(FIRST);
       Map<String, Object> state = states.now().getOrDefault(FIRST, Map.of());
       assertThat(state).containsEntry("status", "running");
@@ -142,7 +143,7 @@ class AllGuestsTest implements HaControl {
       assertThat(history.lastHour(NODE)).containsOnlyKeys("lxc/200");
 
       bulk.suspendAll(GuestSelection.ALL, true, Optional.empty(), lines);
-      assertThat(log).contains("skipping CT 200: a container cannot be hibernated");
+      assertThat(log).contains("skipping CT 200: guests of its type cannot be hibernated");
       bulk.suspendAll(GuestSelection.ALL, false, Optional.empty(), lines);
       assertThat(states.now().get(FIRST)).containsEntry("qmpstatus", "paused");
     }

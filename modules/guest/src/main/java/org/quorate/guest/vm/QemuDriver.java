@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.quorate.guest.GuestDriver;
@@ -35,6 +36,21 @@ public final class QemuDriver implements GuestDriver {
   @Override
   public GuestType type() {
     return GuestType.VM;
+  }
+
+  @Override
+  public String shutdownMethod() {
+    return "ACPI shutdown";
+  }
+
+  @Override
+  public boolean canHibernate() {
+    return true;
+  }
+
+  @Override
+  public SortedMap<VmId, Optional<NodeName>> misplaced() throws IOException {
+    return wiring.runtime.misplacedGuests.find();
   }
 
   @Override

@@ -310,8 +310,8 @@ public final class BulkActions {
           if (!toDisk) {
             guest.driver().pause(guest.vmid());
             log.line(guest.label() + ": paused");
-          } else if (guest.driver().type() == GuestType.CONTAINER && selection.everything()) {
-            log.line("skipping " + guest.label() + ": a container cannot be hibernated");
+          } else if (!guest.driver().canHibernate() && selection.everything()) {
+            log.line("skipping " + guest.label() + ": guests of its type cannot be hibernated");
           } else if (ha.controls(guest.service())) {
             throw new Refused("HA would restart it: change its state with 'ha-manager set' first");
           } else {

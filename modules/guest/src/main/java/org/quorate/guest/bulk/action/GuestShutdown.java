@@ -3,7 +3,6 @@ package org.quorate.guest.bulk.action;
 import java.io.IOException;
 import java.time.Duration;
 import org.quorate.guest.GuestDriver;
-import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -15,8 +14,8 @@ record GuestShutdown(BulkGuest guest, int seconds, boolean force, Progress log) 
   void run() throws IOException, InterruptedException {
     GuestDriver driver = guest.driver();
     VmId vmid = guest.vmid();
-    String request = driver.type() == GuestType.VM ? "ACPI shutdown" : "shutdown";
-    log.line(guest.label() + ": " + request + " requested, timeout " + seconds + " s");
+    log.line(
+        guest.label() + ": " + driver.shutdownMethod() + " requested, timeout " + seconds + " s");
     long began = System.nanoTime();
     Duration left = Duration.ofSeconds(seconds);
     boolean orderly;

@@ -67,8 +67,9 @@ final class NodeEvacuation {
         log);
     List<BulkGuest> left =
         guests.local().values().stream().filter(guest -> selection.has(guest.vmid())).toList();
+    GuestType usual = guests.drivers().getFirst().type();
     String noun =
-        left.stream().allMatch(guest -> guest.driver().type() == GuestType.VM) ? "VM" : "guest";
+        left.stream().allMatch(guest -> guest.driver().type() == usual) ? usual.label() : "guest";
     String count = left.isEmpty() ? "no" : Integer.toString(left.size());
     log.line(count + " " + noun + (left.size() == 1 ? " remains" : "s remain") + " on this node");
   }

@@ -6,7 +6,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -14,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.quorate.guest.Startup;
 import org.quorate.model.GuestType;
@@ -34,21 +34,17 @@ public final class ClusterShutdown {
    * The cluster when the shutdown begins.
    *
    * @param online whether each node is a member
-   * @param containers the guests that are not VMs
+   * @param types gives the type of each guest
    * @param homes the node of each guest
    * @param rules HA's start order
    */
   public record Inventory(
       NodeName self,
       SortedMap<NodeName, Boolean> online,
-      Set<VmId> containers,
+      Function<VmId, GuestType> types,
       Map<VmId, NodeName> homes,
       Map<VmId, Startup> startups,
-      List<StartDependency> rules) {
-    GuestType type(VmId vmid) {
-      return containers.contains(vmid) ? GuestType.CONTAINER : GuestType.VM;
-    }
-  }
+      List<StartDependency> rules) {}
 
   private final Inventory cluster;
   private final ShutdownNodes nodes;
@@ -151,7 +147,8 @@ public final class ClusterShutdown {
   private void shutDownGuests() throws InterruptedException {
     Map<VmId, Startup> reachable = new HashMap<>(cluster.startups());
     reachable.keySet().removeIf(vmid -> paused.stream().noneMatch(node -> isOn(node, vmid)));
-    List<SortedSet<VmId>> stages = ShutdownOrder.stages(cluster::type, reachable, cluster.rules());
+    List<SortedSet<VmId>> stages =
+        ShutdownOrder.stages(cluster.types(), reachable, cluster.rules());
     for (int stage = 0; stage < stages.size(); stage++) {
       log.line("stage %d of %d: %s".formatted(stage + 1, stages.size(), names(stages.get(stage))));
       SortedMap<NodeName, List<VmId>> byNode = new TreeMap<>();
@@ -181,7 +178,8 @@ public final class ClusterShutdown {
   private String names(SortedSet<VmId> guests) {
     List<String> names = new ArrayList<>();
     for (GuestType type : GuestType.values()) {
-      List<VmId> ofType = guests.stream().filter(vmid -> cluster.type(vmid) == type).toList();
+      List<VmId> ofType =
+          guests.stream().filter(vmid -> cluster.types().apply(vmid) == type).toList();
       if (!ofType.isEmpty()) {
         names.add(type.label() + " " + list(ofType));
       }

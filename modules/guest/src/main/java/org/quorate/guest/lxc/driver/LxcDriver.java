@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.GuestStatus;
@@ -31,6 +32,21 @@ public final class LxcDriver implements GuestDriver {
   @Override
   public GuestType type() {
     return GuestType.CONTAINER;
+  }
+
+  @Override
+  public String shutdownMethod() {
+    return "shutdown";
+  }
+
+  @Override
+  public boolean canHibernate() {
+    return false;
+  }
+
+  @Override
+  public SortedMap<VmId, Optional<NodeName>> misplaced() throws IOException {
+    return wiring.run.misplaced.find();
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.guest.BootQueue;
@@ -165,6 +166,9 @@ public final class ContainerStatusReader {
     Taps.Traffic traffic = veths.traffic(vmid);
     LaunchFiles files = processes.files(vmid);
     boolean frozen = cgroup.isFrozen();
+    File root = processes.paths().rootfs(vmid).toFile();
+    long usedBytes =
+        stopped.ownFileSystem() ? Math.max(0, root.getTotalSpace() - root.getFreeSpace()) : 0;
     GuestStatus.Run run =
         new GuestStatus.Run(
             files.lastInitPid(),
@@ -174,13 +178,12 @@ public final class ContainerStatusReader {
             counters.memoryBytes(),
             traffic.in(),
             traffic.out(),
-            Optional.of(
-                new GuestStatus.DiskTraffic(counters.readBytes(), counters.writtenBytes())));
-    File root = processes.paths().rootfs(vmid).toFile();
+            Optional.of(new GuestStatus.DiskTraffic(counters.readBytes(), counters.writtenBytes())),
+            OptionalLong.of(usedBytes));
     return new ContainerStatus(
         guest.with(
             Optional.of(run), frozen ? Optional.of("its processes are frozen") : guest.reason()),
-        stopped.ownFileSystem() ? Math.max(0, root.getTotalSpace() - root.getFreeSpace()) : 0,
+        usedBytes,
         counters.swapBytes(),
         stopped.maxSwapBytes());
   }

@@ -15,7 +15,6 @@ import org.quorate.ha.explain.NodeText;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.ReplicaFiles;
 import org.quorate.ha.files.SituationFiles;
-import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.ManagerStatus;
@@ -112,15 +111,17 @@ public final class Evacuation {
     }
     LiveCluster now = new LiveCluster(cluster);
     boolean running = now.running(sid, home).orElse(false);
-    if (GuestType.CONTAINER.matches(sid)) {
-      StartConstraints starts = new SituationFiles(files).read(now).placement().starts();
-      Optional<String> why =
-          running
-              ? starts.refusal(sid, target)
-              : Optional.ofNullable(starts.ties().get(sid)).flatMap(ties -> ties.barrier(target));
-      return why.stream().toList();
-    }
     String text = files.tree().read(HaFiles.guestPath(sid, home)).orElse("");
+    if (GuestType.CONTAINER.matches(sid)) {
+      Situation situation = new SituationFiles(files).read(now);
+      if (running) {
+        return obstacles(situation, sid, text, target);
+      }
+      Optional<String> tie =
+          Optional.ofNullable(situation.placement().starts().ties().get(sid))
+              .flatMap(ties -> ties.barrier(target));
+      return tie.isPresent() ? List.of(tie.get()) : obstacles.of(sid, text, target);
+    }
     if (running && live) {
       return obstacles.of(sid, text, target);
     }
@@ -130,12 +131,14 @@ public final class Evacuation {
         : obstacles.offline(sid, text, target);
   }
 
-  /** A container is restarted on the target, so what keeps it from starting there is all. */
+  /** A container is restarted on the target, so it must also be able to start there. */
   private List<String> obstacles(Situation situation, ServiceId sid, String text, NodeName target)
       throws IOException {
-    return GuestType.CONTAINER.matches(sid)
-        ? situation.placement().starts().refusal(sid, target).stream().toList()
-        : obstacles.of(sid, text, target);
+    Optional<String> refusal =
+        GuestType.CONTAINER.matches(sid)
+            ? situation.placement().starts().refusal(sid, target)
+            : Optional.empty();
+    return refusal.isPresent() ? List.of(refusal.get()) : obstacles.of(sid, text, target);
   }
 
   private static boolean seemsToRun(@Nullable ServiceRecord record, String text) {
