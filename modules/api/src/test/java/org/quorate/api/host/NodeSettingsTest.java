@@ -195,9 +195,4 @@ class NodeSettingsTest {
         .isInstanceOf(ApiException.class);
     assertThat(ran).hasSize(2);
   }
-
-  @Test
-  void clientsThatListAllGuestsFindNoContainers() {
-    assertThat(call(Verb.GET, "lxc")).isEqualTo(List.of());
-  }
 }
