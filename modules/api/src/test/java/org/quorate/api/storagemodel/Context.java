@@ -33,6 +33,13 @@ record Context(Command command, TestCluster cluster, Model model, Observation se
     return isAvailable() && !file().isTemplate();
   }
 
+  /** Whether the command's guest is a container, or would be created as one. */
+  boolean isContainer() {
+    return guest() == null
+        ? cluster.allowsContainers() && command.chance("container", 85)
+        : file().container();
+  }
+
   boolean hasDisk() {
     return isRegular() && guest().disks.containsKey(command.disk());
   }
@@ -45,13 +52,17 @@ record Context(Command command, TestCluster cluster, Model model, Observation se
   /** The command's format, or raw where the storage has no other. */
   String format() {
     boolean files = command.storage() != Storage.TANK || cluster.kind() == StorageKind.DIR;
-    return files && command.qcow2() ? "qcow2" : "raw";
+    return files && !isContainer() && command.qcow2() ? "qcow2" : "raw";
   }
 
   /** The option value that allocates a disk of 1 MiB. */
   String newDisk(String key) {
     boolean excluded = !key.equals("scsi0") && command.chance("replicate=0", 15);
-    return command.storage() + ":0.0009,format=" + format() + (excluded ? ",replicate=0" : "");
+    String volume =
+        isContainer()
+            ? ContainerCalls.newVolume(this)
+            : command.storage() + ":0.0009,format=" + format();
+    return volume + (excluded ? ",replicate=0" : "");
   }
 
   /** A random write of the fresh pattern to one of the guest's disks. */
@@ -84,10 +95,14 @@ record Context(Command command, TestCluster cluster, Model model, Observation se
         .under(Fault.KILLED_DAEMON);
   }
 
-  /** Plans a {@code qm} command on the command's guest. */
+  /** Plans a {@code qm} or {@code pct} command on the command's guest. */
   Plan qm(String subcommand, Verb verb, String path, Map<String, String> options) {
+    String words = subcommand.contains("%d") ? subcommand : subcommand + " %d";
+    if (isContainer()) {
+      return ContainerCalls.pct(this, words, verb, path, options);
+    }
     String node = guest().node;
-    String line = "qm " + (subcommand.contains("%d") ? subcommand : subcommand + " %d");
+    String line = "qm " + words;
     return call(
         node, line.formatted(vmid()), verb, "/nodes/" + node + "/qemu/" + vmid() + path, options);
   }

@@ -32,13 +32,16 @@ final class CopyOperations {
             .allMatch(
                 volume ->
                     volume.name().endsWith(".qcow2")
-                        || !volume.name().endsWith(".raw")
+                        || !c.isContainer()
+                            && !volume.name().endsWith(".raw")
                             && c.cluster().kind() != StorageKind.LVM);
     if (!capable && c.command().chance("pointless", 90)) {
       return Optional.empty();
     }
     boolean memory = c.guest().running && c.command().chance("vmstate", 25);
-    return c.qm("snapshot", Verb.POST, "/snapshot", options("snapname", name, "vmstate", memory))
+    Map<String, String> options =
+        c.isContainer() ? options("snapname", name) : options("snapname", name, "vmstate", memory);
+    return c.qm("snapshot", Verb.POST, "/snapshot", options)
         .effect(
             c.change(
                 guest -> {
@@ -156,7 +159,7 @@ final class CopyOperations {
     try {
       return Host.list(c.cluster().backupDirectory()).stream()
           .map(file -> file.getFileName().toString())
-          .filter(name -> name.matches("vzdump-qemu-" + c.vmid() + "-.*\\.tar"))
+          .filter(name -> name.matches("vzdump-(qemu|lxc)-" + c.vmid() + "-.*\\.tar(\\.zst)?"))
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -169,6 +172,9 @@ final class CopyOperations {
     }
     int index = c.command().choose("archive", c.model().archives.size());
     Model.Archive archive = c.model().archives.get(index);
+    if (archive.isOfContainer() && !archive.file().endsWith(".zst")) {
+      return Optional.empty(); // a plain tar archive has no checksums of its data
+    }
     Path file = c.cluster().backupDirectory().resolve(archive.file());
     int percent = c.command().choose("position", 100);
     Plan.Action damage =
@@ -196,18 +202,22 @@ final class CopyOperations {
     }
     int index = c.command().choose("archive", c.model().archives.size());
     Model.Archive archive = c.model().archives.get(index);
+    boolean container = archive.isOfContainer();
+    String volume = "nas:backup/" + archive.file();
     Map<String, String> options =
-        options("vmid", c.vmid(), "archive", "nas:backup/" + archive.file());
+        container
+            ? options("vmid", c.vmid(), "ostemplate", volume, "restore", true)
+            : options("vmid", c.vmid(), "archive", volume);
     options.putAll(options("storage", c.command().storage(), "force", replace));
-    String line = "qmrestore ARCHIVE" + index + " " + c.vmid();
-    return c.call(node, line, Verb.POST, "/nodes/" + node + "/qemu", options)
+    String line = (container ? "pct restore" : "qmrestore") + " ARCHIVE" + index + " " + c.vmid();
+    return c.call(node, line, Verb.POST, "/nodes/" + node + (container ? "/lxc" : "/qemu"), options)
         .onAttempt(replace ? c.invalidateReplicas() : model -> {})
         .effect(model -> model.create(c.vmid(), node, archive.disks()))
         .effect(
             c.change(guest -> guest.inherited.addAll(replace ? c.guest().patterns() : Set.of())))
         .variant(archive.damaged() ? "damaged" : replace ? "replace" : "new")
         .writesTo(c.pool(node))
-        .mustBeRefusedIf(replace && c.file().isSet("protection"))
+        .mustBeRefusedIf(replace && (c.file().isSet("protection") || c.isContainer() != container))
         .mustSucceedIf(!archive.damaged() && !(replace && c.file().isTemplate()))
         .planned();
   }

@@ -94,6 +94,9 @@ final class Daemon implements NodeForwarder, InstantSource {
               () ->
                   recovery.start(
                       background, (vmid, what) -> cluster.log(node, "VM " + vmid + ": " + what)));
+          if (cluster.allowsContainers()) {
+            Uninterruptible.run(() -> api.guests().containers().supervise(background));
+          }
           journal.recoverNow(Reattach.KIND);
           journal.recoverNow(StorageDaemon.KIND);
           journal.recoverNow(Allocation.KIND);
@@ -247,9 +250,13 @@ final class Daemon implements NodeForwarder, InstantSource {
     return death.isDone();
   }
 
-  /** A thread that is stopped cannot close its connection to a QEMU, as a real death would. */
+  /**
+   * A thread that is stopped cannot close its connection to a QEMU or the lock of its mounts, as a
+   * real death would.
+   */
   boolean canBeKilled() {
     return !isDead()
+        && !cluster.hasMounts(node)
         && Command.VMIDS.stream()
             .flatMap(vmid -> cluster.qemu(node, vmid).stream())
             .allMatch(RunningGuest::isMonitorFree);

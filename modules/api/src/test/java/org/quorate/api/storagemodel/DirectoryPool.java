@@ -60,6 +60,9 @@ final class DirectoryPool implements Pool {
   }
 
   private Content content(Path file) throws IOException {
+    if (Files.isDirectory(file)) {
+      return Content.of(ContainerData.ofDirectory(file));
+    }
     Map<String, Object> version = Files.readAttributes(file, "unix:ino,size,ctime");
     Cached cached = cache.get(file);
     if (cached != null && cached.version().equals(version)) {
@@ -84,7 +87,7 @@ final class DirectoryPool implements Pool {
     chain.add(file);
     byte[] bytes = fileSystem.isPresent() ? Host.readDirect(file) : Files.readAllBytes(file);
     if (!file.toString().endsWith(".qcow2")) {
-      return bytes;
+      return ContainerData.isImage(bytes) ? ContainerData.ofImage(bytes) : bytes;
     }
     Qcow2Image image = new Qcow2Image(bytes);
     Optional<Path> backing = image.backingFile().map(file::resolveSibling);
@@ -95,6 +98,10 @@ final class DirectoryPool implements Pool {
   public void write(String name, Content.Write write) throws IOException {
     if (name.endsWith(".qcow2")) {
       Host.run("qemu-io", "-f", "qcow2", "-c", write, file(name));
+    } else if (Files.isDirectory(file(name))) {
+      ContainerData.writeDirectory(file(name), write);
+    } else if (ContainerData.isImage(Files.readAllBytes(file(name)))) {
+      ContainerData.writeImage(file(name), write);
     } else {
       Host.write(file(name), write);
     }
@@ -102,7 +109,7 @@ final class DirectoryPool implements Pool {
 
   @Override
   public void remove(String name) throws IOException {
-    Files.delete(file(name));
+    Host.deleteTree(file(name));
   }
 
   @Override

@@ -64,6 +64,7 @@ final class DiskOperations {
   static Optional<Plan> resize(Context c) {
     String key = c.command().disk();
     if (!c.hasDisk()
+        || c.file().disks().get(key).name().endsWith(".subvol")
         || c.guest().disks.get(key).content().size() >= MAX_MIB * Content.BLOCKS_PER_MIB) {
       return Optional.empty();
     }
@@ -113,6 +114,7 @@ final class DiskOperations {
         || to == c.vmid()
         || taker == null
         || !taker.node.equals(c.guest().node)
+        || c.seen().guests().get(to).container() != c.isContainer()
         || taker.running
         || c.guest().running
         || taker.disks.containsKey(targetKey)
@@ -136,7 +138,7 @@ final class DiskOperations {
     if (!c.hasDisk() || key.equals("scsi0")) {
       return Optional.empty();
     }
-    boolean free = !c.guest().running && c.command().chance("free", 50);
+    boolean free = !c.guest().running && !c.isContainer() && c.command().chance("free", 50);
     return c.qm("disk unlink", Verb.PUT, "/unlink", options("idlist", key, "force", free))
         .onAttempt(c.invalidateReplicas())
         .effect(

@@ -15,11 +15,17 @@ import java.util.regex.Pattern;
  * @param named the volumes of all sections, snapshots included
  */
 record GuestFile(
-    int vmid, String node, Map<String, String> values, Set<String> snapshots, Set<Volume> named) {
+    int vmid,
+    String node,
+    boolean container,
+    Map<String, String> values,
+    Set<String> snapshots,
+    Set<Volume> named) {
   private static final Pattern VOLUME_KEY = Pattern.compile("(scsi|ide|unused)[0-9]+|vmstate");
 
-  static GuestFile parse(int vmid, String node, List<String> lines) {
-    GuestFile file = new GuestFile(vmid, node, new TreeMap<>(), new TreeSet<>(), new HashSet<>());
+  static GuestFile parse(int vmid, String node, boolean container, List<String> lines) {
+    GuestFile file =
+        new GuestFile(vmid, node, container, new TreeMap<>(), new TreeSet<>(), new HashSet<>());
     boolean current = true;
     for (String line : lines) {
       String[] option = line.split(": ", 2);
@@ -27,6 +33,7 @@ record GuestFile(
         current = false;
         file.snapshots.add(line.substring(1, line.length() - 1));
       } else if (option.length == 2) {
+        option[0] = container ? ContainerCalls.modelKey(option[0]) : option[0];
         if (current) {
           file.values.put(option[0], option[1]);
         }

@@ -14,7 +14,17 @@ import org.quorate.api.Verb;
 final class GuestOperations {
   /** Options that are left out of the printed commands. */
   static final Set<String> BOILERPLATE =
-      Set.of("vmid", "memory", "vga", "tablet", "kvm", "scsihw", "args", "archive");
+      Set.of(
+          "vmid",
+          "memory",
+          "vga",
+          "tablet",
+          "kvm",
+          "scsihw",
+          "args",
+          "archive",
+          "ostemplate",
+          "ostype");
 
   private GuestOperations() {}
 
@@ -35,15 +45,21 @@ final class GuestOperations {
     if (c.command().chance("cloud-init", 12)) {
       options.put("ide2", c.command().storage() + ":cloudinit");
     }
-    return c.call(node, "qm create " + c.vmid(), Verb.POST, "/nodes/" + node + "/qemu", options)
-        .effect(model -> model.create(c.vmid(), node, disks))
+    Plan plan;
+    if (c.isContainer()) {
+      options.keySet().retainAll(disks.keySet());
+      plan = ContainerCalls.create(c, node, options).variant("container");
+    } else {
+      plan = c.call(node, "qm create " + c.vmid(), Verb.POST, "/nodes/" + node + "/qemu", options);
+    }
+    return plan.effect(model -> model.create(c.vmid(), node, disks))
         .creates(disks.keySet())
         .mustSucceedIf(true)
         .planned();
   }
 
   static Optional<Plan> start(Context c) {
-    if (!c.isAvailable() || c.guest().running) {
+    if (!c.isAvailable() || c.isContainer() || c.guest().running) {
       return Optional.empty();
     }
     if (c.file().isTemplate() && c.command().chance("pointless", 75)) {
@@ -121,8 +137,8 @@ final class GuestOperations {
             && c.guest().snapshots.values().stream().allMatch(Model.Snapshot::mayBeLost);
     boolean replicated = c.seen().localDisks(c.file()).equals(c.seen().replicatedDisks(c.file()));
     boolean firstVisit = !c.seen().hasJob(c.vmid()) && c.model().leftBehind.isEmpty();
-    Plan plan = c.qm("migrate %d " + target, Verb.POST, "/migrate", options);
     options.put("target", target);
+    Plan plan = c.qm("migrate", Verb.POST, "/migrate", options);
     Storage written = remap ? c.command().storage() : c.file().disks().get("scsi0").storage();
     return plan.onAttempt(c.invalidateReplicas())
         .effect(
@@ -169,7 +185,7 @@ final class GuestOperations {
     if (!c.command().chance("yes", 30)) {
       return plan;
     }
-    Path file = c.cluster().guestDirectory(plan.node).resolve(c.vmid() + ".conf");
+    Path file = c.cluster().guestFile(plan.node, c.vmid(), c.isContainer());
     return new Plan(
         plan.node,
         "%s; sed -i 's/%s: 1/%s: yes/' %d.conf".formatted(plan.text, flag, flag, c.vmid()),

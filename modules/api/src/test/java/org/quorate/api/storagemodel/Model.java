@@ -26,7 +26,11 @@ final class Model {
   /** The attached disks of a guest after some step, and those of them that a job copies. */
   record State(List<Disk> disks, Map<Volume, Content> replicated) {}
 
-  record Archive(String file, Map<String, Disk> disks, boolean damaged) {}
+  record Archive(String file, Map<String, Disk> disks, boolean damaged) {
+    boolean isOfContainer() {
+      return file.startsWith("vzdump-lxc-");
+    }
+  }
 
   /** A volume on one node. */
   record Located(String node, Volume volume) {}

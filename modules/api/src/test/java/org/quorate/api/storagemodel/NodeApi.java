@@ -11,8 +11,11 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
 import org.quorate.api.NotManaged;
 import org.quorate.api.backup.BackupMethods;
+import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.ha.HaInsightMethods;
+import org.quorate.api.lxc.ContainerMethods;
+import org.quorate.api.lxcnodes.ContainerTargetMethods;
 import org.quorate.api.qemu.MigrationCluster;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.replication.ManualScheduler;
@@ -27,6 +30,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.replication.job.GuestReplicator;
 import org.quorate.guest.replication.job.ReplicationConfig;
@@ -86,14 +90,18 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
             daemon);
     BackupRunner backups =
         new BackupRunner(
-            guests.driver(),
-            guests.backups()::take,
+            List.of(
+                new BackupRunner.Source(guests.driver(), guests.backups()::take),
+                new BackupRunner.Source(
+                    guests.containers().driver(), guests.containers().backups())),
             storages,
             node,
             vmid -> false,
             pool -> List.of(),
             () -> "",
-            daemon);
+            daemon,
+            () -> BackupDefaults.NONE,
+            (_, _) -> {});
     ClusterFsClient unused = new ClusterFsClient(run.resolve("none"), ClusterFsClient.LIMIT);
     List<MethodSet> methods =
         List.of(
@@ -103,6 +111,13 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
                 sid -> true,
                 configs::datacenterCfg,
                 new GuestRegistrations(tree, lock)),
+            new ContainerMethods(
+                guests,
+                new NotManaged(),
+                configs::datacenterCfg,
+                new GuestRegistrations(tree, lock),
+                new ConsoleTickets(System::nanoTime)),
+            new ContainerTargetMethods(guests.containers()),
             new BackupMethods(backups, storages, node),
             new ReplicationMethods(new ReplicationConfig(jobFile, places(guests))),
             new NodeReplicationMethods(jobs),

@@ -93,9 +93,11 @@ record Observation(
     Map<Integer, GuestFile> guests = new TreeMap<>();
     for (String node : TestCluster.NODES) {
       for (int vmid : Command.VMIDS) {
-        Path file = cluster.guestDirectory(node).resolve(vmid + ".conf");
-        if (Files.exists(file)) {
-          guests.put(vmid, GuestFile.parse(vmid, node, Files.readAllLines(file)));
+        for (boolean container : List.of(false, true)) {
+          Path file = cluster.guestFile(node, vmid, container);
+          if (Files.exists(file)) {
+            guests.put(vmid, GuestFile.parse(vmid, node, container, Files.readAllLines(file)));
+          }
         }
       }
     }
@@ -148,7 +150,9 @@ record Observation(
     Files.writeString(
         cluster.etcPve().resolve("ha/resources.cfg"),
         managed.stream()
-            .map(guest -> "vm: " + guest.vmid() + "\n\tstate started\n\n")
+            .map(
+                guest ->
+                    (guest.container() ? "ct: " : "vm: ") + guest.vmid() + "\n\tstate started\n\n")
             .collect(Collectors.joining()));
     for (String node : managed.stream().map(GuestFile::node).distinct().toList()) {
       Object answer =

@@ -198,13 +198,27 @@ final class ReplicationOperations {
         () -> {
           c.cluster().powerOff(lost);
           for (Map.Entry<Integer, String> restart : restarts.entrySet()) {
-            String file = restart.getKey() + ".conf";
+            int vmid = restart.getKey();
+            boolean container = c.seen().guests().get(vmid).container();
             String node = restart.getValue();
             Files.move(
-                c.cluster().guestDirectory(lost).resolve(file),
-                c.cluster().guestDirectory(node).resolve(file));
-            String path = "/nodes/" + node + "/qemu/" + restart.getKey() + "/status/start";
-            c.cluster().call(node, Verb.POST, path, options());
+                c.cluster().guestFile(lost, vmid, container),
+                c.cluster().guestFile(node, vmid, container));
+            if (container) { // a change takes the lock, and with it the replica, as a start does
+              c.cluster()
+                  .call(
+                      node,
+                      Verb.PUT,
+                      "/nodes/" + node + "/lxc/" + vmid + "/config",
+                      options("description", "started"));
+            } else {
+              c.cluster()
+                  .call(
+                      node,
+                      Verb.POST,
+                      "/nodes/" + node + "/qemu/" + vmid + "/status/start",
+                      options());
+            }
           }
         };
     boolean fromReplica =
@@ -251,7 +265,7 @@ final class ReplicationOperations {
     guest.replicas.clear();
     guest.failedNode = lost;
     guest.node = node;
-    guest.running = true;
+    guest.running = !file.container();
   }
 
   static Optional<Plan> powerOn(Context c) {

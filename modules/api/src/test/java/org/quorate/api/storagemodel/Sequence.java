@@ -56,6 +56,9 @@ final class Sequence {
   static Result run(Settings settings, Iterator<Command> commands, Statistics statistics)
       throws Exception {
     try (TestCluster cluster = new TestCluster(settings.kind())) {
+      if (settings.containers()) {
+        cluster.allowContainers();
+      }
       cluster.start(settings.mounts());
       Sequence sequence = new Sequence(cluster, statistics);
       Optional<Invariant.Violation> violation = sequence.run(commands, settings.steps());

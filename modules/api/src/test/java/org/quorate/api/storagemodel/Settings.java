@@ -14,10 +14,17 @@ import org.quorate.testing.Seeds;
  * @param mounts whether storages can be full or fail, which needs root
  * @param seeds one for each sequence: a list, or {@code sequences} of them from the run's seed on
  * @param parallel sequences at once; they mostly wait for QEMU
+ * @param containers whether most guests are containers, which needs root and directories
  * @param shrinkRuns how many runs may be spent on shrinking one failure
  */
 record Settings(
-    StorageKind kind, boolean mounts, List<Long> seeds, int steps, int parallel, int shrinkRuns) {
+    StorageKind kind,
+    boolean mounts,
+    List<Long> seeds,
+    int steps,
+    int parallel,
+    int shrinkRuns,
+    boolean containers) {
   private static final String PREFIX = "quorate.model.";
 
   static Settings of(boolean mounts, int sequences, int steps) {
@@ -27,7 +34,12 @@ record Settings(
         seeds(Integer.getInteger(PREFIX + "sequences", sequences)),
         Integer.getInteger(PREFIX + "steps", steps),
         Integer.getInteger(PREFIX + "parallel", 2 * Runtime.getRuntime().availableProcessors()),
-        Integer.getInteger(PREFIX + "shrink", 60));
+        Integer.getInteger(PREFIX + "shrink", 60),
+        false);
+  }
+
+  Settings withContainers() {
+    return new Settings(StorageKind.DIR, mounts, seeds, steps, parallel, shrinkRuns, true);
   }
 
   private static List<Long> seeds(int count) {

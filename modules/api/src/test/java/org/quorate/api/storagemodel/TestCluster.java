@@ -20,6 +20,8 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
+import org.quorate.model.VmId;
+import org.quorate.model.container.VolumeRecords;
 import org.quorate.model.tree.FileLock;
 
 /** Three nodes in one process: a plain directory as /etc/pve, real storages and real QEMUs. */
@@ -41,6 +43,9 @@ final class TestCluster implements AutoCloseable {
   private final List<String> log = new CopyOnWriteArrayList<>();
   private final ReentrantLock edits = new ReentrantLock();
 
+  /** Set before the start if guests can be containers. */
+  private boolean containers;
+
   TestCluster(StorageKind kind) throws IOException {
     this.kind = kind;
     root = Files.createTempDirectory("model");
@@ -56,12 +61,16 @@ final class TestCluster implements AutoCloseable {
     }
     for (String node : NODES) {
       Files.createDirectories(guestDirectory(node));
+      Files.createDirectories(guestDirectory(node).resolveSibling("lxc"));
       Files.createDirectories(runDirectory(node));
     }
     Files.createDirectories(etcPve().resolve("ha"));
     Files.createFile(etcPve().resolve(".version"));
     NodeCertificates.install(etcPve());
     writeFirmware();
+    if (containers) {
+      writeTemplate();
+    }
     createStorages(mounts);
     for (String node : NODES) {
       startDaemon(node);
@@ -96,7 +105,11 @@ final class TestCluster implements AutoCloseable {
       pools.put(node, all);
       StringBuilder text = new StringBuilder("dir: local\n\tpath " + local + "\n\tdisable\n\n");
       all.forEach((storage, pool) -> text.append(storage.section(pool)));
-      Files.writeString(storageCfg(node), text);
+      Files.writeString(
+          storageCfg(node),
+          allowsContainers()
+              ? text.toString().replace("content images", "content rootdir,images")
+              : text);
     }
     Files.copy(storageCfg(NODES.getFirst()), etcPve().resolve("storage.cfg"));
     if (kind == StorageKind.RBD) {
@@ -111,6 +124,38 @@ final class TestCluster implements AutoCloseable {
     FaultyFileSystem fileSystem = new FaultyFileSystem(at);
     resources.add(fileSystem);
     return Optional.of(fileSystem);
+  }
+
+  void allowContainers() {
+    containers = true;
+  }
+
+  boolean allowsContainers() {
+    return containers;
+  }
+
+  Path template() {
+    return root.resolve("template.tar");
+  }
+
+  /** Containers never run here, and the storages have few inodes. */
+  private void writeTemplate() throws IOException {
+    Path tree = root.resolve("template");
+    Files.writeString(Files.createDirectories(tree.resolve("etc")).resolve("hostname"), "model\n");
+    Host.run("tar", "-cf", template(), "-C", tree, ".");
+  }
+
+  Path guestFile(String node, int vmid, boolean container) {
+    return guestDirectory(node)
+        .resolveSibling(container ? "lxc" : "qemu-server")
+        .resolve(vmid + ".conf");
+  }
+
+  /** Whether the node has mounted a container's volume. */
+  boolean hasMounts(String node) {
+    return Command.VMIDS.stream()
+        .map(VmId::new)
+        .anyMatch(VolumeRecords.below(runDirectory(node))::hasAny);
   }
 
   StorageKind kind() {

@@ -1,0 +1,19 @@
+package org.quorate.api.storagemodel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.quorate.testing.Suite;
+
+/** Random sequences on directories in which most guests are containers. Needs root. */
+@Tag(Suite.CONTAINERS)
+class ContainerModelTest {
+  @Test
+  void noSequenceBreaksAnInvariant() throws Exception {
+    ModelRun run = new ModelRun(Settings.of(true, 6, 30).withContainers());
+
+    assertThat(run.failures()).isEmpty();
+    assertThat(run.statistics().of("CREATE/container", "done")).isPositive();
+  }
+}
