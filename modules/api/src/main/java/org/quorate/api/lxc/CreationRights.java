@@ -3,6 +3,7 @@ package org.quorate.api.lxc;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.util.Map;
 import java.util.Optional;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -72,7 +73,10 @@ record CreationRights(Containers containers, GuestRegistrations registrations) {
       return;
     }
     VolumeRights.require(call, VolumeId.parse(archive), new VolumeRights.Use.Template());
-    CreationParameters.creation(call, 0).volumeOptions().forEach(options::requireVolume);
+    Map<String, String> volumes = CreationParameters.creation(call, 0).volumeOptions();
+    volumes.forEach(options::requireVolume);
+    options.requireOwnImages(
+        containers.configs().read(call.vmid()).orElse(ContainerConfig.empty()), volumes);
   }
 
   private void requireBackup(Call call, VolumeId backup) throws IOException {

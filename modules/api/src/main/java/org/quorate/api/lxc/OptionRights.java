@@ -56,6 +56,7 @@ record OptionRights(Call call, VmId vmid, String path) {
   void requireChange(ContainerConfig present, ConfigChange change) {
     refuse(RootOnly.inChange(present, change));
     change.set().forEach(this::requireOption);
+    requireOwnImages(present, change.set());
     Stream.concat(change.delete().stream(), change.revert().stream())
         .forEach(this::requirePrivilege);
     if (after(change, UNPRIVILEGED).filter(on -> on != present.isUnprivileged()).isPresent()) {
@@ -64,6 +65,23 @@ record OptionRights(Call call, VmId vmid, String path) {
     if (after(change, "template").filter(on -> on != present.isTemplate()).isPresent()) {
       call.require(path, "VM.Allocate");
     }
+  }
+
+  /**
+   * The host's kernel trusts the file system of an image that it mounts, and a former VM with this
+   * ID may have written any bytes to one that the container does not have yet.
+   */
+  void requireOwnImages(ContainerConfig present, Map<String, String> options) {
+    ContainerConfig.volumesIn(options)
+        .forEach(
+            (key, volume) -> {
+              if (!volume.isSubvolume() && present.volumes().stream().noneMatch(volume::isSameAs)) {
+                throw new ApiException(
+                    403,
+                    "%s: only root@pam may attach '%s', an image that the container does not have: use STORAGE:SIZE for a new one"
+                        .formatted(key, volume));
+              }
+            });
   }
 
   /** For an operation on the volume of an option. */

@@ -206,6 +206,28 @@ unprivileged: 1
   }
 
   @Test
+  void onlyRootAttachesAnImageThatAVmMayHaveWritten() throws IOException {
+    String image = "local:101/vm-101-disk-1.raw";
+    Path images = Files.createDirectories(node.store.resolve("images/101"));
+    Files.write(images.resolve("vm-101-disk-1.raw"), new byte[1 << 20]);
+    String template = "ostemplate=local:vztmpl/a.tar";
+    assertThat(node.refusal(ADMIN, "POST", "vmid=101", template, "rootfs=" + image))
+        .startsWith("403")
+        .contains("rootfs", "only root@pam");
+
+    node.write(101, "rootfs: local:101/vm-101-disk-0.raw,size=1G\nunprivileged: 1\n");
+    for (String option : List.of("mp0=" + image + ",mp=/a", "unused0=" + image)) {
+      assertThat(node.refusal(ADMIN, "PUT /101/config", option))
+          .startsWith("403")
+          .contains(image, "only root@pam");
+    }
+
+    assertThat(node.call(ROOT, "PUT /101/config", "unused0=" + image)).isNull();
+    assertThat(node.call(ADMIN, "PUT /101/config", "mp0=" + image + ",mp=/a")).isNull();
+    assertThat(node.file(101)).content().contains("mp0: " + image);
+  }
+
+  @Test
   void aCloneIsCheckedAgainUnderTheLock() throws IOException {
     String plain = "rootfs: local:101/subvol-101-disk-0.subvol,size=0T\nunprivileged: 1\n";
     Files.createDirectories(node.store.resolve("images/101/subvol-101-disk-0.subvol"));

@@ -7,10 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Uninterruptible;
 
 /**
  * One cgroup and its descendants in one hierarchy. Any of them may vanish at any time, which is no
@@ -21,6 +24,8 @@ import org.quorate.model.io.ReadLimit;
 record CgroupTree(Path directory) {
   /** A container can create cgroups itself; this bounds the time and memory of a walk. */
   private static final int MAX_GROUPS = 100_000;
+
+  private static final Duration REMOVAL_LIMIT = Duration.ofSeconds(30);
 
   boolean exists() {
     return Files.isDirectory(directory);
@@ -131,8 +136,16 @@ record CgroupTree(Path directory) {
 
   /** Removes the cgroups; the kernel refuses that for one with a thread. */
   void remove() throws IOException {
-    for (CgroupTree group : groups().reversed()) {
-      Files.deleteIfExists(group.directory);
+    try {
+      for (CgroupTree group : groups().reversed()) {
+        Files.deleteIfExists(group.directory);
+      }
+    } catch (IOException failed) {
+      // A container can create more cgroups than a walk takes, and paths that Java cannot name.
+      List<String> argv = List.of("find", directory.toString(), "-depth", "-type", "d", "-delete");
+      if (Uninterruptible.get(() -> Program.run(argv, REMOVAL_LIMIT)).exitCode() != 0 && exists()) {
+        throw failed;
+      }
     }
   }
 }

@@ -44,6 +44,7 @@ final class ContainerRuns {
       lxc.net.0.type = veth
       lxc.net.0.link = vmbr0
       END
+      chmod g+x /var/lib/lxc/%1$d
       date +%%s%%3N
       lxc-start -P /run/bare -n c
       """

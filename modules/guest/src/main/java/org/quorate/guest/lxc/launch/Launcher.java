@@ -65,6 +65,7 @@ public record Launcher(ContainerNetwork network, CpuSets cpuSets) {
     LaunchFiles.write(
         files.run(START_HOOK),
         directory
+            + confinement(files)
             + """
             for script in net*.inside; do
               [ ! -e "$script" ] || sh "$script" "$LXC_PID" || exit
@@ -77,6 +78,25 @@ public record Launcher(ContainerNetwork network, CpuSets cpuSets) {
         directory + "[ \"$LXC_TARGET\" != reboot ] || { : >reboot; exit 1; }\n");
     LaunchFiles.write(files.run("launch"), script(files, config, debug));
     return writeConfig(files, config, cpuSets.reserve(files.vmid(), config));
+  }
+
+  /**
+   * The commands that run just before init is executed. Until then LXC has directories of the host
+   * open, to which a link to /proc/self/fd/N in the container leads. So the working directory must
+   * be on one of the container's mounts, and its tree is closed to the other containers' paths.
+   */
+  private static String confinement(LaunchFiles files) {
+    return """
+    chmod g-x %s || exit
+    if ! [ "/proc/$LXC_PID/cwd" -ef "/proc/$LXC_PID/root" ]; then
+      mount=$(sed -n 's/^mnt_id:[[:space:]]*//p' /proc/self/fdinfo/0 <"/proc/$LXC_PID/cwd")
+      [ -n "$mount" ] && grep -q "^$mount " "/proc/$LXC_PID/mountinfo" || {
+        echo 'lxc.init.cwd leads out of the container: correct it, or the link in its path' >>%s
+        exit 1
+      }
+    fi
+    """
+        .formatted(Shell.quoted(files.paths().directory(files.vmid())), Shell.quoted(files.log()));
   }
 
   /** Writes LXC's configuration, which takes effect at the next start or reboot. */
@@ -126,7 +146,7 @@ public record Launcher(ContainerNetwork network, CpuSets cpuSets) {
         trap ': >ended' EXIT
         %3$s: >launched
         while :; do
-          (cd / && exec %4$s) 2>/dev/null
+          (cd / && chmod g+x %9$s && exec %4$s) 2>/dev/null
           for client in *.dhcp; do
             [ ! -e "$client" ] || { %8$s; }
           done
@@ -151,7 +171,8 @@ public record Launcher(ContainerNetwork network, CpuSets cpuSets) {
             ContainerCgroup.ROOT,
             cgroup.name(),
             cgroup.monitorName() + "/" + MONITOR_CGROUP,
-            ContainerNetwork.endDhcpClient(files));
+            ContainerNetwork.endDhcpClient(files),
+            Shell.quoted(files.paths().directory(files.vmid())));
   }
 
   /**

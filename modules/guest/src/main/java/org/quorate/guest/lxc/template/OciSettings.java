@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.quorate.guest.config.OptionValidator;
 import org.quorate.guest.config.RawLine;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.ContainerNet;
@@ -35,7 +36,7 @@ final class OciSettings {
             "arch",
             OciImage.ARCHITECTURES.getOrDefault(image.path("architecture").asString(""), ""));
     if (given.entrypoint().isEmpty()) {
-      config = withDefault(config, "entrypoint", commandLine(settings));
+      config = withDefault(config, "entrypoint", limited("command", commandLine(settings)));
     }
     for (ContainerNet net : given.nets()) {
       if (net.properties().get("host-managed").isEmpty()) {
@@ -49,6 +50,7 @@ final class OciSettings {
       checked("Env", variable, "[A-Za-z_][\\w.-]*=\\P{Cc}*");
       environment.put(variable.substring(0, variable.indexOf('=')), variable);
     }
+    var unused = limited("Env", String.join("\0", environment.values()));
     config = config.withEnvironment(List.copyOf(environment.values()));
     List<RawLine> lines = new ArrayList<>(config.rawLines());
     String directory = settings.path("WorkingDir").asString("");
@@ -125,8 +127,18 @@ final class OciSettings {
     return IntStream.range(0, array.size()).mapToObj(i -> array.path(i).asString(""));
   }
 
+  /** The limit of the option, since the value is stored in the cluster's file system. */
+  private static String limited(String field, String value) throws IOException {
+    if (value.length() > OptionValidator.MAX_LENGTH) {
+      throw new IOException(
+          "cannot use the OCI image: its %s is longer than %d characters. Correct the image."
+              .formatted(field, OptionValidator.MAX_LENGTH));
+    }
+    return value;
+  }
+
   private static String checked(String field, String value, String pattern) throws IOException {
-    if (!value.matches(pattern)) {
+    if (!limited(field, value).matches(pattern)) {
       throw new IOException(
           "cannot use the OCI image: its %s '%s' is invalid. Correct the image."
               .formatted(field, Quoted.of(value)));

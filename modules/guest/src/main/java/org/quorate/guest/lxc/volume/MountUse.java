@@ -69,11 +69,14 @@ record MountUse(ContainerPaths paths, VmId vmid, String name) {
             : paths.run().resolve("trees").resolve(vmid + "." + name));
   }
 
-  /** Creates the tree's mount point, which the host's ordinary accounts cannot reach. */
+  /**
+   * Creates the tree's mount point, which only the host's root can reach: unprivileged containers
+   * share their IDs. The launcher opens it to the group for as long as LXC needs it.
+   */
   Path tree(IdMap ids) throws IOException {
     Path directory = directory().toRealPath();
     Files.setAttribute(directory, "unix:gid", (int) ids.rootGid());
-    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x---"));
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
     return Files.createDirectories(directory.resolve("rootfs"));
   }
 }

@@ -21,6 +21,8 @@ import org.quorate.model.kernel.PathHandle;
  */
 record TreeAssembly(MountUse use, IdMap ids, Access access, Progress progress) {
   private static final int DIRECTORY_MODE = 0755;
+  private static final int GROUP_WRITE = 020;
+  private static final int OTHERS_WRITE = 02;
   private static final Map<String, Long> FLAGS =
       Map.of(
           "noatime", DetachedMount.NO_ATIME,
@@ -84,6 +86,10 @@ record TreeAssembly(MountUse use, IdMap ids, Access access, Progress progress) {
       withoutEffect(mount, volume)
           .forEach(why -> progress.line("WARN: " + mount.key() + ": " + why));
     }
+    if (mount.volume().isPresent() && !ids.isIdentity()) {
+      // Its device cgroup allows everything, and others may have written the volume.
+      flags |= DetachedMount.NO_DEVICES;
+    }
     clone.restrict(flags);
     if (mount.idMap().isPresent() && !ids.isIdentity()) {
       try (PathHandle namespace = MountIdMap.namespace(mount.idMap().get(), ids)) {
@@ -123,7 +129,7 @@ record TreeAssembly(MountUse use, IdMap ids, Access access, Progress progress) {
     PathHandle directory = PathHandle.open(tree, PathHandle.DIRECTORY);
     for (Path part : Path.of(mount.path())) {
       try (PathHandle parent = directory) {
-        directory = child(parent, part.toString());
+        directory = child(parent, part.toString(), mount);
       } catch (KernelException failed) {
         if (failed.is(KernelException.EROFS)) {
           throw new MissingDirectory(mount.path(), failed);
@@ -140,7 +146,21 @@ record TreeAssembly(MountUse use, IdMap ids, Access access, Progress progress) {
     return directory;
   }
 
-  private PathHandle child(PathHandle parent, String name) throws KernelException {
+  /** Accounts other than root may add volumes, also below a bind mount of the host's directory. */
+  private void requireCreatable(PathHandle.Status parent, MountPoint mount) throws IOException {
+    boolean writable =
+        ids.containerUid(Integer.toUnsignedLong(parent.uid())).isPresent()
+            || (parent.permissions() & OTHERS_WRITE) != 0
+            || ((parent.permissions() & GROUP_WRITE) != 0
+                && ids.containerGid(Integer.toUnsignedLong(parent.gid())).isPresent());
+    if (mount.volume().isPresent() && !writable) {
+      throw new IOException(
+          "'%s' does not exist in the container, whose root may not create it: create it on the host, or specify another path"
+              .formatted(mount.path()));
+    }
+  }
+
+  private PathHandle child(PathHandle parent, String name, MountPoint mount) throws IOException {
     try {
       return parent.below(name, PathHandle.DIRECTORY);
     } catch (KernelException failed) {
@@ -148,6 +168,7 @@ record TreeAssembly(MountUse use, IdMap ids, Access access, Progress progress) {
         throw failed;
       }
     }
+    requireCreatable(parent.status(), mount);
     boolean made = parent.makeDirectory(name, DIRECTORY_MODE);
     PathHandle child = parent.below(name, PathHandle.DIRECTORY);
     try {

@@ -185,6 +185,15 @@ class OciImageTest {
         .hasMessageContaining("OCI image");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"Env", "Cmd"})
+  void anImageHasTheLimitsOfTheOptions(String field) {
+    String settings = JSON.writeValueAsString(Map.of(field, List.of("A=" + "b".repeat(1 << 16))));
+    assertThatThrownBy(() -> applied(settings, ""))
+        .isInstanceOf(IOException.class)
+        .hasMessageContainingAll("OCI image", "longer than 65536 characters");
+  }
+
   @Property
   void anySettingsYieldAValidFileWithOnlyKnownKeys(
       @ForAll("texts") String text, @ForAll("fields") String field) {

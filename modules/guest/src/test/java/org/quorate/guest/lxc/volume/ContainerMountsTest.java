@@ -7,6 +7,7 @@ import static org.quorate.guest.lxc.volume.VolumeNode.CT;
 import static org.quorate.guest.lxc.volume.VolumeNode.OTHER;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -118,6 +119,31 @@ class ContainerMountsTest {
   }
 
   @Test
+  void aVolumeGetsNoDirectoryWhereTheContainerCouldNotCreateOne() throws Exception {
+    Path share = Files.createDirectory(node.path("share"));
+    node.create(CT, "rootfs: store:0", "mp0: " + share + ",mp=/share", "mp1: store:0,mp=/share/a");
+
+    assertThatThrownBy(() -> node.mount(CT))
+        .hasMessageContainingAll("cannot mount mp1", "'/share/a' does not exist");
+    assertThat(share).isEmptyDirectory();
+
+    Files.setAttribute(share, "unix:uid", 101_000);
+    assertThat(node.mount(CT).resolve("share/a")).isDirectory();
+  }
+
+  @Test
+  void deviceNodesOnTheVolumesOfAnUnprivilegedContainerCannotBeOpened() throws Exception {
+    node.create(CT, "rootfs: store:0.03", "mp0: store:0.03,mp=/data");
+    Path root = node.mount(CT);
+
+    for (Path zero : List.of(root.resolve("zero"), root.resolve("data/zero"))) {
+      run("mknod", "-m", "666", zero.toString(), "c", "1", "5");
+      assertThatThrownBy(() -> Files.newInputStream(zero).close())
+          .isInstanceOf(AccessDeniedException.class);
+    }
+  }
+
+  @Test
   void theSourceOfABindMountMustNotContainALink() throws Exception {
     Files.createDirectories(node.path("private/below"));
     Path link = Files.createSymbolicLink(node.path("link"), node.path("private"));
@@ -128,12 +154,12 @@ class ContainerMountsTest {
   }
 
   @Test
-  void anUnprivilegedRootReachesItsTreeButOtherAccountsDoNot() throws Exception {
+  void noAccountOfTheHostButRootReachesATree() throws Exception {
     node.create(CT, "rootfs: store:0");
     Path root = node.mount(CT);
     Path stored = node.storages.path(node.volume(CT, "rootfs"));
 
-    assertThat(touch(100_000, root.resolve("own"))).isZero();
+    assertThat(touch(100_000, root.resolve("neighbour"))).isNotZero();
     Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxrwxrwx"));
     assertThat(touch(1000, root.resolve("foreign"))).isNotZero();
     assertThat(touch(1000, stored.resolve("foreign"))).isNotZero();
@@ -151,7 +177,10 @@ class ContainerMountsTest {
   void anIdMapOfAMountPointStoresOwnersUnshifted() throws Exception {
     node.create(CT, "rootfs: store:0", "mp0: store:0,mp=/data,idmap=passthrough");
 
-    assertThat(touch(100_000, node.mount(CT).resolve("data/file"))).isZero();
+    Path root = node.mount(CT);
+    Files.setPosixFilePermissions(
+        root.resolveSibling(""), PosixFilePermissions.fromString("rwx--x---")); // as for LXC
+    assertThat(touch(100_000, root.resolve("data/file"))).isZero();
 
     Path stored = node.storages.path(node.volume(CT, "mp0")).resolve("file");
     assertThat(Files.getAttribute(stored, "unix:uid")).isEqualTo(0);

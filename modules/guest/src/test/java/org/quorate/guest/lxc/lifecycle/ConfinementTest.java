@@ -1,0 +1,108 @@
+package org.quorate.guest.lxc.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.quorate.guest.lxc.lifecycle.ContainerHost.CT;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.lxc.launch.LaunchFiles;
+import org.quorate.model.container.ContainerCgroup;
+import org.quorate.model.process.Program;
+import org.quorate.testing.Suite;
+
+/** What a container's root, or its image, arranges inside has no effect on the host. */
+@Tag(Suite.CONTAINERS)
+class ConfinementTest {
+  @TempDir Path dir;
+  private ContainerHost host;
+
+  @BeforeEach
+  void aNode() throws Exception {
+    host = new ContainerHost(dir);
+  }
+
+  @AfterEach
+  void nothingIsLeft() throws Exception {
+    host.close();
+  }
+
+  @Test
+  void initDoesNotStartInADirectoryOfTheHost() throws Exception {
+    Path open = dir.resolve("open");
+    Path hook =
+        Files.writeString(
+            dir.resolve("hook"),
+            "cd /proc/$LXC_PID/fd; for n in *; do [ ! -d $n ] || echo $n; done >" + open + "\n");
+    String[] options = {
+      "unprivileged: 1",
+      "lxc.init.cwd: /etc",
+      "entrypoint: /bin/sleep 600",
+      "lxc.hook.start-host: /bin/sh " + hook
+    };
+    host.start(options);
+    assertThat(host.inside("readlink /proc/1/cwd")).isEqualTo("/etc");
+    host.driver.stop(CT, false, host);
+    List<String> directories = Files.readAllLines(open);
+    assumeFalse(directories.isEmpty(), "this LXC has no directory open before it executes init");
+
+    Files.createSymbolicLink(
+        host.root().resolve("work"), Path.of("/proc/self/fd", directories.getLast()));
+    options[1] = "lxc.init.cwd: /work";
+
+    assertThatThrownBy(() -> host.start(options))
+        .hasMessageContaining("lxc.init.cwd leads out of the container");
+    host.assertStopped();
+  }
+
+  @Test
+  void theTreeIsClosedToOtherContainersAlsoAfterARebootFromInside() throws Exception {
+    host.start("unprivileged: 1");
+    assertThat(isOpenToTheMappedRoot()).isFalse();
+
+    LaunchFiles files = new LaunchFiles(host.wiring.paths, CT);
+    long first = files.lastInitPid();
+    host.endFromInside("reboot", "-f");
+    await().until(() -> files.lastInitPid() != first && files.lastInitPid() > 0);
+
+    assertThat(isOpenToTheMappedRoot()).isFalse();
+  }
+
+  private boolean isOpenToTheMappedRoot() throws Exception {
+    List<String> argv =
+        List.of(
+            "setpriv",
+            "--reuid=100000",
+            "--regid=100000",
+            "--clear-groups",
+            "ls",
+            host.wiring.paths.rootfs(CT).toString());
+    return Program.run(argv, ContainerHost.LIMIT).exitCode() == 0;
+  }
+
+  @Test
+  void cgroupsWhosePathsAreTooLongDoNotPreventTheStop() throws Exception {
+    host.start("unprivileged: 1");
+    String nest =
+        """
+        mkdir /groups && mount -t cgroup2 none /groups && cd /groups || exit
+        name=$(printf %0200d 0)
+        for level in $(seq 20); do mkdir $name && cd -P $name || exit; done
+        mkdir $name $(printf 'not-utf8-\\377')
+        """;
+    host.inside(nest);
+    assertThat(ContainerCgroup.of(CT).kill(ContainerHost.LIMIT)).as("with its monitor").isTrue();
+
+    host.driver.stop(CT, false, host);
+
+    host.assertStopped();
+  }
+}
