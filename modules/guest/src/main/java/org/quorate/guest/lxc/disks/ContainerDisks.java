@@ -72,7 +72,8 @@ public final class ContainerDisks {
       }
       // Without quorum the new size could not be recorded, so fail before resizing.
       node.store().write(vmid, config);
-      Volume grown = node.storages().grow(now.id(), wanted, live.isPresent());
+      // "In use" would leave the image to a QEMU.
+      Volume grown = node.storages().grow(now.id(), wanted, false);
       node.store().write(vmid, DiskContext.renamed(config, now.id(), grown));
       try {
         maintenance.fill(vmid, mount, progress);

@@ -2,6 +2,7 @@ package org.quorate.guest.lxc.volume;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import org.quorate.model.container.BlockDevice;
 import org.quorate.model.container.MountNamespace;
 import org.quorate.model.container.VolumeRecord;
 import org.quorate.model.process.Program;
+import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeId;
 
 /** Grows, checks, trims and measures the file systems of containers' volumes. */
@@ -23,6 +25,8 @@ public record VolumeMaintenance(ContainerVolumes volumes) {
 
   /** e2fsck's exit codes up to this one mean that no error is left. */
   private static final int CORRECTED = 3;
+
+  private static final int SECTOR_BYTES = 512;
 
   /** The space of a file system, in bytes. */
   public record Usage(long size, long used, long available) {}
@@ -74,8 +78,9 @@ public record VolumeMaintenance(ContainerVolumes volumes) {
       return;
     }
     boolean live = live(vmid, mount).isPresent();
+    DiskSize size = volumes.existing(volume).size();
     Optional<IOException> refusal =
-        mounted(vmid, mount, Access.WRITE, progress, VolumeMaintenance::growMounted);
+        mounted(vmid, mount, Access.WRITE, progress, record -> growMounted(record, size));
     if (refusal.isPresent() && live) {
       throw refusal.get();
     }
@@ -95,11 +100,17 @@ public record VolumeMaintenance(ContainerVolumes volumes) {
     }
   }
 
-  private static Optional<IOException> growMounted(VolumeRecord mounted) {
+  private static Optional<IOException> growMounted(VolumeRecord mounted, DiskSize size) {
     BlockDevice device = mounted.device().orElseThrow();
     try {
       if (mounted.kind() == VolumeRecord.Kind.LOOP) {
         LoopDevice.refresh(device);
+      }
+      try (FileChannel content = FileChannel.open(device.path())) {
+        // resize2fs would succeed without doing anything. A device ends at a whole sector.
+        if (content.size() + SECTOR_BYTES <= size.bytes()) {
+          throw new IOException("'" + device.path() + "' still has its old size");
+        }
       }
       resize(device.path());
       return Optional.empty();

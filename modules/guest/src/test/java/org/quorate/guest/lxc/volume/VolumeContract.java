@@ -94,11 +94,15 @@ abstract class VolumeContract {
 
     if (type.size().equals("0")) {
       assertThat(refusal).hasMessageContaining("limited only by its storage");
-    } else if (VolumeNode.growsOnline()) {
+      return;
+    }
+    assertThat(node.volumes.existing(node.volume(CT, "rootfs")).size()).hasToString("64M");
+    if (VolumeNode.growsOnline()) {
       assertThat(refusal).doesNotThrowAnyException();
       assertThat(root.getTotalSpace()).isGreaterThan(before + (24 << 20));
     } else {
       assertThat(refusal)
+          .hasMessageContaining("resize2fs")
           .hasMessageEndingWith("'pct resize " + CT + " rootfs 64M' after a shutdown");
     }
   }
