@@ -71,7 +71,7 @@ public final class ContainerMethods implements MethodSet {
             new CreationMethods(containers, haRules, registrations, speed),
             new PowerMethods(containers, haRules),
             new VolumeMethods(containers, speed),
-            new SnapshotMethods(containers, haRules),
+            new SnapshotMethods(containers, haRules, guests.replication()),
             new CloneMethods(
                 containers,
                 node -> guests.migrationConditions().others().contains(node),

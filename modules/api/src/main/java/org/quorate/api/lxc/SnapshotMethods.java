@@ -15,13 +15,15 @@ import org.quorate.api.guests.SnapshotRows;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.driver.Containers;
+import org.quorate.guest.replication.source.Replication;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.TaskBody;
 
 /** The methods for a container's snapshots. */
-record SnapshotMethods(Containers containers, HaGuestRules ha) implements MethodSet {
+record SnapshotMethods(Containers containers, HaGuestRules ha, Replication replication)
+    implements MethodSet {
   private static final String SNAPSHOTS = ContainerParameters.CONTAINER + "/snapshot";
   private static final String SNAPSHOT = SNAPSHOTS + "/{snapname}";
   private static final String NAME = "snapname";
@@ -117,10 +119,12 @@ record SnapshotMethods(Containers containers, HaGuestRules ha) implements Method
     return task(
         call,
         "vzsnapshot",
-        log ->
-            containers
-                .snapshots()
-                .take(call.vmid(), call.string(NAME), call.optional(DESCRIPTION).orElse(""), log));
+        log -> {
+          containers
+              .snapshots()
+              .take(call.vmid(), call.string(NAME), call.optional(DESCRIPTION).orElse(""), log);
+          replication.snapshotWarning(call.vmid()).ifPresent(log::warn);
+        });
   }
 
   private @Nullable Object describe(Call call) throws IOException, InterruptedException {
