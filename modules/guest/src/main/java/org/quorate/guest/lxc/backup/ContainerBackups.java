@@ -266,9 +266,18 @@ public record ContainerBackups(
     try (MountedTree tree = mount(vmid, archive, Access.LIVE, progress)) {
       RootCopy copy = new RootCopy(tree.root(), root, archive.config().idMap(), excludes);
       progress.line("copying the running container to '" + temporary.directory() + "'");
-      copy.approximate(archive.options().bytesPerSecond());
+      // A stop has to wait until rsync has left the volumes.
+      Uninterruptible.Action goOn =
+          () -> {
+            if (!processes.isRunning(vmid)) {
+              throw new IOException(
+                  "CT " + vmid + " was stopped while it was being copied: try again");
+            }
+          };
+      mounts.flush(vmid);
+      copy.approximate(archive.options().bytesPerSecond(), goOn);
       long start = System.nanoTime();
-      snapshots.freeze().whileProcessesFrozen(vmid, copy::complete);
+      snapshots.freeze().whileProcessesFrozen(vmid, () -> copy.complete(goOn));
       progress.line(
           "the container was frozen for "
               + Duration.ofNanos(System.nanoTime() - start).toMillis()

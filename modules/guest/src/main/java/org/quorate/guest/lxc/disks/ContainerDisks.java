@@ -144,6 +144,7 @@ public final class ContainerDisks {
     try (GuestLocks.Held held = node.locker().lock(vmid)) {
       MountPoint mount = DiskContext.mountPoint(vmid, node.unlocked(vmid, Optional.empty()), key);
       node.requireStopped(vmid, "check " + key);
+      node.requireOwned(vmid, "check " + key);
       node.mounts().requireReleased(vmid);
       maintenance.check(vmid, mount, force, progress);
     }
@@ -153,7 +154,9 @@ public final class ContainerDisks {
   public void fstrim(VmId vmid, boolean onlyRoot, Progress progress)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = node.locker().lock(vmid)) {
-      for (MountPoint mount : node.unlocked(vmid, Optional.empty()).mountPoints()) {
+      ContainerConfig config = node.unlocked(vmid, Optional.empty());
+      node.requireOwned(vmid, "trim the volumes");
+      for (MountPoint mount : config.mountPoints()) {
         if (onlyRoot && !mount.isRoot()) {
           continue;
         }
@@ -172,6 +175,9 @@ public final class ContainerDisks {
     try (GuestLocks.Held held = node.locker().lock(vmid)) {
       ContainerConfig config = node.store().require(vmid);
       ConfigLock.requireUnlocked(vmid, config, node.mounts().isMounted(vmid));
+      if (!node.mounts().isMounted(vmid)) {
+        node.requireOwned(vmid, "mount the volumes"); // which replays a dirty journal
+      }
       List<Usage> all = new ArrayList<>();
       for (MountPoint mount : config.mountPoints()) {
         VolumeMaintenance.Usage space = maintenance.usage(vmid, mount);

@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
+import org.quorate.guest.Ownership;
 import org.quorate.guest.config.PendingChanges;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.MountPoint;
@@ -27,6 +28,7 @@ public record DiskContext(
     ContainerStore store,
     GuestLocker locker,
     ContainerProcesses processes,
+    Ownership ownership,
     ContainerVolumes volumes) {
   Storages storages() {
     return volumes.storages();
@@ -51,6 +53,14 @@ public record DiskContext(
     if (!processes.cgroup(vmid).isEmpty()) {
       throw new Refused("cannot " + action + " while CT " + vmid + " is running: shut it down");
     }
+  }
+
+  /**
+   * For a command that writes to a volume but not to the configuration. Without quorum, HA may have
+   * started the container on another node.
+   */
+  void requireOwned(VmId vmid, String action) {
+    ownership.requirePresent("cannot " + action + " of CT " + vmid);
   }
 
   static MountPoint mountPoint(VmId vmid, ContainerConfig config, String key) {

@@ -41,7 +41,7 @@ public final class ContainerWiring {
     edit = new EditWiring(node, store, run, mounts, volumes);
     copies = new CopyWiring(node, store, run, mounts, volumes, edit.newVolumes);
 
-    DiskContext context = new DiskContext(store, run.locker, run.processes, volumes);
+    DiskContext context = new DiskContext(store, run.locker, run.processes, run.ownership, volumes);
     reassignment = new ContainerReassignment(context, node.locks(), node.journal(), node.cluster());
     disks = new ContainerDisks(context, edit.newVolumes, reassignment);
 

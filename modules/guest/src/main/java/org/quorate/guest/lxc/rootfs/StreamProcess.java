@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.quorate.model.Quoted;
@@ -77,6 +78,11 @@ final class StreamProcess implements AutoCloseable {
 
   InputStream output() {
     return process.getInputStream();
+  }
+
+  /** Whether it exits within the time. */
+  boolean endsWithin(Duration limit) throws InterruptedException {
+    return process.waitFor(limit);
   }
 
   /** Waits for the exit code. */

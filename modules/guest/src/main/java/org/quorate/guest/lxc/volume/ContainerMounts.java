@@ -2,12 +2,15 @@ package org.quorate.guest.lxc.volume;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.quorate.guest.lxc.config.ContainerConfig;
@@ -21,6 +24,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.container.BlockDevice;
 import org.quorate.model.container.ContainerCgroup;
+import org.quorate.model.container.MountNamespace;
 import org.quorate.model.container.VolumeRecord;
 import org.quorate.model.container.VolumeRecords;
 import org.quorate.model.container.VolumeRelease;
@@ -128,7 +132,12 @@ public final class ContainerMounts {
     Task task = begin(vmid, use);
     try {
       TreeAssembly assembly = new TreeAssembly(task.use, ids, access, progress);
-      return new MountedTree(assemble(task.attachment(progress), assembly, mounts), task);
+      Path root = assemble(task.attachment(progress), assembly, mounts);
+      task.expect(MountUse.TREE);
+      for (MountPoint mount : mounts) {
+        task.expect(mount.key());
+      }
+      return new MountedTree(root, task);
     } catch (IOException | InterruptedException | RuntimeException failed) {
       undo(task, failed);
       throw failed;
@@ -222,12 +231,19 @@ public final class ContainerMounts {
   }
 
   /**
-   * Releases what {@link #mountRoot} and {@link #hotplug} have mounted.
+   * Releases what {@link #mountRoot} and {@link #hotplug} have mounted, and the views of it ({@link
+   * Access#LIVE}).
    *
    * @throws IOException unless it is proven that this node no longer writes to the volumes
    */
   public void release(VmId vmid) throws IOException {
-    release(vmid, MountUse.ROOT);
+    Set<String> uses = new HashSet<>(Set.of(MountUse.ROOT));
+    for (VolumeRecords.Name name : records.names(vmid)) {
+      if (VolumeUsers.readable(records, name).filter(ContainerMounts::isLiveView).isPresent()) {
+        uses.add(name.use());
+      }
+    }
+    release(vmid, name -> uses.contains(name.use()));
   }
 
   /** As {@link #release(VmId)}, for the mounts of a task that a crash has interrupted. */
@@ -289,6 +305,10 @@ public final class ContainerMounts {
     }
   }
 
+  private static boolean isLiveView(VolumeRecord record) {
+    return record.kind() == VolumeRecord.Kind.BIND && !record.volume().startsWith("/");
+  }
+
   private List<String> taskUses(VmId vmid) throws IOException {
     return records.names(vmid).stream()
         .map(VolumeRecords.Name::use)
@@ -348,6 +368,19 @@ public final class ContainerMounts {
     }
   }
 
+  /** Writes the dirty pages of a running container's volumes. */
+  public void flush(VmId vmid) throws IOException {
+    flush(root(vmid));
+  }
+
+  private static void flush(MountUse use) throws IOException {
+    for (VolumeRecord volume : writableVolumes(use)) {
+      try (PathHandle mounted = PathHandle.open(volume.mount(), PathHandle.DIRECTORY)) {
+        mounted.syncFileSystem();
+      }
+    }
+  }
+
   /** Undoes {@link #freeze}; does nothing for what is not frozen. */
   public void thaw(VmId vmid) throws IOException {
     IOException first = null;
@@ -372,11 +405,10 @@ public final class ContainerMounts {
    * host's file system, which must never be frozen.
    */
   private static boolean needsFreeze(VolumeRecord volume, PathHandle mounted) throws IOException {
-    return volume.kind() != VolumeRecord.Kind.DEVICE
-        && volume
-            .device()
-            .map(BlockDevice::number)
-            .equals(Optional.of(mounted.status().fileSystem()));
+    BlockDevice device = volume.device().orElse(null);
+    return device != null
+        && device.number().equals(mounted.status().fileSystem())
+        && !Files.isDirectory(device.attributes().resolve("dm"));
   }
 
   private static List<VolumeRecord> writableVolumes(MountUse use) throws IOException {
@@ -460,6 +492,7 @@ public final class ContainerMounts {
     private final MountUse use;
     private final PathHandle lock;
     private final List<Closeable> afterRelease = new ArrayList<>();
+    private final List<VolumeRecord> expected = new ArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     Task(MountUse use, PathHandle lock) {
@@ -477,6 +510,26 @@ public final class ContainerMounts {
       }
     }
 
+    /** Makes {@link #close} fail unless this is still mounted then. */
+    void expect(String key) throws IOException {
+      expected.add(use.read(key).orElseThrow(this::lost));
+    }
+
+    /** After a fence or a stop, the task has read an empty directory, or its writes are dropped. */
+    private void requireMounted() throws IOException {
+      for (VolumeRecord record : expected) {
+        if (!MountNamespace.named(record.namespace()).isMounted(record.mount())) {
+          throw lost();
+        }
+      }
+    }
+
+    private IOException lost() {
+      return new IOException(
+          "a volume of CT %s was unmounted while this task used it: try again"
+              .formatted(use.vmid()));
+    }
+
     @Override
     public void close() throws IOException {
       if (closed.getAndSet(true)) {
@@ -484,12 +537,8 @@ public final class ContainerMounts {
       }
       try (lock;
           Closeable release = this::unmount) {
-        // An unmount does not report failed writes.
-        for (VolumeRecord volume : writableVolumes(use)) {
-          try (PathHandle mounted = PathHandle.open(volume.mount(), PathHandle.DIRECTORY)) {
-            mounted.syncFileSystem();
-          }
-        }
+        flush(use); // an unmount does not report failed writes
+        requireMounted();
       }
     }
 

@@ -40,7 +40,10 @@ record LoopDevice(PathHandle handle, BlockDevice device) implements Closeable {
     int mode = writable ? PathHandle.READ_WRITE : PathHandle.READ;
     try (PathHandle control = PathHandle.open(CONTROL, PathHandle.READ_WRITE)) {
       try (PathHandle file = PathHandle.open(image, mode | PathHandle.DIRECT)) {
-        return attach(control, file, mode, DIRECT_IO);
+        LoopDevice loop = attach(control, file, mode, DIRECT_IO);
+        if (keepIfDirect(loop)) {
+          return loop;
+        }
       } catch (KernelException failed) {
         if (!failed.is(KernelException.EINVAL)) {
           throw failed;
@@ -48,6 +51,23 @@ record LoopDevice(PathHandle handle, BlockDevice device) implements Closeable {
       }
       try (PathHandle cached = PathHandle.open(image, mode)) {
         return attach(control, cached, mode, 0);
+      }
+    }
+  }
+
+  /**
+   * On a disk with larger sectors the kernel silently turns direct I/O off. Linux 6.1 and 6.12 then
+   * still apply the file's O_DIRECT, which fails every request that is not aligned to those
+   * sectors.
+   */
+  private static boolean keepIfDirect(LoopDevice loop) throws IOException {
+    boolean direct = false;
+    try {
+      direct = loop.isDirect();
+      return direct;
+    } finally {
+      if (!direct) {
+        loop.close();
       }
     }
   }

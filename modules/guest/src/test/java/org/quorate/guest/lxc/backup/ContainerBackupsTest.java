@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneId;
@@ -111,14 +115,88 @@ class ContainerBackupsTest extends WithCopyNode {
     Files.setAttribute(tree.resolve("same-size"), "user:mark", new byte[] {7});
     Path to = directory.resolve("copy");
     RootCopy copy = new RootCopy(tree, to, IdMap.UNPRIVILEGED, List.of());
-    copy.approximate(0);
+    copy.approximate(0, () -> {});
     CopyNode.sh(tree, "echo two >same-size; rm gone; touch -d '@1000.2' same-size");
-    copy.complete();
+    copy.complete(() -> {});
     assertThat(CopyNode.names(to)).containsExactly("link", "same-size");
     assertThat(to.resolve("link")).isSymbolicLink();
     assertThat(to.resolve("same-size")).hasContent("two");
     assertThat((byte[]) Files.getAttribute(to.resolve("same-size"), "user:mark"))
         .containsExactly(7);
+  }
+
+  @Test
+  void theSecondPassCopiesWritesToAMappedFile() throws Exception {
+    Path tree = Files.createDirectory(directory.resolve("tree"));
+    CopyNode.sh(tree, "printf 0 >database; chown -R 100000:100000 .");
+    Path to = directory.resolve("copy");
+    RootCopy copy = new RootCopy(tree, to, IdMap.UNPRIVILEGED, List.of());
+    try (FileChannel file =
+            FileChannel.open(
+                tree.resolve("database"), StandardOpenOption.READ, StandardOpenOption.WRITE);
+        Arena arena = Arena.ofConfined()) {
+      ByteBuffer mapped = file.map(FileChannel.MapMode.READ_WRITE, 0, 1, arena).asByteBuffer();
+      mapped.put(0, (byte) '1');
+      copy.approximate(0, () -> {});
+      mapped.put(0, (byte) '2'); // the page is dirty already, so the file's time stays
+      copy.complete(() -> {});
+    }
+    assertThat(to.resolve("database")).hasContent("2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"32M", "0T"})
+  void aStopEndsTheFirstPassInsteadOfFailing(String size) throws Exception {
+    node.container("store", size, "");
+    node.start();
+    FutureTask<Path> backup = new FutureTask<>(() -> node.backUp(Map.of("bwlimit", "1")));
+    Thread task = Thread.ofVirtual().start(backup);
+    try {
+      await()
+          .until(
+              () ->
+                  ProcessHandle.current()
+                      .descendants()
+                      .anyMatch(one -> one.info().command().orElse("").endsWith("/rsync")));
+      node.containers.driver().stop(CT, true, Progress.SILENT);
+      assertThatThrownBy(backup::get).hasMessageContaining("stopped while it was being copied");
+    } finally {
+      task.interrupt();
+      task.join();
+    }
+    assertThat(directory.resolve("store/dump")).isEmptyDirectory();
+    node.assertClean();
+  }
+
+  @Test
+  void modeStopDoesNotShutDownAContainerOfHa() throws Exception {
+    node.container("store", "0T", "");
+    node.start();
+    long init = node.wiring.run.processes.initPid(CT);
+    BackupRunner runner =
+        new BackupRunner(
+            node.containers.driver(),
+            node.containers.backups(),
+            node.storages,
+            CopyNode.NODE,
+            CT::equals,
+            _ -> List.of(),
+            () -> "demo",
+            InstantSource.system());
+
+    runner.run(
+        BackupRequest.of(Map.of("all", "1", "storage", "store", "mode", "stop")),
+        List.of(CT),
+        _ -> true,
+        node);
+
+    assertThat(node.wiring.run.processes.initPid(CT)).isEqualTo(init);
+    assertThat(node.log)
+        .contains(
+            "WARN: CT 900500 is managed by HA and is backed up without a shutdown",
+            "INFO: backup mode: suspend",
+            "INFO: Finished Backup of VM 900500");
+    node.assertClean();
   }
 
   @Test

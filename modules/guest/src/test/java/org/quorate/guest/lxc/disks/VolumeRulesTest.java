@@ -57,6 +57,21 @@ class VolumeRulesTest {
     node.close();
   }
 
+  @Test
+  void withoutQuorumAStoppedContainersVolumesAreNotTouched() {
+    node.quorate.set(false);
+
+    assertThatThrownBy(() -> node.disks.fsck(CT, "mp0", true, node))
+        .isInstanceOf(Refused.class)
+        .hasMessageContaining("quorum");
+    assertThatThrownBy(() -> node.disks.fstrim(CT, false, node))
+        .isInstanceOf(Refused.class)
+        .hasMessageContaining("quorum");
+    assertThatThrownBy(() -> node.disks.df(CT))
+        .isInstanceOf(Refused.class)
+        .hasMessageContaining("quorum");
+  }
+
   private void reassign(String from, String to) throws Exception {
     node.disks.reassign(new DriveSlot(CT, from, ANY), new DriveSlot(OTHER, to, ANY), node);
   }

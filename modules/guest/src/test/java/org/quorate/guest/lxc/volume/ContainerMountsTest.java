@@ -26,6 +26,9 @@ import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
+import org.quorate.model.container.VolumeRecord;
+import org.quorate.model.container.VolumeRecords;
+import org.quorate.model.container.VolumeRelease;
 import org.quorate.model.process.Program;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
@@ -55,6 +58,70 @@ class ContainerMountsTest {
   private static void assertReadOnly(Path directory) {
     assertThatThrownBy(() -> Files.writeString(directory.resolve("new"), ""))
         .hasMessageContaining("Read-only file system");
+  }
+
+  @Test
+  void anImageIsMountedFromADiskWithLargeSectors() throws Exception {
+    String disk = node.path("disk").toString();
+    run("truncate", "--size", "128M", disk);
+    String device =
+        Program.run(
+                List.of("losetup", "--find", "--show", "--sector-size", "4096", disk),
+                Duration.ofMinutes(1))
+            .output()
+            .strip();
+    try {
+      run("mkfs.ext4", "-q", device);
+      run("mount", device, node.path("second").toString());
+    } finally {
+      run("losetup", "--detach", device); // takes effect at the unmount
+    }
+    try {
+      node.create(CT, "rootfs: second:0.03");
+      node.write(CT, "file", "kept");
+      assertThat(node.read(CT, "file")).isEqualTo("kept");
+    } finally {
+      run("umount", "--lazy", node.path("second").toString());
+    }
+  }
+
+  @Test
+  void aTaskFailsIfItsVolumesWereFencedMeanwhile() throws Exception {
+    node.create(CT, "rootfs: store:0.03");
+    MountedTree tree = task("restore", Access.WRITE);
+    Files.writeString(tree.root().resolve("file"), "dropped");
+
+    var outcome =
+        new VolumeRelease(node.records)
+            .release(CT, VolumeRelease.Mode.FENCING, Duration.ofMinutes(1));
+
+    assertThat(outcome.released()).isTrue();
+    assertThatThrownBy(tree::close).hasMessageContaining("was unmounted while");
+  }
+
+  @Test
+  void aFileSystemOnADeviceThatIsNotLvmIsFrozenForASnapshot() throws Exception {
+    node.create(CT, "rootfs: store:0.03");
+    Files.writeString(node.mount(CT).resolve("file"), "only in the journal");
+    VolumeRecord loop = node.mounts.mounted(CT, "rootfs").orElseThrow();
+    node.records.write(
+        new VolumeRecords.Name(CT, MountUse.ROOT, "rootfs"),
+        new VolumeRecord(
+            VolumeRecord.Kind.DEVICE,
+            loop.volume(),
+            loop.mount(),
+            loop.namespace(),
+            true,
+            "",
+            loop.device()));
+
+    node.mounts.freeze(CT);
+    try {
+      assertThat(Ext4.read(loop.device().orElseThrow().path()).orElseThrow().dirty()).isFalse();
+    } finally {
+      node.mounts.thaw(CT);
+      node.records.write(new VolumeRecords.Name(CT, MountUse.ROOT, "rootfs"), loop);
+    }
   }
 
   @Test

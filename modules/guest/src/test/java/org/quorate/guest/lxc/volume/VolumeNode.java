@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.disks.ContainerDisks;
@@ -49,6 +50,8 @@ public final class VolumeNode implements Progress, AutoCloseable {
   /** The mounts as another daemon sees them, which gives up a release quickly. */
   public final ContainerMounts impatient;
 
+  public final AtomicBoolean quorate = new AtomicBoolean(true);
+
   private final Path dir;
 
   public VolumeNode(Path dir) throws IOException {
@@ -64,7 +67,7 @@ public final class VolumeNode implements Progress, AutoCloseable {
     GuestSettings settings =
         GuestSettings.of(node, path("pve"), path("run")).withState(path("state"));
     storages = new Storages(path("pve/storage.cfg"), node);
-    vms = new GuestWiring(settings, storages, Cluster.ALONE, Quorum.of(() -> true));
+    vms = new GuestWiring(settings, storages, Cluster.ALONE, Quorum.of(quorate::get));
     wiring = vms.containers;
     mounts = wiring.mounts;
     volumes = wiring.volumes;
