@@ -53,7 +53,7 @@ class ContainerDisksTest {
 
   /** With a multi-mount protection, each tool waits 11 s. */
   private void formatWithoutProtection() throws Exception {
-    run("mkfs.ext4", "-q", "-F", "-b", "4096", image("rootfs").toString());
+    run("mkfs.ext4", "-qF", "-b4096", "-Eroot_owner=100000:100000", image("rootfs").toString());
   }
 
   @Test
