@@ -26,14 +26,18 @@ final class ContainerCalls {
     return modelKey.equals("scsi0") ? "rootfs" : modelKey.replaceFirst("^scsi(?=[0-9])", "mp");
   }
 
-  private static Map<String, String> translated(String path, Map<String, String> options) {
+  /** A path is unique, because a volume keeps it when it is reassigned to another key. */
+  private static Map<String, String> translated(
+      Context c, String path, Map<String, String> options) {
     Map<String, String> own = new LinkedHashMap<>();
     options.forEach(
         (name, value) -> {
           String key = name.equals("disk") && path.equals("/move_disk") ? "volume" : key(name);
           own.put(
               RENAMED.getOrDefault(key, key),
-              key.matches("mp[0-9]") ? value + ",mp=/" + key + ",backup=1" : key(value));
+              key.matches("mp[0-9]")
+                  ? value + ",mp=/" + key + "-" + c.command().index() + ",backup=1"
+                  : key(value));
         });
     own.remove("format");
     own.remove("force");
@@ -59,7 +63,7 @@ final class ContainerCalls {
         line,
         own.equals("/config") ? Verb.PUT : verb,
         "/nodes/" + node + "/lxc/" + c.vmid() + own,
-        translated(path, options));
+        translated(c, path, options));
   }
 
   /** The option value that allocates an image or a directory. */
@@ -73,7 +77,7 @@ final class ContainerCalls {
   static Plan create(Context c, String node, Map<String, String> volumes) {
     Map<String, String> options =
         options("vmid", c.vmid(), "ostemplate", c.cluster().template(), "ostype", "unmanaged");
-    options.putAll(translated("", volumes));
+    options.putAll(translated(c, "", volumes));
     return c.call(node, "pct create " + c.vmid(), Verb.POST, "/nodes/" + node + "/lxc", options);
   }
 }
