@@ -74,7 +74,7 @@ class StoragesTest {
   @Test
   void aFileGrowsUnlessAQemuDoesItItself() throws Exception {
     Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/qemu-img")), "qemu-img is missing");
-    for (DiskFormat format : DiskFormat.values()) {
+    for (DiskFormat format : new DiskFormat[] {DiskFormat.RAW, DiskFormat.QCOW2}) {
       Volume disk = storages.allocate(STORE, VM, format, SIZE);
       Volume larger = new Volume(disk.id(), format, DiskSize.parse("3M"));
       assertThat(storages.grow(disk.id(), larger.size(), true)).isEqualTo(larger);

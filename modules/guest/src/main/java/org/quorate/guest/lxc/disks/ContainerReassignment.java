@@ -2,6 +2,8 @@ package org.quorate.guest.lxc.disks;
 
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.disk.Reassignment.DriveSlot;
@@ -50,6 +52,9 @@ public final class ContainerReassignment extends VolumeHandover<ContainerConfig>
       ContainerConfig without = giver.without(from.key());
       requireGivable(from, giver, without, id);
       requirePlace(from, to, taker);
+      if (!ContainerConfig.isUnusedKey(to.key())) {
+        requireFreePath(DiskContext.mountPoint(from.vmid(), giver, from.key()), to.vmid(), taker);
+      }
       if (!giver.idMap().equals(taker.idMap())) {
         progress.warn(
             "CT %s and CT %s have different ID maps: the files keep their owners on disk"
@@ -108,6 +113,19 @@ public final class ContainerReassignment extends VolumeHandover<ContainerConfig>
     }
     if (taker.isTemplate()) {
       throw new Refused("CT " + to.vmid() + " is a template, so its volumes cannot be changed");
+    }
+  }
+
+  private static void requireFreePath(MountPoint given, VmId vmid, ContainerConfig taker) {
+    for (Map<String, String> values : List.of(taker.values(), taker.pending().values())) {
+      values.forEach(
+          (key, value) -> {
+            if (MountPoint.of(key, value).map(MountPoint::path).equals(Optional.of(given.path()))) {
+              throw new Refused(
+                  "%s of CT %s already has the path '%s': change it, or reassign %s as unusedN"
+                      .formatted(key, vmid, given.path(), given.key()));
+            }
+          });
     }
   }
 

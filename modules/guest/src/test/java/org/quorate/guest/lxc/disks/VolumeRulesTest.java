@@ -189,6 +189,16 @@ class VolumeRulesTest {
     assertVolumesAreUnchanged();
   }
 
+  @ParameterizedTest
+  @CsvSource({"mp0: /srv, /data", "[pve:pending]|mp0: /srv, /data/"})
+  void aVolumeIsNotReassignedToAPathThatIsTaken(String lines, String path) throws Exception {
+    node.configure(OTHER, lines.replace('|', '\n') + ",mp=" + path + "\n");
+
+    assertThatThrownBy(() -> reassign("mp0", "mp1")).hasMessageContaining("already has the path");
+    assertVolumesAreUnchanged();
+    reassign("mp0", "unused0");
+  }
+
   @Test
   void aReassignedVolumeGetsItsNewOwnersName() throws Exception {
     reassign("mp0", "mp1");
