@@ -44,8 +44,14 @@
     - name: Stop
       community.general.proxmox: {vmid: 920, state: stopped, force: true}
       register: stopped
+    - name: Convert to a template, because this version of the module clones nothing else
+      ansible.builtin.uri:
+        url: "https://{{ lookup('env', 'API_HOST') }}:{{ lookup('env', 'API_PORT') }}/api2/json/nodes/{{ node }}/lxc/920/template"
+        method: POST
+        ca_path: "{{ lookup('env', 'REQUESTS_CA_BUNDLE') }}"
+        headers: {Authorization: "PVEAPIToken={{ lookup('env', 'API_TOKEN') }}={{ lookup('env', 'API_SECRET') }}"}
     - name: Clone
-      community.general.proxmox: {vmid: 921, clone: 920, node: "{{ node }}", hostname: copy, storage: local}
+      community.general.proxmox: {vmid: 921, clone: 920, clone_type: full, node: "{{ node }}", hostname: copy, storage: local}
     - name: Remove both
       community.general.proxmox: {vmid: "{{ item }}", state: absent, purge: true}
       loop: [920, 921]

@@ -1,9 +1,9 @@
 """The life of a container, with proxmoxer and an API token."""
 
 import os
+import time
 
 import proxmoxer
-from proxmoxer.tools import Tasks
 
 HOST, PORT, NODE = (os.environ[name] for name in ("API_HOST", "API_PORT", "API_NODE"))
 USER, TOKEN = os.environ["API_TOKEN"].split("!")
@@ -15,7 +15,10 @@ node = api.nodes(NODE)
 
 def done(upid):
     """Waits for a task, which must succeed."""
-    task = Tasks.blocking_status(api, upid, polling_interval=0.1)
+    deadline = time.monotonic() + 120
+    while (task := node.tasks(upid).status.get())["status"] == "running":
+        assert time.monotonic() < deadline, task
+        time.sleep(0.1)
     assert task["exitstatus"] == "OK", (task, node.tasks(upid).log.get())
 
 
