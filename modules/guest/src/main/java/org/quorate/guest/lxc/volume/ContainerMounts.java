@@ -75,7 +75,8 @@ public final class ContainerMounts {
    * is mounted there. A failure leaves nothing mounted.
    *
    * @param failedNode a node that is proven to be unable to write. Its multi-mount protection and
-   *     RBD locks are removed; those of other hosts never are.
+   *     RBD locks are removed; those of other hosts never are. A mark of this host's earlier boot
+   *     is cleared too.
    */
   public void mountRoot(
       VmId vmid, ContainerConfig config, Optional<NodeName> failedNode, Progress progress)

@@ -31,8 +31,10 @@ record Ext4(long bytes, boolean dirty, Optional<Mark> mark) {
   private static final int MMP_CLEAN = 0xff4d4d50;
   private static final int MMP_FSCK = 0xe24d4d50;
   private static final int MMP_SEQUENCE = 4;
+  private static final int MMP_TIME = 8;
   private static final int MMP_HOST = 16;
   private static final int MMP_HOST_BYTES = 64;
+  private static final int MMP_CHECK_INTERVAL = 112;
   private static final int MMP_CHECKSUM = 1020;
 
   /** The kernel counts from 1 after a mount; the mount itself writes a random number. */
@@ -44,9 +46,17 @@ record Ext4(long bytes, boolean dirty, Optional<Mark> mark) {
    * The MMP block.
    *
    * @param host the name of the kernel or host that wrote it last
+   * @param epochSeconds when it did so, on its clock
+   * @param checkSeconds twice the time between its last two updates
    * @param seed of its checksum; empty if it has none
    */
-  record Mark(int sequence, String host, long offset, OptionalInt seed) {
+  record Mark(
+      int sequence,
+      String host,
+      long epochSeconds,
+      int checkSeconds,
+      long offset,
+      OptionalInt seed) {
     boolean isSet() {
       return sequence != MMP_CLEAN;
     }
@@ -121,7 +131,14 @@ record Ext4(long bytes, boolean dirty, Optional<Mark> mark) {
     byte[] name = new byte[MMP_HOST_BYTES];
     block.get(MMP_HOST, name);
     String host = new String(name, StandardCharsets.US_ASCII).replaceFirst("(?s)[^!-~].*", "");
-    return Optional.of(new Mark(block.getInt(MMP_SEQUENCE), host, offset, seed));
+    return Optional.of(
+        new Mark(
+            block.getInt(MMP_SEQUENCE),
+            host,
+            block.getLong(MMP_TIME),
+            Short.toUnsignedInt(block.getShort(MMP_CHECK_INTERVAL)),
+            offset,
+            seed));
   }
 
   private static Optional<ByteBuffer> block(FileChannel file, long offset) throws IOException {

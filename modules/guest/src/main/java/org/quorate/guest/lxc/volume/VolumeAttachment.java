@@ -140,7 +140,7 @@ record VolumeAttachment(
     }
     Optional<Ext4> ext4 = writable ? Ext4.read(device.path()) : Optional.empty();
     if (ext4.isPresent() && !device.isClaimed()) {
-      passMark(mount.source(), device.path(), ext4.get());
+      passMark(mount, record, device, ext4.get());
     }
     mount("auto", options, device.path().toString(), record);
     return record;
@@ -268,7 +268,7 @@ record VolumeAttachment(
     List<String> options = options(mount);
     options.add("errors=remount-ro"); // the superblock could ask for a panic
     if (record.writable()) {
-      passMark(record.volume(), attached.device(), ext4);
+      passMark(mount, record, record.device().orElseThrow(), ext4);
     } else {
       options.addAll(List.of("ro", "noload"));
       if (ext4.dirty()) {
@@ -297,17 +297,27 @@ record VolumeAttachment(
     return record;
   }
 
-  /** Clears the mark of the failed node. The kernel observes any other, to see if it changes. */
-  private void passMark(String volume, Path device, Ext4 ext4) throws IOException {
+  /**
+   * Clears the mark of the failed node, or of this host's earlier boot. The kernel observes any
+   * other, to see if it changes.
+   */
+  private void passMark(MountPoint mount, VolumeRecord record, BlockDevice device, Ext4 ext4)
+      throws IOException, InterruptedException {
+    String volume = record.volume();
     Ext4.Mark mark = ext4.mark().filter(Ext4.Mark::isSet).orElse(null);
     if (mark == null) {
       return;
     }
     if (failed.filter(node -> isOf(node, mark)).isPresent()) {
-      mark.clear(device);
+      mark.clear(device.path());
       progress.line(
           "cleared the multi-mount protection of node '%s' on '%s'"
               .formatted(failed.get(), volume));
+    } else if (new EarlierBoot(record, device, isShared(mount))
+        .hasLeft(mark, storages.signatures(), progress)) {
+      mark.clear(device.path());
+      progress.line(
+          "cleared the multi-mount protection of this node's earlier boot on '" + volume + "'");
     } else if (mark.isOfCheck()) {
       throw new IOException(
           ("host '%s' is checking its file system, or that check was interrupted. If none is"
@@ -318,6 +328,13 @@ record VolumeAttachment(
           "'%s' is marked as in use on host '%s': waiting about 45 s for the multi-mount protection"
               .formatted(volume, mark.host()));
     }
+  }
+
+  /** A device of the host may be a SAN's, whatever its mount point says. */
+  private boolean isShared(MountPoint mount) throws IOException {
+    Optional<VolumeId> volume = mount.volume();
+    return volume.isEmpty()
+        || storages.config().storage(volume.get().storage()).map(one -> one.shared()).orElse(true);
   }
 
   private boolean isOf(NodeName node, Ext4.Mark mark) {

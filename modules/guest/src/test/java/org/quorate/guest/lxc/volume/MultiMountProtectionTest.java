@@ -7,12 +7,18 @@ import static org.quorate.guest.lxc.volume.VolumeNode.CT;
 import static org.quorate.guest.lxc.volume.VolumeNode.OTHER;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -106,8 +112,89 @@ class MultiMountProtectionTest {
     assertThat(node.log).anyMatch(line -> line.contains("cleared the multi-mount protection"));
   }
 
+  /** Writes the mark again, with a time before this boot. */
+  private void backdate(int sequence) throws IOException {
+    long offset = mark().offset();
+    try (FileChannel file =
+        FileChannel.open(image, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      ByteBuffer uuid = ByteBuffer.allocate(16);
+      ByteBuffer block = ByteBuffer.allocate(1024).order(ByteOrder.LITTLE_ENDIAN);
+      assertThat(file.read(uuid, 1024 + 0x68) + file.read(block, offset)).isEqualTo(1040);
+      block.putInt(4, sequence).putLong(8, 1_000_000_000);
+      CRC32C checksum = new CRC32C();
+      checksum.update(uuid.array());
+      checksum.update(block.array(), 0, 1020);
+      block.putInt(1020, ~(int) checksum.getValue());
+      assertThat(file.write(block.flip(), offset)).isEqualTo(1024);
+      file.force(true);
+    }
+    assertThat(mark().sequence()).isEqualTo(sequence);
+  }
+
+  private void shareTheStorage() throws IOException {
+    Path storages = node.path("pve/storage.cfg");
+    Files.writeString(
+        storages, Files.readString(storages).replace("dir: store\n", "dir: store\n\tshared 1\n"));
+  }
+
   @Test
-  void anOrdinaryStartClearsNoMark() throws Exception {
+  void theMarkOfAnEarlierBootOfThisHostCostsNoWait() throws Exception {
+    backdate(500);
+
+    assertThat(node.read(CT, "file")).isEqualTo("before the crash");
+
+    assertThat(String.join("\n", node.log))
+        .contains("cleared the multi-mount protection of this node's earlier boot")
+        .doesNotContain("waiting", "watching");
+  }
+
+  @Test
+  void anOldMarkStaysIfItIsAnotherHostsOrTheImageIsAttachedHere() throws Exception {
+    backdate(500);
+    String device = run("losetup", "--find", "--show", image.toString()).strip();
+    try {
+      assertLeftToTheKernel(Optional.empty());
+    } finally {
+      run("losetup", "--detach", device);
+    }
+    signs(new NodeName("node1"), "elsewhere");
+    assertLeftToTheKernel(Optional.empty());
+  }
+
+  @Test
+  void onSharedStorageAnOldMarkIsClearedOnlyIfNoNamesakeRefreshesIt() throws Exception {
+    shareTheStorage();
+    backdate(500);
+    Progress namesake =
+        new Progress() {
+          @Override
+          public void line(String text) {
+            if (!text.contains("watching")) {
+              throw new CancellationException(text);
+            }
+            try {
+              backdate(501);
+            } catch (IOException failed) {
+              throw new UncheckedIOException(failed);
+            }
+          }
+
+          @Override
+          public void warn(String text) {}
+        };
+
+    assertThatThrownBy(() -> node.mounts.mountRoot(CT, node.config(CT), Optional.empty(), namesake))
+        .hasMessageContaining("waiting");
+    assertThat(mark().sequence()).isEqualTo(501);
+
+    assertThat(node.read(CT, "file")).isEqualTo("before the crash");
+    assertThat(String.join("\n", node.log))
+        .contains("watching", "cleared")
+        .doesNotContain("waiting");
+  }
+
+  @Test
+  void anOrdinaryStartClearsNoMarkOfThisBoot() throws Exception {
     signs(FAILED, kernel);
     assertLeftToTheKernel(Optional.empty());
   }
