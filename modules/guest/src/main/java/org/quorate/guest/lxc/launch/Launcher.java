@@ -109,7 +109,11 @@ public record Launcher(ContainerNetwork network, CpuSets cpuSets) {
             files,
             config,
             new LxcConfig.Resources(
-                LxcHost.read(cpuSets.cgroups()), cpus, devices, network.taps().bridges()));
+                LxcHost.read(cpuSets.cgroups()),
+                cpus,
+                devices,
+                network.taps().bridges(),
+                config.environment().isEmpty() ? List.of() : Lxcfs.files(files.paths())));
     LaunchFiles.write(files.paths().lxcConfig(files.vmid()), result.text());
     return result.warnings();
   }

@@ -35,12 +35,14 @@ public final class LxcConfig {
    * @param cpus the cpuset; empty if the host has none
    * @param devices the type and numbers of each {@code devN}, as in {@code c 10:200}
    * @param mtus the MTU of each bridge
+   * @param lxcfs the files of lxcfs that no hook mounts, relative to the root
    */
   public record Resources(
       LxcHost host,
       SortedSet<Integer> cpus,
       Map<String, String> devices,
-      Map<String, Integer> mtus) {}
+      Map<String, Integer> mtus,
+      List<Path> lxcfs) {}
 
   /** The hooks that run programs of the host with the container's environment variables. */
   private static final List<String> HOOKS_WITH_ENVIRONMENT =
@@ -86,6 +88,7 @@ public final class LxcConfig {
     config.devices().forEach(this::device);
     config.nets().forEach(this::network);
     config.environment().forEach(variable -> set("lxc.environment", variable));
+    lxcfs(raw);
     raw.forEach(line -> set(line.key(), line.value()));
     protectHooks();
     supervision();
@@ -224,10 +227,33 @@ public final class LxcConfig {
     return "/bin/sh " + Shell.quoted(script);
   }
 
+  /** An empty raw line for the hook is the usual way to do without lxcfs. */
+  private void lxcfs(List<RawLine> raw) {
+    if (raw.stream().anyMatch(line -> line.key().equals("lxc.hook.mount"))) {
+      return;
+    }
+    for (Path file : resources.lxcfs()) {
+      set(
+          "lxc.mount.entry",
+          fstabField(Lxcfs.directory(files.paths()).resolve(file).toString())
+              + " "
+              + fstabField(file.toString())
+              + " none bind,optional 0 0");
+    }
+  }
+
   private void protectHooks() {
     requireSafeHooks(config);
     if (!config.environment().isEmpty()) {
       HOOKS_WITH_ENVIRONMENT.forEach(hook -> set(hook, ""));
+      for (RawLine line : config.rawLines()) {
+        if (line.key().equals("lxc.include")) {
+          warnings.add(
+              ("any pre-mount, mount and autodev hooks of '%s' have no effect:"
+                      + " they would run on the host with the variables of env")
+                  .formatted(line.value()));
+        }
+      }
     }
   }
 

@@ -25,7 +25,11 @@ class LxcConfigTest {
             new VmId(100)),
         config,
         new LxcConfig.Resources(
-            host, CpuSets.parse("2-3"), Map.of("dev0", "c 10:200"), Map.of("vmbr0", 9000)));
+            host,
+            CpuSets.parse("2-3"),
+            Map.of("dev0", "c 10:200"),
+            Map.of("vmbr0", 9000),
+            List.of()));
   }
 
   private static LxcConfig.Result of(LxcHost host, String... lines) {

@@ -64,6 +64,22 @@ class ConfinementTest {
   }
 
   @Test
+  void aContainerWithVariablesGetsTheFilesOfLxcfsWithoutAHook() throws Exception {
+    Path lxcfs = host.wiring.paths.lxc().resolveSibling("lxcfs");
+    Files.writeString(Files.createDirectories(lxcfs.resolve("proc")).resolve("meminfo"), "limited");
+    Files.writeString(lxcfs.resolve("proc/not-in-this-kernel"), "");
+    Files.writeString(
+        Files.createDirectories(lxcfs.resolve("sys/devices/system/cpu")).resolve("online"), "77");
+    Path hook = Files.writeString(dir.resolve("hook.conf"), "lxc.hook.mount = /bin/false\n");
+
+    host.start("unprivileged: 1", "lxc.environment.runtime: A=b", "lxc.include: " + hook);
+
+    assertThat(host.inside("cat /proc/meminfo /sys/devices/system/cpu/online"))
+        .isEqualTo("limited77");
+    assertThat(host.log).anyMatch(line -> line.contains("hooks of '" + hook + "' have no effect"));
+  }
+
+  @Test
   void theTreeIsClosedToOtherContainersAlsoAfterARebootFromInside() throws Exception {
     host.start("unprivileged: 1");
     assertThat(isOpenToTheMappedRoot()).isFalse();
