@@ -16,6 +16,7 @@ import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.IgnoredSettings;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.files.ContainerStore;
+import org.quorate.guest.lxc.launch.InitPath;
 import org.quorate.guest.lxc.launch.LaunchFiles;
 import org.quorate.guest.lxc.launch.Launcher;
 import org.quorate.guest.lxc.launch.LxcLog;
@@ -140,6 +141,7 @@ public record ContainerStart(
       if (config.rootfs().filter(MountPoint::readOnly).isEmpty()) {
         GuestSetup.atStart(processes.paths().rootfs(vmid), vmid, config, progress);
       }
+      InitPath.requireInside(processes.paths().rootfs(vmid), config);
       boolean running;
       try {
         running = launcher.launch(files, LAUNCH_LIMIT);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.lxc.launch.LaunchFiles;
 import org.quorate.model.container.ContainerCgroup;
 import org.quorate.model.process.Program;
+import org.quorate.testing.BusyboxTemplate;
 import org.quorate.testing.Suite;
 
 /** What a container's root, or its image, arranges inside has no effect on the host. */
@@ -60,6 +61,16 @@ class ConfinementTest {
 
     assertThatThrownBy(() -> host.start(options))
         .hasMessageContaining("lxc.init.cwd leads out of the container");
+    host.assertStopped();
+  }
+
+  @Test
+  void initIsNotLookedUpThroughTheDescriptorsOfLxc() throws Exception {
+    host.install(BusyboxTemplate.archive(), host.configure("unprivileged: 1"));
+    Files.createSymbolicLink(host.root().resolve("program"), Path.of("proc/self/fd/999/true"));
+
+    assertThatThrownBy(() -> host.start("unprivileged: 1", "entrypoint: /program"))
+        .hasMessageContaining("init '/program' leads into /proc");
     host.assertStopped();
   }
 
