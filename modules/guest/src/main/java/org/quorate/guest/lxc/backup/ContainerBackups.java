@@ -212,7 +212,8 @@ public record ContainerBackups(
 
   private void pack(VmId vmid, ArchiveWriter archive, Access access, Progress progress)
       throws IOException, InterruptedException {
-    try (MountedTree tree = mount(vmid, archive, access, progress)) {
+    try (StandIns standIns = standIns(vmid, archive);
+        MountedTree tree = mount(vmid, standIns, access, progress)) {
       List<String> below =
           archive.included().stream()
               .filter(mount -> !mount.isRoot())
@@ -222,10 +223,14 @@ public record ContainerBackups(
     }
   }
 
-  private MountedTree mount(VmId vmid, ArchiveWriter archive, Access access, Progress progress)
+  private StandIns standIns(VmId vmid, ArchiveWriter archive) {
+    return new StandIns(processes.paths().runFile(vmid, "stand-ins"), archive.config());
+  }
+
+  private MountedTree mount(VmId vmid, StandIns standIns, Access access, Progress progress)
       throws IOException, InterruptedException {
     return mounts.mount(
-        vmid, BackupCleanup.USE, archive.config().idMap(), archive.included(), access, progress);
+        vmid, BackupCleanup.USE, standIns.config().idMap(), standIns.create(), access, progress);
   }
 
   /** The snapshot's section tells any node what to delete, also after a failover. */
@@ -263,7 +268,8 @@ public record ContainerBackups(
     archive
         .included()
         .forEach(mount -> excludes.add((mount.isRoot() ? "" : mount.path()) + "/lost+found"));
-    try (MountedTree tree = mount(vmid, archive, Access.LIVE, progress)) {
+    try (StandIns standIns = standIns(vmid, archive);
+        MountedTree tree = mount(vmid, standIns, Access.LIVE, progress)) {
       RootCopy copy = new RootCopy(tree.root(), root, archive.config().idMap(), excludes);
       progress.line("copying the running container to '" + temporary.directory() + "'");
       // A stop has to wait until rsync has left the volumes.

@@ -106,6 +106,29 @@ class ContainerBackupsTest extends WithCopyNode {
     assertThat(node.inTree(OTHER, "stat -c %u:%g note")).isEqualTo("100033:100034");
   }
 
+  @ParameterizedTest
+  @CsvSource({"snapshot", "suspend"})
+  void aMountPointBelowAnExcludedOneIsArchivedWhileTheContainerRuns(String mode) throws Exception {
+    node.container(
+        "pool",
+        "0T",
+        "mp1: pool:vm-7000-disk-2,mp=/scratch,size=0T\n"
+            + "mp2: pool:vm-7000-disk-3,mp=/scratch/deep/kept,backup=1,size=0T\n");
+    node.start();
+    node.inTree(
+        CT,
+        "touch scratch/junk; echo kept >scratch/deep/kept/file; chown -R 100000:100000 scratch");
+
+    Path archive = node.backUp(Map.of("mode", mode));
+
+    assertThat(node.log).contains("backup mode: " + mode);
+    assertThat(entries(archive)).doesNotContain("./scratch/junk");
+    node.assertClean();
+    node.restore(archive, OTHER, false, Map.of());
+    assertThat(node.inTree(OTHER, "cat scratch/deep/kept/file; stat -c %u:%a scratch/deep"))
+        .isEqualTo("kept\n100000:755");
+  }
+
   @Test
   void theSecondPassCopiesWhatChangedSinceTheFirst() throws Exception {
     Path tree = Files.createDirectory(directory.resolve("tree"));
