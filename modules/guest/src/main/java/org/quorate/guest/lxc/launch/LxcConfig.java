@@ -51,6 +51,9 @@ public final class LxcConfig {
   private static final Set<String> ARCHITECTURES_WITH_PERSONALITY =
       Set.of("amd64", "i386", "arm64", "armhf");
 
+  /** Far more processes and threads than a service needs, and few enough to end a fork bomb. */
+  private static final int MAX_TASKS = 32_768;
+
   private final LaunchFiles files;
   private final ContainerConfig config;
   private final Resources resources;
@@ -176,6 +179,9 @@ public final class LxcConfig {
 
   private void limits() {
     Limits.of(config, resources.host()).forEach((file, value) -> set(cgroupPrefix + file, value));
+    if (resources.host().pids()) {
+      set(cgroupPrefix + "pids.max", MAX_TASKS);
+    }
     if (!resources.host().swapAccounting()) {
       warnings.add("swap has no effect: this node's kernel does not account swap");
     }

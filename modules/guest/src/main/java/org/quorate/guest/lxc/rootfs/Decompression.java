@@ -5,6 +5,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +27,9 @@ public final class Decompression extends BlockInput {
           "425a683.(314159|177245)", List.of("bzip2", "-dc"),
           "894c5a4f00", List.of("lzop", "-dc"));
 
+  /** Debian gives this ID to no account, and {@code nobody} has other processes. */
+  private static final int UNUSED_ID = 65_533;
+
   private final String program;
   private final StreamProcess process;
   private final Thread feeder;
@@ -33,8 +39,22 @@ public final class Decompression extends BlockInput {
 
   private Decompression(List<String> argv, InputStream source) throws IOException {
     program = argv.getFirst();
-    process = new StreamProcess(argv);
+    process = new StreamProcess(withoutPrivileges(argv));
     feeder = Thread.ofPlatform().daemon().name("archive-input").start(() -> feed(source));
+  }
+
+  /** The program parses what a user has uploaded, and needs only its pipes. */
+  private static List<String> withoutPrivileges(List<String> argv) throws IOException {
+    // A change of the user ID clears the signal that ends the program with the daemon.
+    List<String> command =
+        new ArrayList<>(List.of("setpriv", "--no-new-privs", "--pdeathsig", "KILL"));
+    if (Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)) {
+      command.addAll(List.of("--reuid=" + UNUSED_ID, "--regid=" + UNUSED_ID, "--clear-groups"));
+      command.add("--inh-caps=-all");
+    }
+    command.add("--");
+    command.addAll(argv);
+    return command;
   }
 
   /** The source itself if it is not compressed. */

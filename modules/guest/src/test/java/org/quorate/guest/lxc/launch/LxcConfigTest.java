@@ -15,8 +15,8 @@ import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
 class LxcConfigTest {
-  private static final LxcHost V1 = new LxcHost(false, true);
-  private static final LxcHost V2 = new LxcHost(true, true);
+  private static final LxcHost V1 = new LxcHost(false, true, true);
+  private static final LxcHost V2 = new LxcHost(true, true, true);
 
   private static LxcConfig.Result of(LxcHost host, ContainerConfig config) {
     return LxcConfig.of(

@@ -116,6 +116,18 @@ class ConfinementTest {
   }
 
   @Test
+  void theNumberOfProcessesIsLimitedUnlessARawLineSaysOtherwise() throws Exception {
+    String controller = ContainerCgroup.isUnified(ContainerCgroup.ROOT) ? "" : "pids/";
+    Path limit = ContainerCgroup.ROOT.resolve(controller + "lxc/" + CT + "/pids.max");
+    host.start("unprivileged: 1");
+    assertThat(limit).hasContent("32768");
+    host.driver.stop(CT, false, host);
+
+    host.start("unprivileged: 1", "lxc.cgroup2.pids.max: max");
+    assertThat(limit).hasContent("max");
+  }
+
+  @Test
   void cgroupsWhosePathsAreTooLongDoNotPreventTheStop() throws Exception {
     host.start("unprivileged: 1");
     String nest =
