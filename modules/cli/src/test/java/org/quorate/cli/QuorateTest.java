@@ -89,9 +89,9 @@ class QuorateTest {
                     Map.of("type", "qemu", "vmid", 100, "name", "web", "node", "node1"),
                     Map.of("type", "lxc", "vmid", 101, "name", "ct", "node", "node1"))
                 : Map.of(
-                    "allowed_nodes",
+                    path.contains("/lxc/") ? "allowed-nodes" : "allowed_nodes",
                     List.of("node2"),
-                    "not_allowed_nodes",
+                    path.contains("/lxc/") ? "not-allowed-nodes" : "not_allowed_nodes",
                     Map.of("node3", Map.of("reasons", List.of("bridge 'vmbr1' does not exist"))));
     Terminal terminal = new Terminal(List.of(), answers);
     assertThat(terminal.run("quorate", "migratable")).isZero();
@@ -99,8 +99,37 @@ class QuorateTest {
         .containsExactly(
             "VMID NAME node1 node2 node3",
             "100 web here yes no",
-            "VM 100 cannot migrate to node3: bridge 'vmbr1' does not exist");
+            "101 ct here yes no",
+            "VM 100 cannot migrate to node3: bridge 'vmbr1' does not exist",
+            "CT 101 cannot migrate to node3: bridge 'vmbr1' does not exist");
     assertThat(terminal.run("quorate", "migratable", "999")).isNotZero();
+  }
+
+  @Test
+  void aContainerHasNoForecastAndANodeWithoutContainersHidesNoVm() {
+    LocalCalls answers =
+        (verb, path, parameters) ->
+            switch (path) {
+              case "/cluster/resources" ->
+                  List.of(
+                      Map.of("type", "qemu", "vmid", 100, "name", "web", "node", "node1"),
+                      Map.of("type", "lxc", "vmid", 101, "name", "ct", "node", "node1"),
+                      Map.of("type", "lxc", "vmid", 102, "name", "old", "node", "node2"));
+              case "/nodes/node1/lxc/101/migrate" ->
+                  Map.of("running", 1, "allowed-nodes", List.of("node2"));
+              case "/nodes/node1/qemu/100/migrate" ->
+                  Map.of("running", 1, "allowed_nodes", List.of("node2"));
+              default -> throw ApiException.parameter("path", "no such method");
+            };
+    Terminal one = new Terminal(List.of(), answers);
+    assertThat(one.run("quorate", "migratable", "101")).isZero();
+    assertThat(one.shown().lines()).hasSize(2);
+    assertThat(one.complained()).isEmpty();
+
+    Terminal all = new Terminal(List.of(), answers);
+    assertThat(all.run("quorate", "migratable")).isZero();
+    assertThat(all.shown().replaceAll(" +", " ")).contains("100 web here yes", "102 old ? here");
+    assertThat(all.complained()).contains("cannot check CT 102");
   }
 
   @Test

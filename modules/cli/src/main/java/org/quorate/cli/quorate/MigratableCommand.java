@@ -26,7 +26,7 @@ final class MigratableCommand {
     CommandSpec command =
         Commands.command(
             "migratable",
-            "Show which VM can be migrated to which node, and what prevents migration to the others.",
+            "Show which guest can be migrated to which node, and what prevents migration to the others.",
             parsed -> run(session, parsed),
             "quorate migratable",
             "quorate migratable 100");
@@ -36,19 +36,24 @@ final class MigratableCommand {
             .arity("0..1")
             .paramLabel("<vmid>")
             .type(String.class)
-            .description("Only this VM.")
+            .description("Only this VM or container.")
             .build());
     return command;
   }
 
-  /** One VM and its node's report on the possible targets. */
-  private record Row(String vmid, String name, String node, Map<?, ?> answer) {
+  /** One guest and its node's report on the possible targets. */
+  private record Row(GuestType type, String vmid, String name, String node, Map<?, ?> answer) {
+    /** A container's report has hyphens in its names. */
+    private @Nullable Object field(String name) {
+      return answer.get(type == GuestType.VM ? name : name.replace('_', '-'));
+    }
+
     List<?> allowed() {
-      return answer.get("allowed_nodes") instanceof List<?> nodes ? nodes : List.of();
+      return field("allowed_nodes") instanceof List<?> nodes ? nodes : List.of();
     }
 
     Map<?, ?> refused() {
-      return answer.get("not_allowed_nodes") instanceof Map<?, ?> nodes ? nodes : Map.of();
+      return field("not_allowed_nodes") instanceof Map<?, ?> nodes ? nodes : Map.of();
     }
 
     String cell(String other) {
@@ -65,18 +70,9 @@ final class MigratableCommand {
     Object all = session.calls().call(Verb.GET, "/cluster/resources", Map.of("type", "vm"));
     for (Object each : all instanceof List<?> list ? list : List.of()) {
       if (each instanceof Map<?, ?> guest
-          && GuestType.VM.apiName().equals(guest.get("type"))
+          && GuestType.ofApiName(String.valueOf(guest.get("type"))).isPresent()
           && (only.isEmpty() || only.equals(String.valueOf(guest.get("vmid"))))) {
-        String vmid = String.valueOf(guest.get("vmid"));
-        String node = String.valueOf(guest.get("node"));
-        String path = "/nodes/" + node + "/qemu/" + vmid + "/migrate";
-        Object answer = session.calls().call(Verb.GET, path, Map.of());
-        rows.add(
-            new Row(
-                vmid,
-                String.valueOf(guest.get("name")),
-                node,
-                answer instanceof Map<?, ?> told ? told : Map.of()));
+        rows.add(row(session, guest, only.isEmpty()));
       }
     }
     if (rows.isEmpty()) {
@@ -85,7 +81,9 @@ final class MigratableCommand {
     }
     rows.sort(Comparator.comparingInt(row -> Integer.parseInt(row.vmid())));
     show(session, rows);
-    if (!only.isEmpty() && isOne(rows.getFirst().answer().get("running"))) {
+    if (!only.isEmpty()
+        && rows.getFirst().type() == GuestType.VM
+        && isOne(rows.getFirst().answer().get("running"))) {
       try {
         forecast(session, rows.getFirst());
       } catch (ApiException unknown) { // an earlier release on its node, or a QEMU that is busy
@@ -93,6 +91,26 @@ final class MigratableCommand {
       }
     }
     return 0;
+  }
+
+  /** In a list, a container whose node is offline or of an earlier release hides no other guest. */
+  private static Row row(CommandSession session, Map<?, ?> guest, boolean inList) {
+    GuestType type = GuestType.ofRow(guest);
+    String vmid = String.valueOf(guest.get("vmid"));
+    String node = String.valueOf(guest.get("node"));
+    String path = "/nodes/" + node + "/" + type.apiName() + "/" + vmid + "/migrate";
+    Map<?, ?> answer = Map.of();
+    try {
+      if (session.calls().call(Verb.GET, path, Map.of()) instanceof Map<?, ?> told) {
+        answer = told;
+      }
+    } catch (ApiException unknown) {
+      if (type == GuestType.VM || !inList) {
+        throw unknown;
+      }
+      session.err().println("cannot check CT " + vmid + ": " + unknown.sentence());
+    }
+    return new Row(type, vmid, String.valueOf(guest.get("name")), node, answer);
   }
 
   private static boolean isOne(@Nullable Object flag) {
@@ -157,7 +175,8 @@ final class MigratableCommand {
                           session
                               .out()
                               .println(
-                                  "VM "
+                                  row.type().label()
+                                      + " "
                                       + row.vmid()
                                       + " cannot migrate to "
                                       + node
