@@ -132,8 +132,8 @@ class HaManagerTest {
     Terminal terminal =
         terminal(
             (verb, path, parameters) ->
-                path.endsWith("/why/vm:100")
-                    ? Map.of("no-failover", "a strict rule excludes node2")
+                path.endsWith("/why/100")
+                    ? Map.of("sid", "vm:100", "no-failover", "a strict rule excludes node2")
                     : null);
     assertThat(terminal.run("ha-manager", "add", "100")).isZero();
     assertThat(terminal.complained())

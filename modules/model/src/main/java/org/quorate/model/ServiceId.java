@@ -45,7 +45,7 @@ public record ServiceId(String type, String name) implements Comparable<ServiceI
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
   }
 
-  /** Reads {@code vm:100}; a bare guest number means a VM, as in Proxmox VE's commands. */
+  /** Reads {@code vm:100}; a bare guest number is read as a VM's. */
   public static ServiceId parse(String text) {
     if (NUMBER.matcher(text).matches()) {
       return new ServiceId(GuestType.VM.serviceType(), text);

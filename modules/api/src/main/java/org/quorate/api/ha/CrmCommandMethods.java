@@ -17,7 +17,6 @@ import org.quorate.ha.manage.commands.CrmCommands;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.ha.status.Disarm;
 import org.quorate.model.NodeName;
-import org.quorate.model.ServiceId;
 
 /**
  * Commands for the master: migrations, stops, maintenance, disarming. They are queued, not awaited.
@@ -112,12 +111,12 @@ public final class CrmCommandMethods implements MethodSet {
 
   private Map<String, Object> move(Call call, String how) throws IOException {
     return commands
-        .order(ServiceId.parse(call.path("sid")), how, new NodeName(call.string("node")))
+        .order(commands.resolve(call.path("sid")), how, new NodeName(call.string("node")))
         .data();
   }
 
   private @Nullable Object stop(Call call) throws IOException {
-    commands.orderStop(ServiceId.parse(call.path("sid")), call.integer("timeout", 0));
+    commands.orderStop(commands.resolve(call.path("sid")), call.integer("timeout", 0));
     return null;
   }
 

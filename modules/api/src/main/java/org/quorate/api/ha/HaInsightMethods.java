@@ -12,17 +12,18 @@ import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.live.AdmissionControl;
 import org.quorate.ha.manage.report.HaInsights;
-import org.quorate.model.ServiceId;
 
 /**
  * {@code /cluster/ha/quorate}: explains guests' placement, and forecasts the effect of node
  * failures.
  */
 public final class HaInsightMethods implements MethodSet {
+  private final HaResources resources;
   private final HaInsights insights;
   private final AdmissionControl admission;
 
   public HaInsightMethods(HaResources resources, ClusterView cluster, InstantSource clock) {
+    this.resources = resources;
     this.admission = resources.admission();
     this.insights = new HaInsights(resources.files(), cluster, clock);
   }
@@ -50,7 +51,7 @@ public final class HaInsightMethods implements MethodSet {
             HaMethod.OWN + "/why/{sid}",
             "Explain a guest's HA state: its placement, what it is waiting for, and the next action.",
             Parameters.none(),
-            call -> insights.why(ServiceId.parse(call.path("sid")))),
+            call -> insights.why(resources.resolve(call.path("sid")))),
         HaMethod.read(
             HaMethod.OWN + "/forecast",
             "Simulate node failures: show where each guest would fail over, and which guests could not.",

@@ -104,7 +104,7 @@ public final class HaMethods implements MethodSet {
     return properties(
             Parameters.builder()
                 .required(
-                    "sid", Type.text(80), "Resource ID: vm:ID, ct:ID, or just the ID for a VM"))
+                    "sid", Type.text(80), "Resource ID: vm:ID, ct:ID, or just the guest's ID"))
         .optional("type", Type.oneOf("ct", "vm"), "Resource type; must match the sid")
         .build();
   }
@@ -162,8 +162,8 @@ public final class HaMethods implements MethodSet {
         .toList();
   }
 
-  private static ServiceId sid(Call call) {
-    return ServiceId.parse(call.path("sid"));
+  private ServiceId sid(Call call) throws IOException {
+    return resources.resolve(call.path("sid"));
   }
 
   private static Map<String, String> given(Call call) {
@@ -172,8 +172,8 @@ public final class HaMethods implements MethodSet {
     return properties;
   }
 
-  private @Nullable Object add(Call call) {
-    ServiceId sid = ServiceId.parse(call.string("sid"));
+  private @Nullable Object add(Call call) throws IOException {
+    ServiceId sid = resources.resolve(call.string("sid"));
     if (!call.optional("type").orElse(sid.type()).equals(sid.type())) {
       throw ApiException.parameter("type", "does not match the sid '" + sid + "'");
     }
@@ -184,12 +184,12 @@ public final class HaMethods implements MethodSet {
     return null;
   }
 
-  private @Nullable Object change(Call call) {
+  private @Nullable Object change(Call call) throws IOException {
     resources.change(sid(call), given(call), call.list("delete"), call.optional("digest"));
     return null;
   }
 
-  private @Nullable Object remove(Call call) {
+  private @Nullable Object remove(Call call) throws IOException {
     resources.remove(sid(call), call.flag("purge", true));
     return null;
   }

@@ -1,5 +1,6 @@
 package org.quorate.api.ha;
 
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,6 @@ import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.manage.config.HaProbes;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.probe.HealthCheck;
-import org.quorate.model.ServiceId;
 
 /** {@code /cluster/ha/quorate/probes}: the guests' health probes and their results. */
 public final class HaProbeMethods implements MethodSet {
@@ -27,9 +27,11 @@ public final class HaProbeMethods implements MethodSet {
   private static final String CHECK =
       "Probe: agent, tcp:HOST:PORT, or http://HOST[:PORT]/PATH (or https)";
 
+  private final HaResources resources;
   private final HaProbes probes;
 
   public HaProbeMethods(HaResources resources, ClusterView cluster) {
+    this.resources = resources;
     this.probes = new HaProbes(resources, cluster);
   }
 
@@ -47,7 +49,7 @@ public final class HaProbeMethods implements MethodSet {
             PROBE,
             "Get a guest's health probe.",
             Parameters.none(),
-            call -> probes.one(mask(call), ServiceId.parse(call.path("sid")))),
+            call -> probes.one(mask(call), resources.resolve(call.path("sid")))),
         HaMethod.write(Verb.PUT, PROBE, "Update a guest's health probe.", update(), this::change),
         HaMethod.write(
             Verb.DELETE, PROBE, "Remove a guest's health probe.", Parameters.none(), this::remove));
@@ -104,22 +106,22 @@ public final class HaProbeMethods implements MethodSet {
     return properties;
   }
 
-  private @Nullable Object create(Call call) {
-    probes.add(ServiceId.parse(call.string("sid")), given(call));
+  private @Nullable Object create(Call call) throws IOException {
+    probes.add(resources.resolve(call.string("sid")), given(call));
     return null;
   }
 
-  private @Nullable Object change(Call call) {
+  private @Nullable Object change(Call call) throws IOException {
     probes.change(
-        ServiceId.parse(call.path("sid")),
+        resources.resolve(call.path("sid")),
         given(call),
         call.list("delete"),
         call.optional("digest"));
     return null;
   }
 
-  private @Nullable Object remove(Call call) {
-    probes.remove(ServiceId.parse(call.path("sid")));
+  private @Nullable Object remove(Call call) throws IOException {
+    probes.remove(resources.resolve(call.path("sid")));
     return null;
   }
 

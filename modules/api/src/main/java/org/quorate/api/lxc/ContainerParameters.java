@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.regex.Pattern;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Parameters;
@@ -143,7 +144,11 @@ final class ContainerParameters {
                 try {
                   options.put(key, ContainerOption.normal(key, expanded.apply(key, value)));
                 } catch (InvalidInput refused) {
-                  errors.put(key, String.valueOf(refused.getMessage()));
+                  // Clients print the key before the message.
+                  errors.put(
+                      key,
+                      String.valueOf(refused.getMessage())
+                          .replaceFirst("^" + Pattern.quote(key + ": "), ""));
                 }
               }
             });

@@ -18,6 +18,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
@@ -37,12 +38,16 @@ import org.quorate.storage.usage.PreallocatedDisks;
 final class ContentMethods implements MethodSet {
   private static final String CONTENT = StorageMethods.ONE + "/content";
   private static final String VOLUME = CONTENT + "/{volume}";
+  private static final List<String> VOLUME_KINDS =
+      List.of(Content.IMAGES.word(), Content.ROOTDIR.word());
 
   private final Storages storages;
+  private final Tree tree;
   private final VolumeUses uses;
   private final PreallocatedDisks earlyDisks;
 
-  ContentMethods(Storages storages, VolumeUses uses, PreallocatedDisks earlyDisks) {
+  ContentMethods(Storages storages, Tree tree, VolumeUses uses, PreallocatedDisks earlyDisks) {
+    this.tree = tree;
     this.storages = storages;
     this.uses = uses;
     this.earlyDisks = earlyDisks;
@@ -138,10 +143,13 @@ final class ContentMethods implements MethodSet {
     Optional<String> kind = call.optional("content");
     Optional<VmId> vmid = call.optional("vmid").map(VmId::parse);
     List<Map<String, Object>> rows = new ArrayList<>();
-    if (kind.map(Content.IMAGES.word()::equals).orElse(true)) {
+    if (kind.map(VOLUME_KINDS::contains).orElse(true)) {
+      VolumeContents contents = VolumeContents.of(storage, tree);
       for (Volume volume : storages.list(storage.id())) {
-        if (vmid.isEmpty() || volume.id().owner().equals(vmid)) {
-          rows.add(row(volume));
+        Content content = contents.of(volume.id());
+        if (kind.map(content.word()::equals).orElse(true)
+            && (vmid.isEmpty() || volume.id().owner().equals(vmid))) {
+          rows.add(row(volume, content));
         }
       }
     }
@@ -161,10 +169,10 @@ final class ContentMethods implements MethodSet {
     return rows;
   }
 
-  private static Map<String, Object> row(Volume volume) {
+  private static Map<String, Object> row(Volume volume, Content content) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("volid", volume.id().toString());
-    row.put("content", Content.IMAGES.word());
+    row.put("content", content.word());
     row.put("format", volume.format().word());
     row.put("size", volume.size().bytes());
     volume.id().owner().ifPresent(owner -> row.put("vmid", (long) owner.value()));
@@ -248,13 +256,18 @@ final class ContentMethods implements MethodSet {
     Map<String, Object> row =
         content.isPresent()
             ? storages.files(volume.storage()).find(volume).map(ContentMethods::row).orElse(null)
-            : storages.find(volume).map(ContentMethods::row).orElse(null);
+            : volumeRow(volume).orElse(null);
     if (row == null) {
       throw ApiException.failed("volume '" + volume + "' does not exist");
     }
     row.put("path", storages.address(volume));
     row.put("used", row.get("size"));
     return row;
+  }
+
+  private Optional<Map<String, Object>> volumeRow(VolumeId volume) throws IOException {
+    Content content = VolumeContents.of(storages.definition(volume.storage()), tree).of(volume);
+    return storages.find(volume).map(found -> row(found, content));
   }
 
   private @Nullable Object change(Call call) throws IOException {

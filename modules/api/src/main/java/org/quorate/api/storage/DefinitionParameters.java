@@ -33,7 +33,8 @@ final class DefinitionParameters {
         .optional(
             "blocksize", Type.matching("[0-9]+[kKmM]?"), "Block size of ZFS volumes, such as 16k")
         .optional("bwlimit", LINE, "KiB/s: migration=1000,move=1000,clone=,restore=,default=")
-        .optional("content", Type.LIST, "Content types: images,iso,vztmpl,backup,snippets,import")
+        .optional(
+            "content", Type.LIST, "Content types: images,rootdir,iso,vztmpl,backup,snippets,import")
         .optional(
             "content-dirs",
             LINE,

@@ -48,6 +48,7 @@ public final class StorageMethods implements MethodSet {
   private final Storages storages;
   private final StorageStatus status;
   private final StorageFile file;
+  private final Tree tree;
   private final VolumeUses uses;
   private final PreallocatedDisks earlyDisks;
 
@@ -56,6 +57,7 @@ public final class StorageMethods implements MethodSet {
     this.storages = storages;
     this.file = storageFile(tree, lock);
     this.earlyDisks = new PreallocatedDisks(tree, lock);
+    this.tree = tree;
     this.uses = uses;
     status = new StorageStatus(storages, node);
   }
@@ -113,7 +115,7 @@ public final class StorageMethods implements MethodSet {
               return Map.of("id", storage.id().value(), "type", storage.type());
             }));
     methods.addAll(new DefinitionMethods(storages, file).methods());
-    methods.addAll(new ContentMethods(storages, uses, earlyDisks).methods());
+    methods.addAll(new ContentMethods(storages, tree, uses, earlyDisks).methods());
     methods.addAll(new TransferMethods(storages, file).methods());
     methods.addAll(new PruneMethods(storages).methods());
     methods.addAll(new ScanMethods(new Scan(ProgramRunner.REAL)).methods());

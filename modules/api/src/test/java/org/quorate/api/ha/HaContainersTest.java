@@ -42,6 +42,24 @@ class HaContainersTest extends HaStory {
   }
 
   @Test
+  void aBareIdMeansTheContainerEvenAfterItsConfigurationIsGone() throws IOException {
+    call(Verb.POST, RESOURCES, Map.of("sid", "200", "type", "ct"));
+    call(Verb.PUT, RESOURCES + "/200", Map.of("state", "stopped"));
+    call(Verb.POST, RESOURCES + "/200/migrate", Map.of("node", "node2"));
+    call(Verb.POST, "/cluster/ha/quorate/probes", Map.of("sid", "200", "check", "tcp:db:5432"));
+
+    assertThat(directory.resolve("ha/resources.cfg")).content().contains("ct: 200", "stopped");
+    assertThat(directory.resolve("ha/crm_commands")).hasContent("migrate ct:200 node2\n");
+    assertThat(directory.resolve("ha/quorate-probes.cfg")).content().contains("ct:200");
+    assertThat(String.valueOf(call(Verb.GET, "/cluster/ha/quorate/why/200", Map.of())))
+        .contains("sid=ct:200");
+
+    Files.delete(directory.resolve("nodes/node1/lxc/200.conf"));
+    call(Verb.DELETE, RESOURCES + "/200", Map.of());
+    assertThat(directory.resolve("ha/resources.cfg")).content().doesNotContain("200");
+  }
+
+  @Test
   void rulesOrderAndProbesTakeItButNotTheGuestAgent() throws IOException {
     manage("100");
     call(Verb.POST, RESOURCES, CT);

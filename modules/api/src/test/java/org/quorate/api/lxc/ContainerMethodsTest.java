@@ -128,7 +128,7 @@ unprivileged: 1
   void aRefusedChangeNamesItsCauseAndWritesNothing() {
     assertThat(node.refusal(ROOT, "PUT /100/config", "hostname=a b", "net0=bridge=vmbr0"))
         .startsWith("400")
-        .contains("hostname", "net0");
+        .contains("hostname", "net0=property 'name' is missing");
     assertThat(node.refusal(ROOT, "PUT /100/config", "lxc.hook.pre-start=/bin/true"))
         .startsWith("400");
     assertThat(node.refusal(ROOT, "PUT /100/config")).contains("no options specified");

@@ -98,6 +98,35 @@ class StorageMethodsTest {
     return "checksum\0" + text + "\0checksum-algorithm\0sha1\0content\0iso";
   }
 
+  private List<String> volumes(String content) {
+    return rows(LOCAL + "/content?content=" + content).stream()
+        .map(row -> (Map<?, ?>) row)
+        .map(row -> row.get("volid") + " " + row.get("content"))
+        .toList();
+  }
+
+  @Test
+  void aContainersVolumesHaveTheContentTypeRootdir() throws IOException {
+    for (String id : List.of("100", "200")) {
+      Path images = Files.createDirectories(dir.resolve("data/images/" + id));
+      Files.write(images.resolve("vm-" + id + "-disk-0.raw"), new byte[512]);
+    }
+    Files.createDirectories(dir.resolve("data/images/201/subvol-201-disk-0.subvol"));
+    Files.createFile(
+        Files.createDirectories(dir.resolve("pve/nodes/node1/lxc")).resolve("200.conf"));
+    Path storages = dir.resolve("pve/storage.cfg");
+    Files.writeString(storages, Files.readString(storages).replace("images,", "images,rootdir,"));
+
+    assertThat(volumes("images")).containsExactly("local:100/vm-100-disk-0.raw images");
+    assertThat(volumes("rootdir"))
+        .containsExactlyInAnyOrder(
+            "local:200/vm-200-disk-0.raw rootdir", "local:201/subvol-201-disk-0.subvol rootdir");
+
+    Files.writeString(storages, Files.readString(storages).replace("images,", ""));
+    assertThat(volumes("images")).isEmpty();
+    assertThat(volumes("rootdir")).hasSize(3);
+  }
+
   @Test
   void backupsAreNotPrunedWhereTheContentLacksThem() throws IOException {
     Path dump = Files.createDirectories(dir.resolve("data/dump"));

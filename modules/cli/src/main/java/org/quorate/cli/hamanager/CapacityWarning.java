@@ -5,7 +5,6 @@ import java.util.Map;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
-import org.quorate.model.ServiceId;
 
 /**
  * Warns if a guest that is requested to run cannot fail over, or exceeds the reserved failover
@@ -19,7 +18,7 @@ final class CapacityWarning {
       throws Exception {
     session.calls().call(verb, path, given);
     if (verb == Verb.POST) {
-      warnOfNoFailover(session, ServiceId.parse(given.getOrDefault("sid", "")));
+      warnOfNoFailover(session, given.getOrDefault("sid", ""));
     }
     if (!starts(verb, given)) {
       return 0;
@@ -37,12 +36,12 @@ final class CapacityWarning {
     return 0;
   }
 
-  private static void warnOfNoFailover(CommandSession session, ServiceId sid) {
+  private static void warnOfNoFailover(CommandSession session, String sid) {
     try {
       if (session.calls().call(Verb.GET, "/cluster/ha/quorate/why/" + sid, Map.of())
               instanceof Map<?, ?> why
           && why.get("no-failover") instanceof String reason) {
-        session.err().println("warning: " + sid + " cannot fail over: " + reason);
+        session.err().println("warning: " + why.get("sid") + " cannot fail over: " + reason);
       }
     } catch (ApiException unknown) {
       session

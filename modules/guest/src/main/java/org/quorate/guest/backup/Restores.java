@@ -28,12 +28,14 @@ import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
+import org.quorate.storage.BackupName;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
@@ -154,6 +156,12 @@ public final class Restores {
    * @throws InvalidInput when the file is no backup
    */
   public VmConfig config(Path archive) throws IOException {
+    String name = String.valueOf(archive.getFileName());
+    if (BackupName.parse(name)
+        .filter(backup -> backup.type().equals(GuestType.CONTAINER.apiName()))
+        .isPresent()) {
+      throw new InvalidInput("'" + name + "' is a container's backup: use 'pct restore'");
+    }
     return VmConfig.parse(BackupArchive.config(archive));
   }
 

@@ -72,6 +72,13 @@ class RestoresTest {
   }
 
   @Test
+  void aContainersBackupIsReferredToPct() throws Exception {
+    Path archive = Files.createFile(dir.resolve("vzdump-lxc-200-2026_12_19-18_00_00.tar.zst"));
+    assertThatThrownBy(() -> node.restore(archive, COPY))
+        .hasMessageContaining("is a container's backup: use 'pct restore'");
+  }
+
+  @Test
   void anArchiveThatChangesAfterItsVerificationReplacesNothing() throws Exception {
     Path archive = node.backUp(VM);
     byte[] bytes = Files.readAllBytes(archive);

@@ -41,6 +41,11 @@ public final class CrmCommands implements HaRequests {
     this.timer = new RearmTimer(resources.files(), InstantSource.system());
   }
 
+  /** As {@link HaResources#resolve}. */
+  public ServiceId resolve(String typed) throws IOException {
+    return resources.resolve(typed);
+  }
+
   @Override
   public boolean managed(ServiceId sid) {
     return resources.managed(sid);

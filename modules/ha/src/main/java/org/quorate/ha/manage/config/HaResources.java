@@ -95,6 +95,22 @@ public final class HaResources {
     return admission;
   }
 
+  /**
+   * Reads a resource ID that an administrator has typed. A bare number means the guest that has it,
+   * or else the resource that such a guest has left behind.
+   */
+  public ServiceId resolve(String typed) throws IOException {
+    ServiceId sid = ServiceId.parse(typed);
+    if (typed.contains(":")) {
+      return sid;
+    }
+    ServiceId container = new ServiceId(GuestType.CONTAINER.serviceType(), sid.name());
+    Set<ServiceId> guests = files.homes().keySet();
+    return !guests.contains(sid) && (guests.contains(container) || managed(container))
+        ? container
+        : sid;
+  }
+
   public List<Map<String, Object>> list(Optional<String> type) throws IOException {
     SectionConfig config = files.resourcesConfig();
     List<Map<String, Object>> rows = new ArrayList<>();
