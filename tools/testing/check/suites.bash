@@ -66,12 +66,19 @@ suite_containers() {
   prepare lab containers
   stage "a Debian template" bin/container-template debian # the tests' own hosts have no network to the outside
   QUORATE_OWN_CGROUPS=1 stage "tests tagged containers" tagged_tests containers -Djvm="$PWD/tools/laboratory/src/test/own-host/bin/java"
+  stage "failover after a power cut and after a partition" test_classes "$(tagged_sources container-power)" \
+    -Dsuite='container-power | container-network' -Dlab.rounds=1
   stage "containers under cgroup v2, AppArmor and systemd" bin/test-container-kernel "${classes[@]}"
 }
 
-suite_container_failover() {
+suite_container_power() {
   prepare lab containers
-  tagged container-failover
+  tagged container-power
+}
+
+suite_container_network() {
+  prepare lab containers
+  tagged container-network
 }
 
 suite_migration() {

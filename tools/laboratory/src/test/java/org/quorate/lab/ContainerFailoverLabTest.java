@@ -25,7 +25,6 @@ import org.quorate.lab.process.ProcessId;
 import org.quorate.testing.Suite;
 
 /** An HA container on shared storage fails over many times, and never has two writers. */
-@Tag(Suite.CONTAINER_FAILOVER)
 class ContainerFailoverLabTest {
   private static final int ROUNDS = Integer.getInteger("lab.rounds", 20);
 
@@ -61,6 +60,7 @@ class ContainerFailoverLabTest {
   }
 
   @Test
+  @Tag(Suite.CONTAINER_POWER)
   void survivesPowerCutsWithADirtyJournal() {
     for (int round = 1; round <= ROUNDS; round++) {
       fenceDevices.awaitVerified();
@@ -77,6 +77,7 @@ class ContainerFailoverLabTest {
   }
 
   @Test
+  @Tag(Suite.CONTAINER_NETWORK)
   void survivesPartitionsWithoutFenceDevicesAndWithoutAReset() {
     fenceDevices.removeAll();
     List<Optional<ProcessId>> hosts = LAB.hosts();

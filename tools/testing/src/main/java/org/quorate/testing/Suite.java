@@ -38,8 +38,11 @@ public final class Suite {
   /** Containers in real LXC on one host, and their volumes. */
   public static final String CONTAINERS = "containers";
 
-  /** Repeated failovers of a container in a lab. */
-  public static final String CONTAINER_FAILOVER = "container-failover";
+  /** Repeated failovers of a container after power cuts, in a lab. */
+  public static final String CONTAINER_POWER = "container-power";
+
+  /** Repeated failovers of a container after network partitions, in a lab. */
+  public static final String CONTAINER_NETWORK = "container-network";
 
   /** Containers under cgroup v2, AppArmor and systemd, in a virtual machine. */
   public static final String KERNEL_CONTAINERS = "kernel-containers";
