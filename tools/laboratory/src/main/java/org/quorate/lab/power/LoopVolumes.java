@@ -14,7 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.quorate.lab.posix.FileCalls;
+import org.quorate.lab.process.Command;
 import org.quorate.lab.report.LabFailure;
 
 /**
@@ -47,6 +49,9 @@ final class LoopVolumes {
   static void cut(long pid) throws IOException {
     Map<String, String> volumes = mounted(Long.toString(pid));
     volumes.keySet().removeAll(mounted("self").keySet()); // the host's own file systems
+    if (!volumes.isEmpty()) {
+      stopProcesses(pid);
+    }
     try (Arena arena = Arena.ofConfined();
         FileCalls files = new FileCalls()) {
       for (Map.Entry<String, String> volume : volumes.entrySet()) {
@@ -64,6 +69,21 @@ final class LoopVolumes {
         var second = files.close(device);
       }
     }
+  }
+
+  /**
+   * An fsync that races with the file system's shutdown can succeed without having written. After a
+   * real power cut, no process would see that result.
+   */
+  private static void stopProcesses(long pid) {
+    String[] command =
+        Stream.concat(
+                Stream.of("kill", "-STOP"),
+                ProcessHandle.of(pid).stream()
+                    .flatMap(ProcessHandle::descendants)
+                    .map(process -> Long.toString(process.pid())))
+            .toArray(String[]::new);
+    var unused = Command.of(command).run(); // fails for processes that have just exited
   }
 
   /** The mount point of each ext4 file system on a loop device, by the device's number. */
