@@ -33,6 +33,7 @@ import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeRemoval;
 import org.quorate.storage.node.VolumeUses;
 import org.quorate.storage.usage.PreallocatedDisks;
+import org.quorate.storage.usage.VolumeContents;
 
 /** {@code /nodes/{node}/storage/{storage}/content}: the volumes of a storage. */
 final class ContentMethods implements MethodSet {

@@ -1,4 +1,4 @@
-package org.quorate.api.storage;
+package org.quorate.storage.usage;
 
 import java.io.IOException;
 import java.util.HashSet;
@@ -15,8 +15,8 @@ import org.quorate.storage.VolumeId;
  *
  * @param containerFiles the names of the cluster's container configurations
  */
-record VolumeContents(StorageDefinition storage, Set<String> containerFiles) {
-  static VolumeContents of(StorageDefinition storage, Tree tree) throws IOException {
+public record VolumeContents(StorageDefinition storage, Set<String> containerFiles) {
+  public static VolumeContents of(StorageDefinition storage, Tree tree) throws IOException {
     Set<String> files = new HashSet<>();
     if (storage.holdsContainers() && storage.holdsImages()) {
       for (String name : tree.list("nodes")) {
@@ -29,7 +29,7 @@ record VolumeContents(StorageDefinition storage, Set<String> containerFiles) {
     return new VolumeContents(storage, files);
   }
 
-  Content of(VolumeId volume) {
+  public Content of(VolumeId volume) {
     boolean ofContainer =
         volume.isSubvolume()
             || !storage.holdsImages()
