@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
 import org.quorate.health.HealthReport;
@@ -12,6 +13,7 @@ import org.quorate.health.checks.ClusterFacts;
 import org.quorate.health.run.HealthMonitor;
 import org.quorate.health.run.JsonFile;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.notifications.queue.NotificationQueue;
 import org.quorate.operations.schedule.Scheduler;
 
@@ -21,6 +23,9 @@ import org.quorate.operations.schedule.Scheduler;
  */
 public final class AlertLoop {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  /** A failover follows the loss of a member, and the checks would compete with it for the CPU. */
+  static final Duration SETTLING = Duration.ofSeconds(2);
 
   /** After a boot, the other nodes get this long to join. */
   private static final Duration FIRST_QUORUM = Duration.ofMinutes(5);
@@ -38,6 +43,11 @@ public final class AlertLoop {
   /** Set when this daemon first sees quorum. */
   private boolean hadQuorum;
 
+  /** The members at the last round, and whether that round was postponed. */
+  private Set<NodeName> members = Set.of();
+
+  private boolean postponed;
+
   public AlertLoop(
       NodeName node, ClusterFacts cluster, HealthMonitor monitor, NotificationQueue queue) {
     this.node = node;
@@ -50,7 +60,23 @@ public final class AlertLoop {
   }
 
   public void schedule(Scheduler scheduler) {
-    scheduler.after("health-alerts", INTERVAL, INTERVAL, this::run);
+    scheduler.paced("health-alerts", INTERVAL, INTERVAL, this::round);
+  }
+
+  /** Returns the delay before the next round. No two rounds in a row are postponed. */
+  Duration round() throws IOException, InterruptedException {
+    Set<NodeName> before = members;
+    try {
+      members = cluster.members();
+    } catch (Refused unavailable) {
+      members = Set.of();
+    }
+    postponed = !postponed && !members.containsAll(before);
+    if (postponed) {
+      return SETTLING;
+    }
+    run();
+    return INTERVAL;
   }
 
   public void run() throws IOException, InterruptedException {
