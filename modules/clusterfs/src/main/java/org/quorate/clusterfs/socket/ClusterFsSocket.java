@@ -44,6 +44,12 @@ public final class ClusterFsSocket implements AutoCloseable {
   private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
   private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
 
+  /**
+   * Keeps a new watcher's first state from overtaking a later one. The watcher would keep the old
+   * state until the next membership change.
+   */
+  private final Object infoOrder = new Object();
+
   private ClusterFsSocket(
       Path path,
       ServerSocketChannel server,
@@ -165,9 +171,11 @@ public final class ClusterFsSocket implements AutoCloseable {
   /** Streams events until the peer closes; its input is ignored meanwhile. */
   private void watch(SocketChannel peer, LineReader lines) throws IOException {
     Watcher watcher = new Watcher(peer);
-    watchers.add(watcher);
     watcher.offer(Lines.bytes(SocketRequests.ok()));
-    watcher.offer(info(node.view()));
+    synchronized (infoOrder) {
+      watchers.add(watcher);
+      watcher.offer(info(node.view()));
+    }
     Thread writer = Thread.ofVirtual().name("watcher").start(watcher);
     try {
       awaitEnd(lines);
@@ -199,10 +207,14 @@ public final class ClusterFsSocket implements AutoCloseable {
     return Lines.bytes(Lines.write(Lines.object().put("event", "info"), SocketRequests.info(view)));
   }
 
-  /** Notifies every watcher that quorum, membership or the online nodes changed. Never blocks. */
+  /**
+   * Notifies every watcher that quorum, membership or the online nodes changed. Waits for no I/O.
+   */
   public void infoChanged(View view) {
-    if (!watchers.isEmpty()) {
-      tell(info(view));
+    synchronized (infoOrder) {
+      if (!watchers.isEmpty()) {
+        tell(info(view));
+      }
     }
   }
 

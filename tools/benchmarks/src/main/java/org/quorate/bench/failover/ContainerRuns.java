@@ -23,7 +23,10 @@ final class ContainerRuns {
   private static final double OVERHEAD_MAX_S = 0.5;
   private static final int LISTED = 200;
   private static final int LISTINGS = 15;
-  private static final Duration CALM = Duration.ofSeconds(5);
+
+  /** A node that has just returned compiles code and runs its first health checks for this long. */
+  private static final Duration CALM = Duration.ofSeconds(15);
+
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   /** The same root, init, ID map and network, on a volume that is already mounted. */
