@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,7 @@ import org.quorate.testing.property.Property;
 class ClusterFsSocketTest {
   @TempDir Path dir;
   private final List<String> asked = new CopyOnWriteArrayList<>();
+  private final AtomicReference<Runnable> duringView = new AtomicReference<>(() -> {});
   private ClusterFsSocket socket;
   private Path path;
 
@@ -65,6 +67,7 @@ class ClusterFsSocketTest {
       new NodeRequests() {
         @Override
         public View view() {
+          duringView.getAndSet(() -> {}).run();
           return new ScriptedMachine.FixedView(5);
         }
 
@@ -250,6 +253,28 @@ class ClusterFsSocketTest {
     }
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
         .isEqualTo("rw-------");
+  }
+
+  @Test
+  void aChangeWhileAWatcherConnectsIsTheLastStateThatItGets() {
+    Thread engine = new Thread(() -> socket.infoChanged(new ScriptedMachine.FixedView(6)));
+    duringView.set(
+        () -> {
+          engine.start();
+          await().until(() -> !engine.isAlive() || engine.getState() == Thread.State.BLOCKED);
+        });
+    List<Long> versions = new CopyOnWriteArrayList<>();
+    try (Watch watch =
+        client()
+            .watch(
+                event -> {
+                  if (event instanceof ClusterEvent.Info(var info)) {
+                    versions.add(info.version());
+                  }
+                })) {
+      await().until(() -> versions.size() == 2);
+      assertThat(versions).containsExactly(5L, 6L);
+    }
   }
 
   @Test

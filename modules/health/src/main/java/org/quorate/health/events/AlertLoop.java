@@ -25,7 +25,7 @@ public final class AlertLoop {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   /** A failover follows the loss of a member, and the checks would compete with it for the CPU. */
-  static final Duration SETTLING = Duration.ofSeconds(2);
+  private static final Duration SETTLING = Duration.ofSeconds(2);
 
   /** After a boot, the other nodes get this long to join. */
   private static final Duration FIRST_QUORUM = Duration.ofMinutes(5);
@@ -64,7 +64,7 @@ public final class AlertLoop {
   }
 
   /** Returns the delay before the next round. No two rounds in a row are postponed. */
-  Duration round() throws IOException, InterruptedException {
+  public Duration round() throws IOException, InterruptedException {
     Set<NodeName> before = members;
     try {
       members = cluster.members();

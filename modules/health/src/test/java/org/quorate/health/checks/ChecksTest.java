@@ -163,6 +163,15 @@ class ChecksTest {
   }
 
   @Test
+  void aLostMemberPostponesOneRoundOfChecksButNeverTwo() throws Exception {
+    Duration usual = cluster.module.alerts().round();
+    cluster.host(2).member = false;
+    assertThat(cluster.module.alerts().round()).isLessThan(usual);
+    cluster.host(3).member = false;
+    assertThat(cluster.module.alerts().round()).isEqualTo(usual);
+  }
+
+  @Test
   void aLostNodeIsOneFindingWhateverItLastReported() throws Throwable {
     comesAndGoes(
         "nodes/offline:node2",
