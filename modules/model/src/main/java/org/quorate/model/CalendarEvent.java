@@ -1,9 +1,13 @@
 package org.quorate.model;
 
 import java.time.DayOfWeek;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +19,8 @@ import java.util.regex.Pattern;
 /**
  * When a job runs: {@code mon..fri 02:00}, {@code sat *-1..7 15:00}, {@code *}{@code /15}, {@code
  * daily}. The calendar events of systemd.time(7) as far as jobs use them: weekdays, a date and a
- * time of the day, to the minute. A time without a colon is minutes.
+ * time of the day. A time without a colon is minutes. The time zone is the host's, unless the last
+ * word is {@code UTC}.
  */
 public final class CalendarEvent {
   private static final List<String> DAYS = List.of("mon", "tue", "wed", "thu", "fri", "sat", "sun");
@@ -35,6 +40,8 @@ public final class CalendarEvent {
   private static final Pattern WEEKDAYS = Pattern.compile("[a-z]{3,9}((,|\\.\\.)[a-z]{3,9})*");
   private static final Pattern PART =
       Pattern.compile("(\\*|[0-9]{1,4})(?:\\.\\.([0-9]{1,4}))?(?:/([0-9]{1,4}))?");
+  private static final Pattern UTC = Pattern.compile("\\sutc$");
+  private static final int SECONDS = 60;
   private static final int MINUTES = 60;
   private static final int HOURS = 24;
   private static final int LAST_YEAR = 2200;
@@ -49,15 +56,19 @@ public final class CalendarEvent {
   private final BitSet days;
   private final BitSet hours;
   private final BitSet minutes;
+  private final BitSet seconds;
+  private final boolean utc;
 
-  private CalendarEvent(String text, String weekdays, String[] date, String[] time) {
+  private CalendarEvent(String text, String weekdays, String[] date, String[] time, boolean utc) {
     this.text = text;
+    this.utc = utc;
     this.weekdays = weekdays(weekdays);
     years = numbers(date[0], 1970, LAST_YEAR);
     months = numbers(date[1], 1, 12);
     days = numbers(date[2], 1, 31);
     hours = numbers(time[0], 0, HOURS - 1);
     minutes = numbers(time[1], 0, MINUTES - 1);
+    seconds = numbers(time[2], 0, SECONDS - 1);
   }
 
   /**
@@ -66,7 +77,9 @@ public final class CalendarEvent {
    * @throws InvalidInput if it is not a calendar event
    */
   public static CalendarEvent parse(String text) {
-    String plain = text.strip().toLowerCase(Locale.ROOT);
+    Matcher zone = UTC.matcher(text.strip().toLowerCase(Locale.ROOT));
+    boolean utc = zone.find();
+    String plain = zone.replaceFirst("").strip();
     String[] words = WORDS.getOrDefault(plain, plain).split("\\s+");
     String weekdays = "";
     String[] date = {"*", "*", "*"};
@@ -87,8 +100,8 @@ public final class CalendarEvent {
       }
     }
     try {
-      String[] midnight = {"0", "0"};
-      return new CalendarEvent(text, weekdays, date, time == null ? midnight : time);
+      String[] midnight = {"0", "0", "0"};
+      return new CalendarEvent(text, weekdays, date, time == null ? midnight : time, utc);
     } catch (IllegalArgumentException wrong) {
       throw refused(text);
     }
@@ -97,14 +110,9 @@ public final class CalendarEvent {
   private static String[] time(String word, String text) {
     String[] parts = word.split(":", -1);
     return switch (parts.length) {
-      case 1 -> new String[] {"*", parts[0]};
-      case 2 -> parts;
-      case 3 -> {
-        if (!parts[2].matches("0{1,2}")) {
-          throw refused(text);
-        }
-        yield new String[] {parts[0], parts[1]};
-      }
+      case 1 -> new String[] {"*", parts[0], "0"};
+      case 2 -> new String[] {parts[0], parts[1], "0"};
+      case 3 -> parts;
       default -> throw refused(text);
     };
   }
@@ -165,10 +173,34 @@ public final class CalendarEvent {
     return set;
   }
 
-  /** The first time after that one; empty when there is none in the next years. */
+  /** As {@link #after(Instant, ZoneId)}, in the host's local time. */
   public Optional<LocalDateTime> after(LocalDateTime time) {
+    return after(time, ZoneId.systemDefault());
+  }
+
+  /** The result is later than the argument, also in the hour that a clock change repeats. */
+  Optional<LocalDateTime> after(LocalDateTime time, ZoneId host) {
+    if (!utc) {
+      return next(time);
+    }
+    Optional<Instant> next = after(time.atZone(host).toInstant(), host);
+    while (next.isPresent() && !LocalDateTime.ofInstant(next.get(), host).isAfter(time)) {
+      next = after(next.get(), host);
+    }
+    return next.map(instant -> LocalDateTime.ofInstant(instant, host));
+  }
+
+  /** The first occurrence after that time; empty when there is none in the next years. */
+  public Optional<Instant> after(Instant time, ZoneId host) {
+    ZoneId zone = utc ? ZoneOffset.UTC : host;
+    ZoneOffset offset = zone.getRules().getOffset(time);
+    return next(LocalDateTime.ofInstant(time, zone))
+        .map(next -> ZonedDateTime.ofLocal(next, zone, offset).toInstant());
+  }
+
+  private Optional<LocalDateTime> next(LocalDateTime time) {
     LocalDate day = time.toLocalDate();
-    LocalTime from = time.toLocalTime().withSecond(0).withNano(0).plusMinutes(1);
+    LocalTime from = time.toLocalTime().withNano(0).plusSeconds(1);
     if (from.equals(LocalTime.MIDNIGHT)) {
       day = day.plusDays(1);
     }
@@ -193,14 +225,21 @@ public final class CalendarEvent {
   }
 
   private Optional<LocalTime> from(LocalTime time) {
-    int hour = hours.nextSetBit(time.getHour());
-    int minute = hour == time.getHour() ? minutes.nextSetBit(time.getMinute()) : -1;
-    if (minute < 0 && hour == time.getHour()) {
-      hour = hours.nextSetBit(hour + 1);
+    for (int hour = hours.nextSetBit(time.getHour());
+        hour >= 0;
+        hour = hours.nextSetBit(hour + 1)) {
+      boolean sameHour = hour == time.getHour();
+      for (int minute = minutes.nextSetBit(sameHour ? time.getMinute() : 0);
+          minute >= 0;
+          minute = minutes.nextSetBit(minute + 1)) {
+        int second =
+            seconds.nextSetBit(sameHour && minute == time.getMinute() ? time.getSecond() : 0);
+        if (second >= 0) {
+          return Optional.of(LocalTime.of(hour, minute, second));
+        }
+      }
     }
-    return hour < 0
-        ? Optional.empty()
-        : Optional.of(LocalTime.of(hour, minute < 0 ? minutes.nextSetBit(0) : minute));
+    return Optional.empty();
   }
 
   /** As it was written. */

@@ -3,7 +3,9 @@ package org.quorate.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Instant;
 import java.time.LocalDateTime;
+import java.time.ZoneId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,10 +37,47 @@ class CalendarEventTest {
           daily                  | 2026-12-20T00:00
           monthly                | 2027-01-01T00:00
           quarterly              | 2027-01-01T00:00
+          02:00:30               | 2026-12-20T02:00:30
+          *:*:0/20               | 2026-12-19T18:07:40
+          18:07:10,30            | 2026-12-20T18:07:10
+          *:7:15                 | 2026-12-19T19:07:15
           12/2:30                | 2026-12-19T18:30
           """)
   void theNextTimeIsFound(String text, LocalDateTime next) {
     assertThat(CalendarEvent.parse(text).after(NOW)).contains(next);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          02:00 UTC        | 2026-12-20T11:00
+          daily utc        | 2026-12-20T09:00
+          sat 20:00:05 UTC | 2026-12-20T05:00:05
+          sun UTC          | 2026-12-20T09:00
+          02:00            | 2026-12-20T02:00
+          """)
+  void utcIsIndependentOfTheHostsZone(String text, LocalDateTime next) {
+    ZoneId tokyo = ZoneId.of("Asia/Tokyo");
+    assertThat(CalendarEvent.parse(text).after(NOW, tokyo)).contains(next);
+    assertThat(CalendarEvent.parse(text).after(NOW.atZone(tokyo).toInstant(), tokyo))
+        .contains(next.atZone(tokyo).toInstant());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"*/15", "*/15 UTC", "01:15 UTC", "02:30", "*:*:30 UTC"})
+  void theNextTimeIsLaterAlsoWhenTheClockChanges(String text) {
+    ZoneId berlin = ZoneId.of("Europe/Berlin");
+    CalendarEvent event = CalendarEvent.parse(text);
+    for (String change : new String[] {"2026-10-25T01:00:00Z", "2026-03-29T01:00:00Z"}) {
+      for (int minute = -90; minute < 90; minute += 7) {
+        Instant now = Instant.parse(change).plusSeconds(60L * minute);
+        LocalDateTime local = LocalDateTime.ofInstant(now, berlin);
+        assertThat(event.after(now, berlin).orElseThrow()).isAfter(now);
+        assertThat(event.after(local, berlin).orElseThrow()).isAfter(local);
+      }
+    }
   }
 
   @Test
@@ -62,7 +101,10 @@ class CalendarEventTest {
         "5..3",
         "1-2-3-4",
         "a:b",
-        "02:00:30",
+        "02:00:60",
+        "UTC",
+        "UTC 02:00",
+        "02:00 UTC UTC",
         "-",
         "99999999999",
         "monkey"

@@ -1,6 +1,7 @@
 package org.quorate.api.backup;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -136,8 +137,7 @@ public final class BackupJobMethods implements MethodSet {
   }
 
   private static LocalDateTime now(long seconds) {
-    return LocalDateTime.ofInstant(
-        java.time.Instant.ofEpochSecond(seconds), ZoneId.systemDefault());
+    return LocalDateTime.ofInstant(Instant.ofEpochSecond(seconds), ZoneId.systemDefault());
   }
 
   private static long seconds(LocalDateTime time) {
@@ -172,15 +172,10 @@ public final class BackupJobMethods implements MethodSet {
     CalendarEvent schedule = CalendarEvent.parse(call.string("schedule"));
     long from = call.integer("starttime", (int) clock.instant().getEpochSecond());
     List<Map<String, Object>> runs = new java.util.ArrayList<>();
-    Optional<LocalDateTime> next = schedule.after(now(from));
+    Optional<Instant> next = schedule.after(Instant.ofEpochSecond(from), ZoneId.systemDefault());
     while (next.isPresent() && runs.size() < call.integer("iterations", 10)) {
-      runs.add(
-          Map.of(
-              "timestamp",
-              seconds(next.get()),
-              "utc",
-              next.get().atZone(ZoneId.systemDefault()).toInstant().toString()));
-      next = schedule.after(next.get());
+      runs.add(Map.of("timestamp", next.get().getEpochSecond(), "utc", next.get().toString()));
+      next = schedule.after(next.get(), ZoneId.systemDefault());
     }
     return runs;
   }

@@ -150,11 +150,30 @@ class BackupMethodsTest {
     Files.delete(dir.resolve("store/images/100/vm-100-disk-0.raw"));
     call(Verb.POST, VZDUMP, Map.of("all", "1"));
     assertThat(log)
-        .contains("INFO: Finished Backup of VM 101")
+        .contains("INFO: Finished Backup of VM 101 (00:00:00)")
         .anyMatch(line -> line.startsWith("ERROR: Backup of VM 100 failed - scsi0:"))
         .last()
         .isEqualTo("TASK ERROR: job errors: 1 of 2 guests failed");
     assertThat(files()).hasSize(2).allMatch(name -> name.startsWith("vzdump-qemu-101-"));
+  }
+
+  @Test
+  void eachGuestHasTheLinesThatMonitoringSystemsParse() throws Exception {
+    Files.delete(dir.resolve("store/images/100/vm-100-disk-0.raw"));
+    call(Verb.POST, VZDUMP, Map.of("all", "1"));
+    assertThat(log)
+        .containsSubsequence(
+            "INFO: Starting Backup of VM 100 (qemu)",
+            "INFO: Backup started at 2026-12-19 18:00:07",
+            "ERROR: Backup of VM 100 failed - scsi0: 'local:100/vm-100-disk-0.raw' does not exist",
+            "INFO: Failed at 2026-12-19 18:00:07",
+            "INFO: Starting Backup of VM 101 (qemu)",
+            "INFO: Backup started at 2026-12-19 18:00:07",
+            "INFO: creating archive 'local:backup/vzdump-qemu-101-2026_12_19-18_00_07.tar'",
+            "INFO: Finished Backup of VM 101 (00:00:00)",
+            "INFO: Backup finished at 2026-12-19 18:00:07");
+    assertThat(log.get(log.indexOf("INFO: Finished Backup of VM 101 (00:00:00)") - 1))
+        .matches("INFO: transferred [0-9.]+ KiB in 1 seconds \\([0-9.]+ KiB/s\\)");
   }
 
   @Test
@@ -235,7 +254,7 @@ class BackupMethodsTest {
     assertThat(jobs.look(seen, tasks)).isEqualTo(now);
     assertThat(log)
         .contains("ERROR: job 'wrong': bwlimit: 'fast' is not a valid number of KiB/s")
-        .contains("INFO: Finished Backup of VM 100")
+        .contains("INFO: Finished Backup of VM 100 (00:00:00)")
         .last()
         .isEqualTo("TASK ERROR: bwlimit: 'fast' is not a valid number of KiB/s");
     assertThat(log).noneMatch(line -> line.contains("unclear"));
@@ -258,7 +277,7 @@ class BackupMethodsTest {
         .noneMatch(line -> line.contains("'mailto'"))
         .anyMatch(line -> line.startsWith("WARN: option 'script' has no effect: hook scripts"))
         .anyMatch(line -> line.startsWith("INFO: option 'tmpdir' has no effect"))
-        .contains("INFO: Finished Backup of VM 101");
+        .contains("INFO: Finished Backup of VM 101 (00:00:00)");
     assertThat(recipients)
         .containsExactly(new BackupRecipients(Optional.empty(), true, List.of("root"), false));
   }
@@ -300,7 +319,7 @@ class BackupMethodsTest {
     assertThat(call(Verb.GET, "/cluster/backup", Map.of())).asString().contains("vzdump-cron-1");
     now = START.plusMinutes(1);
     assertThat(jobs.look(START, tasks)).isEqualTo(now);
-    assertThat(log).contains("INFO: Finished Backup of VM 101");
+    assertThat(log).contains("INFO: Finished Backup of VM 101 (00:00:00)");
     assertThatThrownBy(() -> call(Verb.DELETE, "/cluster/backup/vzdump-cron-1", Map.of()))
         .hasMessageContaining("line 1 of /etc/pve/vzdump.cron");
   }

@@ -2,7 +2,6 @@ package org.quorate.update.leader;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -164,10 +163,8 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
         at.map(
                 text ->
                     CalendarEvent.parse(text)
-                        .after(LocalDateTime.ofInstant(now, zone))
-                        .orElseThrow(() -> Refused.parameter("at", "this time has passed"))
-                        .atZone(zone)
-                        .toInstant())
+                        .after(now, zone)
+                        .orElseThrow(() -> Refused.parameter("at", "this time has passed")))
             .orElse(now);
     Set<String> obstacles = new LinkedHashSet<>();
     var plan = nodes(options, chosen, obstacles);

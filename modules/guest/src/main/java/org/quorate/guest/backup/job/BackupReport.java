@@ -93,7 +93,7 @@ public record BackupReport(
           new GuestResult(vmid, name, error.isEmpty() ? "unknown error" : error, seconds(), "", 0));
     }
 
-    private long seconds() {
+    long seconds() {
       return Math.max(0, clock.millis() - beganMs) / 1000;
     }
 

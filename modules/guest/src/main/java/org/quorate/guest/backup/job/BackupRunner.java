@@ -224,15 +224,17 @@ public final class BackupRunner {
     report.begin();
     Source source = source(vmid);
     GuestDriver driver = source.driver();
-    report.line("INFO: Starting Backup of VM " + vmid + " (" + driver.type().apiName() + ")");
+    VzdumpLines.started(vmid, driver.type(), clock.instant()).forEach(report::line);
     String name = "";
     try {
       name = name(driver, vmid).orElse("");
       VolumeId made = save(source, request, vmid, prunable, report);
-      report.line("INFO: Finished Backup of VM " + vmid);
-      report.succeeded(vmid, name, made.toString(), size(made));
+      long bytes = size(made);
+      VzdumpLines.finished(vmid, bytes, report.seconds(), clock.instant()).forEach(report::line);
+      report.succeeded(vmid, name, made.toString(), bytes);
     } catch (IOException | InvalidInput | Refused reason) {
-      report.line("ERROR: Backup of VM " + vmid + " failed - " + reason.getMessage());
+      VzdumpLines.failed(vmid, String.valueOf(reason.getMessage()), clock.instant())
+          .forEach(report::line);
       report.failed(vmid, name, String.valueOf(reason.getMessage()));
     }
   }

@@ -1,7 +1,6 @@
 package org.quorate.guest.replication.job;
 
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Map;
 import java.util.Optional;
@@ -59,11 +58,9 @@ public record JobStatus(Section job, JobState state, Optional<GuestReplicas> rep
         long pause = state.lastTry() == 0 ? 0 : JobState.PASSED_SECONDS;
         return Optional.of(state.lastTry() + pause);
       }
-      LocalDateTime last =
-          LocalDateTime.ofInstant(Instant.ofEpochSecond(state.lastTry()), ZoneId.systemDefault());
       return read.schedule()
-          .after(last)
-          .map(time -> time.atZone(ZoneId.systemDefault()).toEpochSecond());
+          .after(Instant.ofEpochSecond(state.lastTry()), ZoneId.systemDefault())
+          .map(Instant::getEpochSecond);
     } catch (InvalidInput unreadable) {
       return Optional.empty();
     }

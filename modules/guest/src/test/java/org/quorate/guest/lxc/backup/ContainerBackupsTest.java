@@ -217,8 +217,10 @@ class ContainerBackupsTest extends WithCopyNode {
     assertThat(node.log)
         .contains(
             "WARN: CT 900500 is managed by HA and is backed up without a shutdown",
-            "INFO: backup mode: suspend",
-            "INFO: Finished Backup of VM 900500");
+            "INFO: backup mode: suspend")
+        .anyMatch(line -> line.startsWith("INFO: Backup started at 20"))
+        .anyMatch(line -> line.startsWith("INFO: transferred "))
+        .anyMatch(line -> line.startsWith("INFO: Finished Backup of VM 900500 (00:"));
     node.assertClean();
   }
 

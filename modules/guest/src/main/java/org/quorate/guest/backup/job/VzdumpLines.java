@@ -1,0 +1,63 @@
+package org.quorate.guest.backup.job;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import org.quorate.model.ByteSize;
+import org.quorate.model.GuestType;
+import org.quorate.model.VmId;
+
+/**
+ * The lines that frame each guest's backup in a task log. Monitoring systems such as Checkmk parse
+ * them, so their wording is an interface. They say "VM" for a container too.
+ */
+final class VzdumpLines {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
+
+  private VzdumpLines() {}
+
+  static List<String> started(VmId vmid, GuestType type, Instant now) {
+    return List.of(
+        "INFO: Starting Backup of VM " + vmid + " (" + type.apiName() + ")",
+        "INFO: Backup started at " + time(now));
+  }
+
+  /**
+   * @param bytes the size of the archive
+   */
+  static List<String> finished(VmId vmid, long bytes, long seconds, Instant now) {
+    long divisor = Math.max(1, seconds); // readers compute the rate themselves
+    return List.of(
+        "INFO: transferred "
+            + ByteSize.text(bytes)
+            + " in "
+            + divisor
+            + " seconds ("
+            + ByteSize.text(bytes / divisor)
+            + "/s)",
+        String.format(
+            Locale.ROOT,
+            "INFO: Finished Backup of VM %s (%02d:%02d:%02d)",
+            vmid,
+            seconds / 3600,
+            seconds / 60 % 60,
+            seconds % 60),
+        "INFO: Backup finished at " + time(now));
+  }
+
+  static List<String> failed(VmId vmid, String reason, Instant now) {
+    return List.of(
+        "ERROR: Backup of VM "
+            + vmid
+            + " failed - "
+            + reason.strip().replaceAll("\\s*\\R\\s*", "; "),
+        "INFO: Failed at " + time(now));
+  }
+
+  private static String time(Instant instant) {
+    return TIME.format(instant.atZone(ZoneId.systemDefault()));
+  }
+}
