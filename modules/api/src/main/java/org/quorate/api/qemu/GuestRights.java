@@ -2,13 +2,17 @@ package org.quorate.api.qemu;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
+import org.quorate.guest.volume.BorrowedVolumes;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
 
 /** The permission rules of methods that change an existing guest. */
 public record GuestRights(Guests guests) {
@@ -91,8 +95,15 @@ public record GuestRights(Guests guests) {
 
   private void requireRollback(Call call) throws IOException {
     VmConfig config = guests.config(call.vmid());
-    config
-        .snapshot(call.path("snapname"))
-        .ifPresent(saved -> OptionRights.requireReturn(call, config.values(), saved));
+    Optional<SortedMap<String, String>> saved = config.snapshot(call.path("snapname"));
+    if (saved.isEmpty()) {
+      return;
+    }
+    OptionRights.requireReturn(call, config.values(), saved.get());
+    Set<VolumeId> returning = BorrowedVolumes.in(call.vmid(), saved.get());
+    returning.removeAll(BorrowedVolumes.in(call.vmid(), config.values()));
+    for (VolumeId volume : returning) {
+      VolumeRights.require(call, volume, new VolumeRights.Use.Disk(call.vmid()));
+    }
   }
 }

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.snapshot.DiskSnapshots;
+import org.quorate.guest.volume.BorrowedVolumes;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -41,7 +42,8 @@ record ReplacedGuest(DiskSnapshots diskSnapshots, VmId vmid, VmConfig config) {
             .flatMap(option -> GuestDisks.drive(option.getKey(), option.getValue()).stream())
             .filter(drive -> drive.volume().filter(volume::equals).isPresent())
             .anyMatch(drive -> !drive.key().equals(key) && isBackedUp(drive));
-    return volumes().contains(volume) && !other;
+    boolean borrowed = BorrowedVolumes.in(vmid, config.values()).contains(volume);
+    return (volumes().contains(volume) || borrowed) && !other;
   }
 
   /**

@@ -21,6 +21,7 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
+import org.quorate.guest.volume.BorrowedVolumes;
 import org.quorate.guest.volume.CopyLimit;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
@@ -151,7 +152,7 @@ public final class Disks {
       Volume old = existing(key, volume(drive));
       boolean template = config.isTemplate();
       requireMovable(drive, old, target, format, template);
-      if (delete && old.id().owner().isEmpty()) {
+      if (delete && old.id().owner().filter(vmid::equals).isEmpty()) {
         throw new Refused(
             "cannot delete '"
                 + old.id()
@@ -171,6 +172,7 @@ public final class Disks {
       if (running) {
         requireMovableNow(vmid, drive);
       }
+      boolean borrowed = BorrowedVolumes.isBorrowed(vmid, old.id());
       MoveRequest request = new MoveRequest(target, format, delete);
       NewDisks allocated = newDisksFactory.of(vmid);
       boolean done = false;
@@ -188,7 +190,8 @@ public final class Disks {
             fresh = storages.toBase(fresh.id());
           }
           VmConfig moved = renamed(config, old.id(), fresh);
-          allocated.name(delete ? moved : GuestDisks.withUnused(moved, old.id()), config);
+          allocated.name(
+              delete || borrowed ? moved : GuestDisks.withUnused(moved, old.id()), config);
         }
         done = true;
       } finally {
@@ -198,6 +201,10 @@ public final class Disks {
         activeVolumes.release(vmid);
       }
       allocated.keepAndFree(progress);
+      if (borrowed) {
+        activeVolumes.release(vmid, List.of(old.id()));
+        progress.line(key + ": '" + old.id() + "' belongs to another VMID and is only detached");
+      }
     }
   }
 
@@ -232,7 +239,7 @@ public final class Disks {
           move.reason()
               + "; the VM writes to both volumes until this node can finish the disk move");
     }
-    if (request.delete()) {
+    if (request.delete() || BorrowedVolumes.isBorrowed(vmid, old.id())) {
       store.write(vmid, moved);
     }
   }

@@ -70,7 +70,7 @@ public final class GuestCreation {
         for (Map.Entry<String, String> option : all.entrySet()) {
           config = edit.with(vmid, config, option.getKey(), option.getValue());
         }
-        made.name(config);
+        edit.write(vmid, values, config, made);
         created = true;
         made.keep();
         OptionWarnings.tell(config.values(), values.keySet(), progress);

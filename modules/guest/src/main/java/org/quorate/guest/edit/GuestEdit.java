@@ -20,6 +20,7 @@ import org.quorate.guest.qemu.UefiFirmware;
 import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.guest.volume.BorrowedVolumes;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
@@ -117,9 +118,10 @@ public final class GuestEdit {
     }
     if (volume.isPresent()) {
       volume.get().requireDrive();
-      if (volume.get().owner().filter(owner -> !owner.equals(vmid)).isPresent()) {
-        throw new InvalidInput(
-            drive.key() + ": volume '" + volume.get() + "' belongs to another VM");
+      if (BorrowedVolumes.isBorrowed(vmid, volume.get())
+          && (drive.cdrom() || !SharedDiskCheck.isAttached(store.read(vmid), drive))) {
+        new BorrowedVolumes(settings.node(), store, storages)
+            .requireAttachable(drive, volume.get());
       }
       boolean disk =
           volume.get().owner().isPresent()
@@ -139,7 +141,31 @@ public final class GuestEdit {
         storages.requireRealBase(volume.get());
       }
     }
-    Optional<VmId> other = sharedDiskCheck.otherThanOfNew(vmid, drive);
+    requireUnshared(vmid, store.read(vmid), drive);
+  }
+
+  /**
+   * Writes a configuration with checked values. Another guest may have attached the same disk since
+   * the check, on any node, so the check is repeated once this configuration is visible to all.
+   */
+  public void write(
+      VmId vmid, SortedMap<String, String> values, VmConfig changed, NewDisks allocated)
+      throws IOException {
+    VmConfig former = store.require(vmid);
+    allocated.name(changed, former);
+    try {
+      for (Drive drive : Drive.in(values)) {
+        requireUnshared(vmid, Optional.of(former), drive);
+      }
+    } catch (InvalidInput | IOException taken) {
+      allocated.withdraw(former);
+      throw taken;
+    }
+  }
+
+  private void requireUnshared(VmId vmid, Optional<VmConfig> before, Drive drive)
+      throws IOException {
+    Optional<VmId> other = sharedDiskCheck.otherThanOfNew(vmid, before, drive);
     if (other.isPresent()) {
       throw new InvalidInput(
           drive.key()

@@ -27,6 +27,7 @@ import org.quorate.guest.hotplug.HotplugStep;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
+import org.quorate.guest.volume.BorrowedVolumes;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.guest.volume.Protection;
@@ -128,7 +129,7 @@ public final class GuestChange {
       changed = keepDroppedDisks(vmid, before, changed, freed);
       disks.requireFreeable(freed);
       fresh.replace(freed);
-      fresh.name(changed, config);
+      edit.write(vmid, values, changed, fresh);
       written = true;
     } finally {
       if (!written) {
@@ -143,6 +144,9 @@ public final class GuestChange {
     if (Stream.concat(values.keySet().stream(), wanted.delete().stream())
         .anyMatch(GuestChange::isDrive)) {
       activeVolumes.release(vmid);
+      Set<VolumeId> returned = BorrowedVolumes.in(vmid, config.values());
+      returned.removeAll(GuestDisks.references(now));
+      activeVolumes.release(vmid, returned);
     }
     tellWaiting(now, wanted, progress);
     OptionWarnings.tell(new TreeMap<>(now.pending().over(now.values())), values.keySet(), progress);

@@ -107,7 +107,7 @@ public final class Snapshots {
   /** Whether all disks of the guest can have snapshots. */
   public boolean areSupported(VmId vmid) throws IOException {
     try {
-      disks.requireAble(DiskSnapshots.disks(store.require(vmid).values()));
+      disks.requireAble(DiskSnapshots.disks(BorrowedDisks.without(vmid, store.require(vmid))));
       return true;
     } catch (Refused | InvalidInput why) {
       return false;
@@ -129,9 +129,11 @@ public final class Snapshots {
       if (config.snapshot(name).isPresent()) {
         throw new Refused("VM " + vmid + " already has a snapshot '" + name + "': delete it first");
       }
-      SortedMap<String, VolumeId> volumes = DiskSnapshots.disks(config.values());
+      SortedMap<String, String> copy = options(BorrowedDisks.without(vmid, config));
+      SortedMap<String, VolumeId> volumes = DiskSnapshots.disks(copy);
       disks.requireAble(volumes);
-      SortedMap<String, String> copy = options(config.values());
+      new BorrowedDisks(storages, disks)
+          .prepare(vmid, config, name, memory && processes.find(vmid).isPresent(), progress);
       config.get(PARENT).ifPresent(parent -> copy.put(PARENT, parent));
       copy.put("snaptime", Long.toString(Instant.now().getEpochSecond()));
       Optional<Hibernation.StateVolume> room =
@@ -258,7 +260,13 @@ public final class Snapshots {
     for (VolumeId volume : back.values()) {
       storages.requireExclusive("roll back", volume, vmid);
     }
-    VmConfig changed = rolledBack(vmid, config, name, values);
+    VmConfig changed =
+        BorrowedDisks.keptInRollback(
+            vmid,
+            config,
+            rolledBack(vmid, config, name, values),
+            values.containsKey(MEMORY),
+            progress);
     if (processes.find(vmid).isPresent()) {
       stop.stop(vmid, progress);
     }

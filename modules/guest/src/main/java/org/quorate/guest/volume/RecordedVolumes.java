@@ -233,6 +233,12 @@ public abstract class RecordedVolumes<C extends GuestConfig> implements AutoClos
     name(naming, store.require(vmid));
   }
 
+  /** Takes {@link #name} back, so that {@link #undo} frees the new disks. */
+  public void withdraw(C former) throws IOException {
+    store.writeWithRetry(vmid, former);
+    mayBeNamed = false;
+  }
+
   private void restore(C former, IOException unknown) throws IOException {
     try {
       store.writeWithRetry(vmid, former);

@@ -11,7 +11,9 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.usage.Reference;
 
 /**
  * Detects disks that two guests would write to, which only a cluster file system survives. The
@@ -47,9 +49,29 @@ public final class SharedDiskCheck {
   }
 
   /** The same check for a disk being added; a disk that the guest already has may be changed. */
-  public Optional<VmId> otherThanOfNew(VmId vmid, Drive drive) throws IOException {
-    Optional<VmConfig> before = store.read(vmid);
-    return before.isPresent() && names(before.get(), drive) ? Optional.empty() : other(vmid, drive);
+  public Optional<VmId> otherThanOfNew(VmId vmid, Optional<VmConfig> before, Drive drive)
+      throws IOException {
+    if (isAttached(before, drive)) {
+      return Optional.empty();
+    }
+    Optional<VolumeId> owned = drive.volume().filter(volume -> volume.owner().isPresent());
+    if (owned.isEmpty()) {
+      return other(vmid, drive);
+    }
+    // Linked clones refer to a base, but do not write to it.
+    if (drive.cdrom() || owned.get().isBase() || drive.properties().flag("shared", false)) {
+      return Optional.empty();
+    }
+    // An unused disk, a pending change, a snapshot and a container count too, under any alias.
+    return storages
+        .usage()
+        .first(owned.get(), reference -> reference.guest().equals(vmid))
+        .map(Reference::guest);
+  }
+
+  /** Whether the guest has the drive's disk attached, under any key. */
+  public static boolean isAttached(Optional<VmConfig> config, Drive drive) {
+    return config.isPresent() && names(config.get(), drive);
   }
 
   /** Another guest that has the disk. */

@@ -154,7 +154,8 @@ public final class OfflineMigration {
         replicaHandOverFactory.create(
             vmid, target, () -> cluster.replicas(target), terms, progress);
     replica.finish(() -> cluster.online().contains(target), false);
-    CopiedDisks others = copied.except(ReplicatedDisks.of(storages, config, target).keys(config));
+    CopiedDisks others =
+        copied.except(ReplicatedDisks.of(storages, vmid, config, target).keys(config));
     try {
       if (others.of(vmid, config).isEmpty()) {
         store.handOver(vmid, target);

@@ -66,7 +66,7 @@ public final class ReplicaCleanup {
             vmid,
             now -> now.reported(target, now.replica(target).map(RecoveryPoint::id), Set.of()));
     List<VolumeId> volumes =
-        ReplicatedDisks.of(storages, store.require(vmid), target).disks().stream()
+        ReplicatedDisks.of(storages, vmid, store.require(vmid), target).disks().stream()
             .map(disk -> VolumeId.parse(disk.volume()))
             .toList();
     try (SourceTokens tokens = SourceTokens.place(storages, settings.node(), volumes)) {

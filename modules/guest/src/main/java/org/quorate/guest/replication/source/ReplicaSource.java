@@ -223,7 +223,8 @@ public final class ReplicaSource {
     if (replicas.has(vmid)) {
       throw new Refused(IncompleteFailover.advice(store.type(vmid), vmid));
     }
-    ReplicatedDisks wanted = ReplicatedDisks.of(storages, store.require(vmid), request.target());
+    ReplicatedDisks wanted =
+        ReplicatedDisks.of(storages, vmid, store.require(vmid), request.target());
     if (!request.migrating() && !wanted.obstacles().isEmpty()) {
       throw new Refused(wanted.obstacles().getFirst());
     }

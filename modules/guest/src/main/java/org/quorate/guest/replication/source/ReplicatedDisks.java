@@ -12,6 +12,7 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.replication.files.Replicas;
+import org.quorate.guest.volume.BorrowedVolumes;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
@@ -38,8 +39,8 @@ public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacle
   public static final ReplicatedDisks NONE = new ReplicatedDisks(List.of(), List.of());
 
   /** Decides from the configurations alone, so also for another node's guest. */
-  public static ReplicatedDisks of(Storages nodeStorages, GuestConfig config, NodeName target)
-      throws IOException {
+  public static ReplicatedDisks of(
+      Storages nodeStorages, VmId vmid, GuestConfig config, NodeName target) throws IOException {
     StorageConfig storages = nodeStorages.config();
     List<LocalDisks.Disk> disks = new ArrayList<>();
     List<String> obstacles = new ArrayList<>();
@@ -47,7 +48,12 @@ public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacle
         LocalDisks.of(config.text(), id -> isShared(storages, id)).disks()) {
       boolean needed = disk.use() == LocalDisks.Use.DRIVE || disk.use() == LocalDisks.Use.PENDING;
       if (needed || disk.use() == LocalDisks.Use.UNUSED) {
-        Optional<String> why = obstacle(storages, VolumeId.parse(disk.volume()).storage(), target);
+        VolumeId volume = VolumeId.parse(disk.volume());
+        // A replica replaces the volume of the same name on the target, and is freed with its job.
+        Optional<String> why =
+            BorrowedVolumes.isBorrowed(vmid, volume)
+                ? Optional.of("'" + volume + "' belongs to another VMID")
+                : obstacle(storages, volume.storage(), target);
         if (why.isEmpty() && disks.stream().noneMatch(d -> d.volume().equals(disk.volume()))) {
           disks.add(disk);
         } else if (why.isPresent() && needed) {
@@ -71,7 +77,7 @@ public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacle
   public static ReplicatedDisks forMigration(
       ConfigStore<?> store, Storages nodeStorages, VmId vmid, GuestConfig config, NodeName target)
       throws IOException {
-    return job(store, vmid, target).isPresent() ? of(nodeStorages, config, target) : NONE;
+    return job(store, vmid, target).isPresent() ? of(nodeStorages, vmid, config, target) : NONE;
   }
 
   /** The number of the job that keeps, or kept, the guest's replica on that node. */

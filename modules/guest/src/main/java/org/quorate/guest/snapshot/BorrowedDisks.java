@@ -1,0 +1,77 @@
+package org.quorate.guest.snapshot;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.volume.BorrowedVolumes;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+
+/**
+ * What snapshots do with {@link BorrowedVolumes}. An independent one is left out, so that a
+ * snapshot neither keeps it from other guests nor overwrites it in a rollback. Any other is
+ * included like the VM's own disks.
+ */
+record BorrowedDisks(Storages storages, DiskSnapshots disks) {
+  /** The guest's options without its independent disks. */
+  static SortedMap<String, String> without(VmId vmid, VmConfig config) {
+    SortedMap<String, String> values = new TreeMap<>(config.values());
+    BorrowedVolumes.independent(vmid, config.values()).forEach(drive -> values.remove(drive.key()));
+    return values;
+  }
+
+  /** Refuses a snapshot that could damage a borrowed volume, and logs the disks it leaves out. */
+  void prepare(VmId vmid, VmConfig config, String name, boolean memory, Progress progress)
+      throws IOException, InterruptedException {
+    for (VolumeId volume : BorrowedVolumes.in(vmid, without(vmid, config))) {
+      storages.requireExclusive("take a snapshot of", volume, vmid);
+      if (disks.of(volume).has(name)) {
+        throw new Refused(
+            "'%s' already has a snapshot '%s' of another guest: choose another name"
+                .formatted(volume, name));
+      }
+    }
+    for (Drive drive : BorrowedVolumes.independent(vmid, config.values())) {
+      String why = drive.key() + " belongs to another VMID and has backup=0";
+      if (memory) {
+        throw new Refused(
+            why
+                + ", so the saved memory would not match its data after a rollback: omit"
+                + " --vmstate, or detach the disk");
+      }
+      progress.line("WARN: " + why + ": the snapshot does not include it");
+    }
+  }
+
+  /**
+   * The configuration after a rollback, in which independent disks stay attached where possible.
+   *
+   * @param memory whether the guest resumes from saved memory, which needs exactly its devices
+   */
+  static VmConfig keptInRollback(
+      VmId vmid, VmConfig before, VmConfig after, boolean memory, Progress progress) {
+    VmConfig kept = after;
+    for (Drive drive : BorrowedVolumes.independent(vmid, before.values())) {
+      if (!memory && after.get(drive.key()).isEmpty() && !names(after, drive.volume())) {
+        kept = kept.with(drive.key(), drive.toString());
+      }
+    }
+    for (VolumeId volume : BorrowedVolumes.in(vmid, before.values())) {
+      if (!names(kept, Optional.of(volume))) {
+        progress.line("WARN: the rollback detaches '" + volume + "' and leaves its data as it is");
+      }
+    }
+    return kept;
+  }
+
+  private static boolean names(VmConfig config, Optional<VolumeId> volume) {
+    return GuestDisks.references(config).stream().anyMatch(volume.orElseThrow()::isSameAs);
+  }
+}
