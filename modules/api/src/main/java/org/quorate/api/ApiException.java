@@ -12,13 +12,15 @@ public final class ApiException extends RuntimeException {
 
   private final int status;
   private final transient Map<String, String> errors;
+  private final boolean verbatim;
 
   public ApiException(int status, String message) {
-    this(status, message, Map.of());
+    this(status, message, Map.of(), false);
   }
 
-  private ApiException(int status, String message, Map<String, String> errors) {
+  private ApiException(int status, String message, Map<String, String> errors, boolean verbatim) {
     super(message);
+    this.verbatim = verbatim;
     this.status = status;
     this.errors = Map.copyOf(errors);
   }
@@ -30,7 +32,7 @@ public final class ApiException extends RuntimeException {
 
   /** Status 400: these parameters are refused. */
   public static ApiException parameters(Map<String, String> errors) {
-    return new ApiException(400, "Parameter verification failed.", errors);
+    return new ApiException(400, "Parameter verification failed.", errors, false);
   }
 
   /** Status 403: the caller lacks what {@code reason} names. */
@@ -47,19 +49,30 @@ public final class ApiException extends RuntimeException {
   public static ApiException of(Refused refused) {
     int status =
         switch (refused.reason()) {
-          case STATE -> 500;
+          case STATE, MISSING -> 500;
           case PARAMETER -> 400;
           case UNAUTHENTICATED -> 401;
           case FORBIDDEN -> 403;
           case NOT_FOUND -> 404;
           case LIMIT -> 429;
         };
-    return new ApiException(status, String.valueOf(refused.getMessage()), refused.parameters());
+    return new ApiException(
+        status,
+        String.valueOf(refused.getMessage()),
+        refused.parameters(),
+        refused.reason() == Refused.Reason.MISSING);
   }
 
   /** An error that came back from another node. */
   public static ApiException remote(int status, String message, Map<String, String> errors) {
-    return new ApiException(status, message, errors);
+    return new ApiException(status, message, errors, true);
+  }
+
+  /**
+   * Whether {@link GoneWords} keeps the text: the object is missing, or another node has checked.
+   */
+  boolean isVerbatim() {
+    return verbatim;
   }
 
   public int status() {

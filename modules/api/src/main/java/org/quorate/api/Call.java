@@ -27,7 +27,7 @@ public final class Call {
   private final Map<String, String> variables;
   private final Map<String, String> given;
   private final Map<String, String> extra;
-  private final Tasks tasks;
+  private final IgnoredParameters tasks;
   private final @Nullable InputStream file;
 
   Call(
@@ -43,7 +43,7 @@ public final class Call {
     this.variables = Map.copyOf(variables);
     this.given = Collections.unmodifiableMap(new LinkedHashMap<>(given));
     this.extra = Collections.unmodifiableMap(new LinkedHashMap<>(extra));
-    this.tasks = tasks;
+    this.tasks = new IgnoredParameters(tasks);
     this.file = file;
   }
 
@@ -149,6 +149,31 @@ public final class Call {
   /** Those of {@link #all()} that the schema allowed by pattern. */
   public Map<String, String> extra() {
     return extra;
+  }
+
+  /**
+   * Reports that a parameter has no effect in this call, if it was given with another value than
+   * its default. Call it before starting the task. {@link Parameters.Builder#noEffect} declares a
+   * parameter that never has an effect.
+   */
+  public void ignore(String name, String defaultValue, String reason) {
+    if (differs(name, defaultValue)) {
+      warn(name, reason);
+    }
+  }
+
+  /**
+   * Whether a parameter was given with a value that is neither empty nor its default. Use it to
+   * refuse a combination of parameters: many clients send every parameter, with its default.
+   */
+  public boolean differs(String name, String defaultValue) {
+    return optional(name)
+        .filter(value -> !value.isBlank() && !value.equals(defaultValue))
+        .isPresent();
+  }
+
+  void warn(String name, String reason) {
+    tasks.add(name, reason);
   }
 
   public Tasks tasks() {

@@ -159,11 +159,11 @@ public final class MethodTable {
       Method method = found.method();
       return PermissionEnforcer.filter(method.permission(), call, quotas.answer(method, call));
     } catch (ApiException error) {
-      throw error;
+      throw GoneWords.checked(found.method().verb(), error);
     } catch (InvalidInput refused) {
       throw new ApiException(400, String.valueOf(refused.getMessage()));
     } catch (Refused refused) {
-      throw ApiException.of(refused);
+      throw GoneWords.checked(found.method().verb(), ApiException.of(refused));
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       throw ApiException.failed("interrupted");
@@ -172,7 +172,7 @@ public final class MethodTable {
           ApiException.failed(
               failure.getMessage() == null ? failure.toString() : failure.getMessage());
       error.initCause(failure);
-      throw error;
+      throw GoneWords.checked(found.method().verb(), error);
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.users.Privileges;
+import org.quorate.model.config.Flag;
 import org.quorate.operations.tasks.Tasks;
 
 /** Validates parameters against a method's schema, with Proxmox VE's order and messages. */
@@ -20,6 +21,7 @@ final class ParameterValidator {
   private final Map<String, String> errors = new LinkedHashMap<>();
   private final Map<String, String> normal = new LinkedHashMap<>();
   private final Map<String, String> extra = new LinkedHashMap<>();
+  private final Map<String, String> ignored = new LinkedHashMap<>();
 
   private ParameterValidator(Parameters schema) {
     this.schema = schema;
@@ -47,7 +49,10 @@ final class ParameterValidator {
     if (!verification.errors.isEmpty()) {
       throw ApiException.parameters(verification.errors);
     }
-    return new Call(caller, held, variables, verification.normal, verification.extra, tasks, file);
+    Call call =
+        new Call(caller, held, variables, verification.normal, verification.extra, tasks, file);
+    verification.ignored.forEach(call::warn);
+    return call;
   }
 
   /** The type of a variable or declared parameter. */
@@ -86,12 +91,19 @@ final class ParameterValidator {
     }
     Type type =
         declared.map(Parameters.Declared::type).orElseGet(() -> family.orElseThrow().type());
+    Parameters.NoEffect noEffect = schema.noEffect().get(name);
+    if (noEffect != null && value.isBlank()) {
+      return;
+    }
     Optional<String> refusal = type.refusal(value);
     if (refusal.isPresent()) {
       errors.put(name, refusal.get());
       return;
     }
-    if (type instanceof Type.NotHere) {
+    if (noEffect != null && !type.normal(value).equals(noEffect.defaultValue())) {
+      ignored.put(name, noEffect.reason());
+    }
+    if (noEffect != null || type instanceof Type.NotHere) {
       return;
     }
     normal.put(name, type.normal(value));
@@ -112,7 +124,10 @@ final class ParameterValidator {
 
   private void needs(Map<String, String> given) {
     for (Parameters.Need need : schema.needs()) {
-      if (given.containsKey(need.name()) && !given.containsKey(need.needed())) {
+      String value = given.get(need.name());
+      boolean off =
+          value == null || (type(schema, need.name()) instanceof Type.Bool && Flag.isOff(value));
+      if (!off && !given.containsKey(need.needed())) {
         errors.put(need.needed(), "missing property required by '" + need.name() + "'");
       }
     }

@@ -20,6 +20,14 @@ public final class Parameters {
   /** {@code name} makes sense only together with {@code needed}. */
   public record Need(String name, String needed) {}
 
+  /**
+   * A parameter that is accepted and not passed to the method.
+   *
+   * @param defaultValue in normal form; it causes no warning
+   */
+  public record NoEffect(String defaultValue, String reason) {}
+
+  private final Map<String, NoEffect> noEffect;
   private final Map<String, Declared> declared;
   private final List<Family> families;
   private final List<Need> needs;
@@ -28,6 +36,7 @@ public final class Parameters {
     declared = new LinkedHashMap<>(builder.declared);
     families = List.copyOf(builder.families);
     needs = List.copyOf(builder.needs);
+    noEffect = Map.copyOf(builder.noEffect);
   }
 
   public static Parameters none() {
@@ -50,6 +59,11 @@ public final class Parameters {
     return needs;
   }
 
+  /** The parameters without effect, by name. */
+  public Map<String, NoEffect> noEffect() {
+    return noEffect;
+  }
+
   Optional<Declared> find(String name) {
     return Optional.ofNullable(declared.get(name));
   }
@@ -63,6 +77,7 @@ public final class Parameters {
     private final Map<String, Declared> declared = new LinkedHashMap<>();
     private final List<Family> families = new ArrayList<>();
     private final List<Need> needs = new ArrayList<>();
+    private final Map<String, NoEffect> noEffect = new LinkedHashMap<>();
 
     private Builder() {}
 
@@ -74,7 +89,24 @@ public final class Parameters {
       return add(new Declared(name, type, false, description));
     }
 
-    /** Declares unsupported parameters, whose refusal gives the reason and an alternative. */
+    /**
+     * Declares a parameter that Quorate can ignore without danger to data or access. It is
+     * accepted, with a warning in the task unless it is empty, 0 or off.
+     */
+    public Builder noEffect(String name, Type type, String reason) {
+      return noEffect(name, type, "0", reason);
+    }
+
+    /** As {@link #noEffect(String, Type, String)}, with another value that causes no warning. */
+    public Builder noEffect(String name, Type type, String defaultValue, String reason) {
+      noEffect.put(name, new NoEffect(defaultValue, reason));
+      return optional(name, type, "Has no effect: " + reason);
+    }
+
+    /**
+     * Declares unsupported parameters that cannot be ignored without danger to data or access. They
+     * are refused with the reason unless they are empty or off.
+     */
     public Builder notHere(String reason, String... names) {
       for (String name : names) {
         optional(name, new Type.NotHere(reason), "Not supported: " + reason);
@@ -88,7 +120,7 @@ public final class Parameters {
       return this;
     }
 
-    /** When {@code name} is given, {@code needed} must be given too. */
+    /** When {@code name} is given, and is not a boolean that is off, {@code needed} must be too. */
     public Builder requires(String name, String needed) {
       needs.add(new Need(name, needed));
       return this;

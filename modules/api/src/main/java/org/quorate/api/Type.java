@@ -216,8 +216,8 @@ public sealed interface Type {
   }
 
   /**
-   * A parameter that Proxmox VE's clients know and Quorate does not support. It may be empty or
-   * off, and is not passed to the method.
+   * A parameter that Quorate does not support and cannot safely ignore. It may be empty or off, and
+   * is not passed to the method.
    */
   record NotHere(String reason) implements Type {
     @Override

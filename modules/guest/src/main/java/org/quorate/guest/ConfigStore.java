@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
@@ -281,17 +282,20 @@ public class ConfigStore<C extends GuestConfig> {
     if (owner != null) {
       refuseOtherType(owner, vmid);
     }
-    throw new Refused(
-        owner == null
-            ? type.label(vmid) + " does not exist"
-            : type.label(vmid) + " is on node '" + owner + "', not on '" + node + "'");
+    throw owner == null
+        ? missing(vmid)
+        : new Refused(type.label(vmid) + " is on node '" + owner + "', not on '" + node + "'");
+  }
+
+  private Refused missing(VmId vmid) {
+    return (type == GuestType.CONTAINER ? ObjectKind.CONTAINER : ObjectKind.VM).missing(vmid);
   }
 
   private void refuseOtherType(NodeName owner, VmId vmid) {
     for (GuestType other : GuestType.values()) {
       Path file = nodes.resolve(owner.value()).resolve(other.directory()).resolve(vmid + ".conf");
       if (other != type && Files.exists(file)) {
-        throw new Refused(
+        throw Refused.missing(
             "%s does not exist: the ID belongs to %s on node '%s'. See '%s'"
                 .formatted(
                     type.label(vmid), other.label(vmid), owner, other.command("config", vmid)));
@@ -308,7 +312,7 @@ public class ConfigStore<C extends GuestConfig> {
 
   /** The configuration of a guest of this or another node; refused when none has it. */
   public C requireOnAnyNode(VmId vmid) throws IOException {
-    return readOnAnyNode(vmid).orElseThrow(() -> new Refused(type.label(vmid) + " does not exist"));
+    return readOnAnyNode(vmid).orElseThrow(() -> missing(vmid));
   }
 
   /** The configurations of this type on all nodes. */

@@ -14,6 +14,8 @@ public final class Refused extends RuntimeException {
   public enum Reason {
     /** The state of the object or of the cluster forbids it. */
     STATE,
+    /** The object that the request names does not exist; see {@link ObjectKind}. */
+    MISSING,
     /** See {@link Refused#parameters()}. */
     PARAMETER,
     /** The credentials are missing or wrong. */
@@ -55,6 +57,16 @@ public final class Refused extends RuntimeException {
   /** The values of these parameters are wrong. */
   public static Refused ofParameters(Map<String, String> why) {
     return new Refused(Reason.PARAMETER, "Parameter verification failed.", why, null);
+  }
+
+  /** The named object does not exist. The message must contain "does not exist". */
+  public static Refused missing(String message) {
+    return new Refused(Reason.MISSING, message);
+  }
+
+  /** The same refusal, beginning with the words by which clients recognize the failed action. */
+  public Refused prefixed(String words) {
+    return new Refused(reason, words + getMessage(), parameters, this);
   }
 
   /** The caller lacks the privilege that {@code missing} names. */

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.ObjectKind;
+import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.FileText;
@@ -69,8 +71,19 @@ public record StorageConfig(
   public String absence(StorageId id) {
     FileNotice notice = skipped.get(id.value());
     return notice == null
-        ? "storage '" + id + "' is not defined in " + PATH
+        ? ObjectKind.STORAGE.absence(id)
         : "storage '" + id + "' was skipped: " + notice;
+  }
+
+  /**
+   * The storage that a request names. One whose section was skipped is not reported as missing.
+   *
+   * @param kind the words for a missing storage
+   */
+  public StorageDefinition require(StorageId id, ObjectKind kind) {
+    return storage(id)
+        .orElseThrow(
+            () -> skipped.containsKey(id.value()) ? new Refused(absence(id)) : kind.missing(id));
   }
 
   public Optional<StorageDefinition> storage(StorageId id) {

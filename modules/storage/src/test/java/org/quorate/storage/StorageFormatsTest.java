@@ -97,8 +97,7 @@ class StorageFormatsTest {
                 + " type 'dir' requires");
     assertThat(config.absence(new StorageId("names")))
         .startsWith("storage 'names' was skipped: storage.cfg line 5: 'node1.example.org' is not");
-    assertThat(config.absence(new StorageId("other")))
-        .isEqualTo("storage 'other' is not defined in storage.cfg");
+    assertThat(config.absence(new StorageId("other"))).isEqualTo("storage 'other' does not exist");
   }
 
   @ParameterizedTest

@@ -5,6 +5,7 @@ import java.util.Set;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 
 /** Creates, changes and deletes groups. */
@@ -22,7 +23,7 @@ public final class GroupEditor {
   }
 
   private static UserEntry.Group group(UserFile file, String name) {
-    return file.group(name).orElseThrow(() -> new Refused("group '" + name + "' does not exist"));
+    return file.group(name).orElseThrow(() -> ObjectKind.GROUP.missing(name));
   }
 
   public void create(String name, String comment) {
@@ -49,7 +50,10 @@ public final class GroupEditor {
   public void delete(String name) {
     users.edit(
         file -> {
-          UserEntry.Group group = group(file, name);
+          UserEntry.Group group =
+              file.group(name)
+                  .orElseThrow(
+                      () -> ObjectKind.GROUP.missing(name).prefixed("delete group failed: "));
           return file.without(group)
               .withoutHolder("@" + group.name())
               .withoutObject("/access/groups/" + group.name());

@@ -7,6 +7,7 @@ import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.Roles;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 
@@ -67,7 +68,7 @@ public final class RoleEditor {
   }
 
   private static Refused unknown(String name) {
-    return new Refused("role '" + name + "' does not exist");
+    return ObjectKind.ROLE.missing(name);
   }
 
   private static void refuseBuiltIn(String name) {

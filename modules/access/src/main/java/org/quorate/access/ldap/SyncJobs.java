@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.quorate.model.CalendarEvent;
-import org.quorate.model.Quoted;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.config.Section;
@@ -51,7 +51,7 @@ public final class SyncJobs {
     return file.read()
         .section(id)
         .filter(job -> job.type().equals(TYPE))
-        .orElseThrow(() -> new Refused("No such job '" + Quoted.of(id) + "'"));
+        .orElseThrow(() -> ObjectKind.JOB.missing(id));
   }
 
   public void create(String id, Map<String, String> options) {
@@ -75,7 +75,7 @@ public final class SyncJobs {
         config ->
             config.with(
                 changed(
-                    config.section(id).orElseThrow(() -> new Refused("No such job '" + id + "'")),
+                    config.section(id).orElseThrow(() -> ObjectKind.JOB.missing(id)),
                     options,
                     removed)));
   }

@@ -8,13 +8,15 @@ import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
 import org.quorate.model.InvalidInput;
-import org.quorate.model.Quoted;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 
 /** Creates, changes and deletes pools. */
 public final class PoolEditor {
+  /** Clients recognize a failed deletion by these words. */
+  private static final String DELETE_FAILED = "delete pool failed: ";
 
   private final AccessStore users;
 
@@ -42,8 +44,7 @@ public final class PoolEditor {
   }
 
   private static UserEntry.Pool pool(UserFile file, String name) {
-    return file.pool(name)
-        .orElseThrow(() -> new Refused("pool '" + Quoted.of(name) + "' does not exist"));
+    return file.pool(name).orElseThrow(() -> ObjectKind.POOL.missing(name));
   }
 
   /** Creates an empty pool; the parent of a nested one must exist. */
@@ -122,13 +123,16 @@ public final class PoolEditor {
   public void delete(String name) {
     users.edit(
         file -> {
-          UserEntry.Pool pool = pool(file, name);
+          UserEntry.Pool pool =
+              file.pool(name)
+                  .orElseThrow(() -> ObjectKind.POOL.missing(name).prefixed(DELETE_FAILED));
           boolean parent =
               file.all(UserEntry.Pool.class).stream()
                   .anyMatch(other -> other.name().startsWith(name + "/"));
           if (parent || !pool.guests().isEmpty() || !pool.storages().isEmpty()) {
             throw new Refused(
-                "pool '"
+                DELETE_FAILED
+                    + "pool '"
                     + name
                     + "' is not empty: remove its guests, storages and nested pools first");
           }

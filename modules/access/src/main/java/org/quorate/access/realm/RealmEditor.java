@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.UserEntry;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.config.Section;
@@ -101,9 +102,7 @@ public final class RealmEditor {
   }
 
   private static Section find(SectionConfig config, String realm) {
-    return config
-        .section(realm)
-        .orElseThrow(() -> new Refused("realm '" + Quoted.of(realm) + "' does not exist"));
+    return config.section(realm).orElseThrow(() -> ObjectKind.REALM.missing(realm));
   }
 
   /** Runs outside the cluster lock, because a server may be slow. */

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.quorate.model.InvalidInput;
-import org.quorate.model.Quoted;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 
@@ -104,9 +104,6 @@ public final class FactorEditor {
     return factors.stream()
         .filter(one -> one.id().equals(id))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new Refused(
-                    "two-factor authentication entry '" + Quoted.of(id) + "' does not exist"));
+        .orElseThrow(() -> ObjectKind.FACTOR.missing(id));
   }
 }

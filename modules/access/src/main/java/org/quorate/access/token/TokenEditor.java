@@ -5,6 +5,7 @@ import org.quorate.access.store.AccessStore;
 import org.quorate.access.store.SecretFile;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
@@ -74,8 +75,7 @@ public final class TokenEditor {
 
   private static UserEntry.Token token(UserFile file, UserId owner, String name) {
     UserId id = id(file.requireUser(owner).id(), name);
-    return file.token(id)
-        .orElseThrow(() -> new Refused("no such token '" + id.token() + "' of " + id.owner()));
+    return file.token(id).orElseThrow(() -> ObjectKind.TOKEN.missing(id));
   }
 
   private static UserId id(UserId owner, String name) {

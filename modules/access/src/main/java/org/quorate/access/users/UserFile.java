@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
@@ -136,7 +137,7 @@ public final class UserFile {
                 Optional.of(id)
                     .filter(UserId.ROOT::equals)
                     .map(root -> UserEntry.User.of(root, true)))
-        .orElseThrow(() -> new Refused("no such user ('" + id + "')"));
+        .orElseThrow(() -> ObjectKind.USER.missing(id));
   }
 
   public Optional<UserEntry.Pool> pool(String name) {

@@ -63,10 +63,8 @@ public final class ClusterBulkMethods implements MethodSet {
             "start",
             "Start guests on all nodes, in each node's 'startup' order.",
             chosen()
-                .optional(
-                    "timeout",
-                    Type.integer(0, 86_400),
-                    "Has no effect: each guest start uses its own timeout"),
+                .noEffect(
+                    "timeout", Type.integer(0, 86_400), "each guest start uses its own timeout"),
             rights.power(),
             call -> task(call, "start", "startall", Map.of("force", "1"))),
         method(
@@ -91,7 +89,7 @@ public final class ClusterBulkMethods implements MethodSet {
             "Migrate guests from all nodes to one node; running guests are live-migrated.",
             chosen()
                 .required("target", Type.NODE, "Target node")
-                .optional("online", Type.BOOLEAN, "Ignored; always treated as 1")
+                .noEffect("online", Type.BOOLEAN, "1", "running VMs are always live-migrated")
                 .optional(
                     "with-local-disks",
                     Type.BOOLEAN,

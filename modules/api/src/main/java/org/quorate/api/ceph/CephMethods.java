@@ -179,7 +179,7 @@ public final class CephMethods implements MethodSet {
                 "min_size",
                 Type.integer(1, 7),
                 "Minimum number of replicas required for I/O (default: 2)")
-            .optional("pg_bits", Type.integer(6, 14), "Has no effect; set pg_num per pool")
+            .noEffect("pg_bits", Type.integer(6, 14), "6", "set pg_num per pool")
             .build(),
         MAY_CHANGE,
         this::begun);
@@ -204,8 +204,7 @@ public final class CephMethods implements MethodSet {
         "Install Ceph from the distribution's packages.",
         Parameters.builder()
             .optional("version", Type.matching("[A-Za-z0-9.]{1,20}"), "Ceph release, such as reef")
-            .optional(
-                "repository", Type.text(40), "Has no effect: the system's repositories are used")
+            .noEffect("repository", Type.text(40), "the system's repositories are used")
             .build(),
         Permission.rootOnly(),
         call ->
@@ -225,8 +224,7 @@ public final class CephMethods implements MethodSet {
         "Remove the remaining Ceph data from a node that has no Ceph daemons.",
         Parameters.builder()
             .optional("logs", Type.BOOLEAN, "Also remove the logs")
-            .optional(
-                "crash", Type.BOOLEAN, "Has no effect: crash reports are removed with the data")
+            .noEffect("crash", Type.BOOLEAN, "crash reports are removed with the data")
             .build(),
         Permission.rootOnly(),
         call ->

@@ -78,8 +78,7 @@ public final class CertificateMethods implements MethodSet {
   }
 
   private static Parameters.Builder restartable() {
-    return Parameters.builder()
-        .optional("restart", Type.BOOLEAN, "Has no effect: no restart is needed");
+    return Parameters.builder().noEffect("restart", Type.BOOLEAN, "no restart is needed");
   }
 
   private @Nullable Object removeCustom(Call call) throws IOException {

@@ -48,8 +48,7 @@ public final class TicketMethods implements MethodSet {
                     "privs",
                     Type.LIST,
                     "Privileges that the user must have on the console's ACL path")
-                .optional(
-                    "port", Type.integer(1, 65_535), "Has no effect: the ticket is sufficient")
+                .noEffect("port", Type.integer(1, 65_535), "the ticket is sufficient")
                 .build(),
             Permission.world(),
             this::check));

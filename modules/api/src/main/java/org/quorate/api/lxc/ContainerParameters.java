@@ -18,7 +18,7 @@ import org.quorate.guest.lxc.config.ContainerOption;
 import org.quorate.guest.lxc.config.Environment;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.model.InvalidInput;
-import org.quorate.model.Quoted;
+import org.quorate.model.ObjectKind;
 
 /** A container's options as parameters of methods, and as JSON in answers. */
 final class ContainerParameters {
@@ -207,12 +207,7 @@ final class ContainerParameters {
   /** A snapshot's configuration, with the digest of the whole file. */
   static Map<String, Object> snapshot(ContainerConfig config, String name) {
     Map<String, Object> json =
-        json(
-            config
-                .atSnapshot(name)
-                .orElseThrow(
-                    () -> ApiException.failed("snapshot '" + Quoted.of(name) + "' does not exist")),
-            false);
+        json(config.atSnapshot(name).orElseThrow(() -> ObjectKind.SNAPSHOT.missing(name)), false);
     json.put("digest", config.digest());
     return json;
   }

@@ -236,7 +236,11 @@ final class AgentCommands {
     try {
       return guests.agents().ask(call.vmid(), command, arguments, AgentOperations.timeout(command));
     } catch (GuestAgent.CommandRejected no) {
-      throw ApiException.failed("the guest agent refused " + command + ": " + no.getMessage());
+      String text = "the guest agent refused " + command + ": " + no.getMessage();
+      // The request names the file, so the guest's words for a missing one stay.
+      throw command.equals("guest-file-open")
+          ? ApiException.remote(500, text, Map.of())
+          : ApiException.failed(text);
     } catch (AgentChannel.Busy busy) {
       throw new ApiException(
           503, "QEMU guest agent is busy, the command was not sent: " + busy.getMessage());

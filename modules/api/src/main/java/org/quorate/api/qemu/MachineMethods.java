@@ -59,7 +59,7 @@ final class MachineMethods {
             "Resume a suspended VM.",
             Parameters.builder()
                 .optional("skiplock", Type.BOOLEAN, LOCK)
-                .optional("nocheck", Type.BOOLEAN, "Has no effect")
+                .noEffect("nocheck", Type.BOOLEAN, "the configuration is always checked")
                 .build(),
             Permission.on("/vms/{vmid}", "VM.PowerMgmt").and(GuestRights.SKIPLOCK),
             this::resume),

@@ -143,10 +143,11 @@ final class MigrateMethods {
                     Type.text(1024),
                     "Target storages for local disks: a list of SOURCE:TARGET pairs, one storage ID for"
                         + " all disks, or 1 to use the same storage IDs as on the source (default)")
-                .notHere(
-                    "a VM with a local device cannot be migrated: remove the device first", "force")
-                .notHere(
-                    "the host's connection tracking state is not migrated", "with-conntrack-state")
+                .noEffect("force", Type.BOOLEAN, "a VM with a local device is never migrated")
+                .noEffect(
+                    "with-conntrack-state",
+                    Type.BOOLEAN,
+                    "Quorate has no firewall, so there is no connection tracking state to migrate")
                 .optional("skiplock", Type.BOOLEAN, "Ignore locks; root@pam only")
                 .optional("ha", Type.BOOLEAN, "The call comes from the HA manager; root@pam only")
                 .build(),

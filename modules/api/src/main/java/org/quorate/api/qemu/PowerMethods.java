@@ -30,12 +30,12 @@ final class PowerMethods {
   private static final Type SECONDS = Type.integer(0, 86_400);
   private static final String BETWEEN_NODES =
       "incoming migrations use a separate API: use 'migrate'";
-  private static final String KEPT = "Has no effect: a VM's volumes always stay active";
+  private static final String KEPT = "a VM's volumes always stay active";
   private static final Permission POWER = Permission.on(GuestRights.VM, "VM.PowerMgmt");
   private static final String MACHINE = "machine";
   private static final String FORCE_CPU = "force-cpu";
   private static final String TIMEOUT = "timeout";
-  private static final String OWN_LIMIT = "Has no effect: a VM start uses its own timeouts";
+  private static final String OWN_LIMIT = "a VM start uses its own timeouts";
 
   private final Guests guests;
   private final HaGuestRules ha;
@@ -68,16 +68,14 @@ final class PowerMethods {
                     FORCE_CPU,
                     Type.text(1000),
                     "Override QEMU's -cpu argument for this start; root@pam only")
-                .optional(TIMEOUT, SECONDS, OWN_LIMIT)
-                .notHere(
-                    BETWEEN_NODES,
-                    "migratedfrom",
-                    "migration_network",
-                    "migration_type",
-                    "nets-host-mtu",
-                    "stateuri",
-                    "targetstorage",
-                    "with-conntrack-state"),
+                .noEffect(TIMEOUT, SECONDS, OWN_LIMIT)
+                .noEffect("migration_network", Type.STRING, BETWEEN_NODES)
+                .noEffect(
+                    "migration_type", Type.oneOf("secure", "insecure"), "secure", BETWEEN_NODES)
+                .noEffect("nets-host-mtu", Type.STRING, BETWEEN_NODES)
+                .noEffect("targetstorage", Type.STRING, BETWEEN_NODES)
+                .noEffect("with-conntrack-state", Type.BOOLEAN, BETWEEN_NODES)
+                .notHere(BETWEEN_NODES, "migratedfrom", "stateuri"),
             POWER.and(
                 Permission.rootParameters("skiplock", "ha", FORCE_CPU, "recovered"),
                 Permission.on(GuestRights.VM, "VM.Config.HWType").ifGiven(MACHINE)),
@@ -94,7 +92,7 @@ final class PowerMethods {
                     "overrule-shutdown",
                     Type.BOOLEAN,
                     "Accepted for compatibility: a stop always overrules a pending shutdown")
-                .optional("keepActive", Type.BOOLEAN, KEPT)
+                .noEffect("keepActive", Type.BOOLEAN, KEPT)
                 .notHere(BETWEEN_NODES, "migratedfrom"),
             POWER.and(Permission.rootParameters("skiplock", "ha")),
             this::stop),
@@ -104,7 +102,7 @@ final class PowerMethods {
             locked()
                 .optional("timeout", SECONDS, "Time in seconds to wait for the guest to shut down")
                 .optional("forceStop", Type.BOOLEAN, "Stop the VM by force after the timeout")
-                .optional("keepActive", Type.BOOLEAN, KEPT),
+                .noEffect("keepActive", Type.BOOLEAN, KEPT),
             POWER.and(Permission.rootParameters("skiplock", "ha")),
             this::shutdown),
         power(

@@ -36,6 +36,7 @@ import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
@@ -47,7 +48,7 @@ public final class QemuMethods implements MethodSet {
   private static final String CONFIG = GUEST + "/config";
   private static final int MAX_DELAY_SECONDS = 30;
   private static final String WITHOUT_EFFECT =
-      "Has no effect: imported images are read in place, without a working copy";
+      "imported images are read in place, without a working copy";
 
   private static final Permission MAY_LOOK = Permission.on("/vms/{vmid}", "VM.Audit");
   private static final Permission MAY_ALLOCATE = Permission.on("/vms/{vmid}", "VM.Allocate");
@@ -200,12 +201,12 @@ public final class QemuMethods implements MethodSet {
                             "unique",
                             Type.BOOLEAN,
                             "Generate new unique addresses, such as MAC addresses, for the restored VM")
-                        .optional("import-working-storage", Type.STORAGE, WITHOUT_EFFECT)
-                        .notHere(
-                            "a VM can start only after its disks are fully restored",
-                            "live-restore")
+                        .noEffect("import-working-storage", Type.STORAGE, WITHOUT_EFFECT)
+                        .noEffect(
+                            "live-restore",
+                            Type.BOOLEAN,
+                            "a VM can start only after its disks are fully restored; use 'start'")
                         .requires("force", "archive")
-                        .requires("storage", "archive")
                         .requires("unique", "archive"))
                 .build(),
             new CreationRights(guests, registrations).create(),
@@ -227,7 +228,7 @@ public final class QemuMethods implements MethodSet {
                     Type.integer(1, MAX_DELAY_SECONDS),
                     "Time in seconds to wait for the task; if the task finishes in time, the call"
                         + " returns null instead of the task ID")
-                .optional("import-working-storage", Type.STORAGE, WITHOUT_EFFECT)
+                .noEffect("import-working-storage", Type.STORAGE, WITHOUT_EFFECT)
                 .build(),
             new GuestRights(guests).change(),
             this::changeInTask),
@@ -312,10 +313,7 @@ public final class QemuMethods implements MethodSet {
     if (call.optional("snapshot").isPresent()) {
       String name = call.string("snapshot");
       return GuestOptions.json(
-          config
-              .snapshot(name)
-              .orElseThrow(() -> ApiException.failed("snapshot '" + name + "' does not exist")),
-          config);
+          config.snapshot(name).orElseThrow(() -> ObjectKind.SNAPSHOT.missing(name)), config);
     }
     SortedMap<String, String> values = new TreeMap<>(config.values());
     if (!call.flag("current", false)) {
@@ -335,7 +333,7 @@ public final class QemuMethods implements MethodSet {
     }
     VmId vmid = call.vmid();
     Map<String, String> options = GuestOptions.given(call);
-
+    call.ignore("storage", "", "without 'archive', each disk names its own storage");
     guests.creation().check(vmid, options);
     FirstStart first = FirstStart.of(call);
     PoolPlacement pool = PoolParameters.read(call, registrations.pools(), vmid, true);
@@ -402,7 +400,8 @@ public final class QemuMethods implements MethodSet {
     guests.config(vmid);
     haRules.requireMayDestroy(vmid, purge);
     if (guests.driver().running(vmid)) {
-      throw ApiException.failed("VM " + vmid + " is running: stop it before destroying it");
+      throw ApiException.failed(
+          "VM " + vmid + " is running: stop it, a VM cannot be destroyed while it is running");
     }
     return call.tasks()
         .start(

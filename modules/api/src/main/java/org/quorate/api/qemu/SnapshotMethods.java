@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -16,6 +15,7 @@ import org.quorate.api.guests.SnapshotRows;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.TaskBody;
 
@@ -109,10 +109,7 @@ final class SnapshotMethods implements MethodSet {
     VmConfig config = guests.config(call.vmid());
     String name = call.path("snapname");
     return GuestOptions.json(
-        config
-            .snapshot(name)
-            .orElseThrow(() -> ApiException.failed("snapshot '" + name + "' does not exist")),
-        config);
+        config.snapshot(name).orElseThrow(() -> ObjectKind.SNAPSHOT.missing(name)), config);
   }
 
   private @Nullable Object describe(Call call) throws IOException, InterruptedException {

@@ -16,6 +16,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.Tree;
@@ -259,7 +260,7 @@ final class ContentMethods implements MethodSet {
             ? storages.files(volume.storage()).find(volume).map(ContentMethods::row).orElse(null)
             : volumeRow(volume).orElse(null);
     if (row == null) {
-      throw ApiException.failed("volume '" + volume + "' does not exist");
+      throw ObjectKind.VOLUME.missing(volume);
     }
     row.put("path", storages.address(volume));
     row.put("used", row.get("size"));

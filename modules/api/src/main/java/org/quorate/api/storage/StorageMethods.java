@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.quorate.access.acl.RemovedObjects;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -15,6 +14,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.StorageId;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
@@ -125,8 +125,7 @@ public final class StorageMethods implements MethodSet {
   private Object status(Call call) throws IOException {
     StorageId id = new StorageId(call.path("storage"));
     StorageConfig config = storages.config();
-    Map<String, Object> row =
-        status.row(config.storage(id).orElseThrow(() -> ApiException.failed(config.absence(id))));
+    Map<String, Object> row = status.row(config.require(id, ObjectKind.STORAGE_STATUS));
     row.remove("storage");
     return row;
   }

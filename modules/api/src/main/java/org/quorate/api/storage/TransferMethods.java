@@ -59,8 +59,10 @@ final class TransferMethods implements MethodSet {
                             "filename",
                             Type.text(255),
                             "The file; must be the last part of the form")
-                        .notHere(
-                            "send the file as the last part of the multipart form", "tmpfilename"))
+                        .noEffect(
+                            "tmpfilename",
+                            Type.STRING,
+                            "the file is the last part of the multipart form"))
                 .build(),
             new StorageRights(storages).upload(),
             this::upload),

@@ -19,6 +19,7 @@ import org.quorate.api.PlainText;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Upid;
 import org.quorate.operations.tasks.TaskEnd;
 import org.quorate.operations.tasks.TaskList;
@@ -236,7 +237,7 @@ public final class TaskMethods implements MethodSet {
   }
 
   private static ApiException noSuch(Upid upid) {
-    return ApiException.failed("no such task '" + upid + "'");
+    return ApiException.of(ObjectKind.TASK.missing(upid));
   }
 
   /** The task that the path names. */

@@ -40,7 +40,7 @@ class HaGroupMethodsTest extends HaStory {
 
   @Test
   void refusalsSayWhatIsWrong() {
-    refused(Verb.GET, GROUPS + "/none", Map.of(), "HA group 'none' does not exist");
+    refused(Verb.GET, GROUPS + "/none", Map.of(), "no such ha group 'none'");
     refused(Verb.POST, GROUPS, Map.of("group", "a1"), "Parameter verification failed");
     refused(Verb.POST, GROUPS, Map.of("group", "a1", "nodes", "node9"), "Parameter verif");
     refused(Verb.POST, RESOURCES, Map.of("sid", "vm:100", "group", "none"), "Parameter verif");
@@ -188,7 +188,7 @@ class HaGroupMethodsTest extends HaStory {
         .containsEntry("nodes", "node1:2,node2")
         .containsEntry("strict", 1);
     call(Verb.DELETE, RESOURCES + "/vm:100", Map.of());
-    refused(Verb.GET, RULES + "/ha-group-dbs", Map.of(), "HA rule 'ha-group-dbs' does not exist");
+    refused(Verb.GET, RULES + "/ha-group-dbs", Map.of(), "no such ha rule 'ha-group-dbs'");
     call(Verb.POST, RESOURCES, Map.of("sid", "vm:100", "group", "dbs"));
     assertThat(row(call(Verb.GET, RULES + "/ha-group-dbs", Map.of())))
         .containsEntry("nodes", "node1:2,node2");

@@ -191,7 +191,7 @@ class HaMethodsTest extends HaStory {
         "vm:100",
         "nodes",
         "node1");
-    refused(Verb.PUT, RULES + "/other", Map.of("type", resource), "HA rule 'other' does not exist");
+    refused(Verb.PUT, RULES + "/other", Map.of("type", resource), "no such ha rule 'other'");
     refused(
         Verb.PUT,
         RULES + "/new",

@@ -73,7 +73,8 @@ public final class GuestRemoval {
       ConfigLock.requireUnlocked(vmid, config, ignoreLock);
       requireUnprotected(vmid, config, "destroy");
       if (processes.find(vmid).isPresent()) {
-        throw new Refused("VM " + vmid + " is running: stop it before destroying it");
+        throw new Refused(
+            "VM " + vmid + " is running: stop it, a VM cannot be destroyed while it is running");
       }
       SortedSet<VolumeId> volumes = new TreeSet<>(GuestDisks.owned(vmid, config));
       if (unreferenced) {

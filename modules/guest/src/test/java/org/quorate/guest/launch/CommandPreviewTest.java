@@ -47,7 +47,7 @@ class CommandPreviewTest {
         .anyMatch(word -> word.contains("store/images/100/vm-100-disk-1.qcow2"));
     assertThat(preview.missing())
         .contains(
-            "scsi0: storage 'local-lvm' is not defined in storage.cfg",
+            "scsi0: storage 'local-lvm' does not exist",
             "scsi1: volume 'store:100/vm-100-disk-1.qcow2' does not exist on this node",
             "scsi2: '/dev/disk/by-id/none' does not exist on this node",
             "scsi3: disk 'store:32' was never allocated: set the option again",

@@ -204,7 +204,7 @@ class RunningGuestTest {
         .isInstanceOf(Refused.class)
         .hasMessage("VM 100 already running");
     assertThatThrownBy(() -> guests.driver().destroy(VM, false, false, Progress.SILENT))
-        .hasMessage("VM 100 is running: stop it before destroying it");
+        .hasMessage("VM 100 is running: stop it, a VM cannot be destroyed while it is running");
 
     Guests afterRestart = node();
     NextDaemon.start(afterRestart);

@@ -85,7 +85,7 @@ class GuestsTest {
     assertThat(guests.configs().everywhere()).isEmpty();
     assertThatThrownBy(() -> create(Map.of("virtio0", "nope:1")))
         .isInstanceOf(InvalidInput.class)
-        .hasMessage("storage 'nope' is not defined in storage.cfg");
+        .hasMessage("storage 'nope' does not exist");
     assertThatThrownBy(() -> create(Map.of("virtio0", "store:7/vm-101-disk-0.raw")))
         .isInstanceOf(InvalidInput.class);
     assertThat(guests.configs().everywhere()).isEmpty();
@@ -234,7 +234,7 @@ class GuestsTest {
     assertThat(Files.readString(file())).isEqualTo("memory: 64\n");
     assertThat(told)
         .containsExactly(
-            "WARN cannot free 'gone:100/vm-100-disk-0.raw': storage 'gone' is not defined in storage.cfg");
+            "WARN cannot free 'gone:100/vm-100-disk-0.raw': storage 'gone' does not exist");
   }
 
   @Test

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.quorate.model.Quoted;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
@@ -77,7 +77,7 @@ public final class CustomCpuModels {
     return models(config).stream()
         .filter(one -> one.id().equals(name) || (CUSTOM + one.id()).equals(name))
         .findFirst()
-        .orElseThrow(() -> new Refused("no such custom CPU model '" + Quoted.of(name) + "'"));
+        .orElseThrow(() -> ObjectKind.CPU_MODEL.missing(name));
   }
 
   public Map<String, Object> get(String name) throws IOException {

@@ -90,7 +90,13 @@ public final class ResourceMappings {
   private static Entry known(MappingKind kind, MappingFile file, String id) {
     return file.find(id)
         .orElseThrow(
-            () -> new Refused("no such " + kind.word() + " mapping '" + Quoted.of(id) + "'"));
+            () ->
+                Refused.missing(
+                    "no such "
+                        + kind.word()
+                        + " mapping '"
+                        + Quoted.of(id)
+                        + "': it does not exist"));
   }
 
   public Map<String, Object> get(MappingKind kind, String id) throws IOException {

@@ -3,7 +3,7 @@ package org.quorate.host.network;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import org.quorate.model.Quoted;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 
 /** Stages changes of network interfaces, one at a time. {@link NetworkReload} applies them. */
@@ -33,7 +33,7 @@ public final class NetworkEditor {
   public synchronized void remove(String name) throws IOException {
     InterfacesText text = InterfacesText.parse(files.text());
     if (!text.has(name)) {
-      throw new Refused("interface '" + Quoted.of(name) + "' is not in /etc/network/interfaces");
+      throw ObjectKind.INTERFACE.missing(name);
     }
     files.prepare(text.without(name).text());
   }

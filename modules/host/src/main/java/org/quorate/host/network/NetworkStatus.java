@@ -10,8 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.quorate.model.Quoted;
-import org.quorate.model.Refused;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ReadLimit;
 
@@ -46,7 +45,7 @@ public final class NetworkStatus {
 
     Map<String, Object> one = all().get(name);
     if (one == null) {
-      throw new Refused("interface '" + Quoted.of(name) + "' does not exist");
+      throw ObjectKind.INTERFACE.missing(name);
     }
     return one;
   }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.model.InvalidInput;
-import org.quorate.model.Quoted;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 import org.quorate.model.config.Flag;
@@ -70,7 +70,7 @@ public final class MetricServers {
     return file.read()
         .section(id)
         .filter(one -> TYPES.contains(one.type()))
-        .orElseThrow(() -> new Refused("no such metric server '" + Quoted.of(id) + "'"));
+        .orElseThrow(() -> ObjectKind.METRIC_SERVER.missing(id));
   }
 
   public void create(String id, String type, Settings settings) {

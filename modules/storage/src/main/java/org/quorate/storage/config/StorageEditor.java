@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 import org.quorate.model.StorageId;
@@ -46,7 +47,7 @@ public final class StorageEditor {
   /** The definition of a storage, whether or not this node may use it. */
   public StorageDefinition definition(StorageId id) throws IOException {
     StorageConfig config = storages.config();
-    return config.storage(id).orElseThrow(() -> new Refused(config.absence(id)));
+    return config.require(id, ObjectKind.STORAGE);
   }
 
   /** Prepares the storage on this node and defines it. A failure leaves no credentials behind. */

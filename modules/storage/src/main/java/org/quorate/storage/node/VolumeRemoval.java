@@ -2,6 +2,7 @@ package org.quorate.storage.node;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -29,7 +30,7 @@ public final class VolumeRemoval {
       storages.requireImages(volume.storage());
     }
     if (!isThere(volume, file)) {
-      throw new Refused("volume '" + volume + "' does not exist");
+      throw ObjectKind.VOLUME.missing(volume);
     }
     Optional<VmId> user = uses.user(volume);
     if (user.isPresent() && (file || !storages.usage().of(volume).isEmpty())) {

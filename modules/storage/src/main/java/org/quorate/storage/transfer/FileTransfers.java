@@ -150,7 +150,9 @@ public final class FileTransfers {
   private static void requireNew(PartialFile file) {
     if (file.replaces()) {
       throw new Refused(
-          "'" + file.id() + "' already exists: remove it first, or choose another name");
+          "refusing to override existing file '"
+              + file.id()
+              + "': it already exists; remove it first, or choose another name");
     }
   }
 }

@@ -101,7 +101,7 @@ class StoragesTest {
   @Test
   void whatCannotBeUsedIsRefusedWithTheReason() throws IOException {
     assertThatThrownBy(() -> storages.list(new StorageId("nope")))
-        .hasMessage("storage 'nope' is not defined in storage.cfg");
+        .hasMessage("storage 'nope' does not exist");
     define("\tcontent iso\n");
     assertThatThrownBy(() -> storages.allocate(STORE, VM, DiskFormat.RAW, SIZE))
         .hasMessage("storage 'store' is not configured for content type 'images'");

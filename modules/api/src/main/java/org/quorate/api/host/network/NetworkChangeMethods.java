@@ -64,7 +64,7 @@ public final class NetworkChangeMethods implements MethodSet {
             "Apply the pending network changes. They are rolled back if the node loses contact"
                 + " with the cluster.",
             Parameters.builder()
-                .optional("regenerate-frr", Type.BOOLEAN, "Has no effect: FRR is not supported")
+                .noEffect("regenerate-frr", Type.BOOLEAN, "FRR is not supported")
                 .build(),
             MAY_CHANGE,
             this::apply),

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.quorate.model.CalendarEvent;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
@@ -49,7 +50,7 @@ public final class BackupJobEditor {
         config ->
             config.with(
                 changed(
-                    config.section(id).orElseThrow(() -> new Refused("No such job '" + id + "'")),
+                    config.section(id).orElseThrow(() -> ObjectKind.JOB.missing(id)),
                     options,
                     removed)));
   }

@@ -6,6 +6,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Flag;
@@ -82,7 +83,7 @@ public final class BackupJobList {
     return all().stream()
         .filter(job -> job.id().equals(id))
         .findFirst()
-        .orElseThrow(() -> new Refused("No such job '" + id + "'"));
+        .orElseThrow(() -> ObjectKind.JOB.missing(id));
   }
 
   /** As {@link #job}, for a job that is to be changed or removed. */

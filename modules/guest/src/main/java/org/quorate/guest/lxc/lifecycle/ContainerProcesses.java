@@ -45,9 +45,9 @@ public record ContainerProcesses(ContainerPaths paths, Path cgroups) {
     if (!cgroup(vmid).isEmpty()) {
       throw new Refused(
           undone
-              + ": it is running; stop it with '"
+              + ": stop it with '"
               + GuestType.CONTAINER.command("shutdown", vmid)
-              + "'");
+              + "' first, it is running"); // clients compare the end
     }
   }
 

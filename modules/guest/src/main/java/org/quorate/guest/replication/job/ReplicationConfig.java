@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
@@ -139,7 +140,7 @@ public final class ReplicationConfig {
     return config
         .section(id)
         .filter(job -> job.type().equals(ReplicationJob.TYPE))
-        .orElseThrow(() -> new Refused("no such replication job '" + id + "'"));
+        .orElseThrow(() -> ObjectKind.REPLICATION_JOB.missing(id));
   }
 
   private static void requireNew(SectionConfig config, VmId guest, String id, NodeName target) {

@@ -10,6 +10,7 @@ import java.util.Set;
 import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.Lists;
 import org.quorate.model.NodeName;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
@@ -133,7 +134,7 @@ public final class HaGroups {
     return config
         .section(id)
         .filter(section -> section.type().equals(TYPE))
-        .orElseThrow(() -> new Refused("HA group '" + id + "' does not exist"));
+        .orElseThrow(() -> ObjectKind.HA_GROUP.missing(id));
   }
 
   private static Section with(Section section, Map<String, String> properties) {

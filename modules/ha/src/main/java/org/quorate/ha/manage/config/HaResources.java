@@ -25,6 +25,7 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.Flag;
@@ -232,9 +233,9 @@ public final class HaResources {
   private static void refuseTaken(ServiceId sid, Section there) {
     String taken = there.type() + ":" + there.id();
     throw new Refused(
-        "'"
+        "resource '"
             + taken
-            + "' is already under HA management: "
+            + "' already exists, so the guest is already under HA management: "
             + (taken.equals(sid.toString())
                 ? "use 'ha-manager set " + sid + "'"
                 : "remove it with 'ha-manager remove " + taken + "' before adding '" + sid + "'"));
@@ -287,7 +288,11 @@ public final class HaResources {
     edits.placement(
         Optional.empty(),
         before -> {
-          find(before.resources(), sid);
+          try {
+            find(before.resources(), sid);
+          } catch (Refused missing) {
+            throw missing.prefixed("cannot delete service '" + sid + "': ");
+          }
           return new HaConfigEditor.Placement(
               before.resources().without(sid.name()),
               purge ? before.rules().without(sid) : before.rules());
@@ -427,6 +432,6 @@ public final class HaResources {
     return config
         .section(sid.name())
         .filter(section -> section.type().equals(sid.type()))
-        .orElseThrow(() -> new Refused("'" + sid + "' is not under HA management"));
+        .orElseThrow(() -> ObjectKind.HA_RESOURCE.missing(sid));
   }
 }

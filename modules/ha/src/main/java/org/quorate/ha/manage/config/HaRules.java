@@ -22,6 +22,7 @@ import org.quorate.ha.rules.Rule;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.Flag;
@@ -166,7 +167,7 @@ public final class HaRules {
   }
 
   private static Section find(RulesFile file, String id) {
-    return file.section(id).orElseThrow(() -> new Refused("HA rule '" + id + "' does not exist"));
+    return file.section(id).orElseThrow(() -> ObjectKind.HA_RULE.missing(id));
   }
 
   /** Builds the rule from the given properties, with the section's values as defaults. */

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Sites;
@@ -83,7 +84,7 @@ public final class HaSites {
         .sites(
             sites -> {
               if (!sites.has(site)) {
-                throw new Refused("site '" + site + "' does not exist");
+                throw ObjectKind.SITE.missing(site);
               }
               return sites.without(site);
             });

@@ -9,6 +9,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.order.OrderRule;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileNotice;
 
@@ -77,7 +78,7 @@ public final class HaStartOrder {
         .order(
             file -> {
               if (!file.has(id)) {
-                throw new Refused("start order rule '" + id + "' does not exist");
+                throw ObjectKind.START_ORDER.missing(id);
               }
               return file.without(id);
             });

@@ -24,6 +24,7 @@ import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 
@@ -261,8 +262,7 @@ public final class HaFenceDevices {
   }
 
   private static FenceEntry existing(FenceFile file, String name) {
-    return find(file, name)
-        .orElseThrow(() -> new Refused("fence device '" + name + "' does not exist"));
+    return find(file, name).orElseThrow(() -> ObjectKind.FENCE_DEVICE.missing(name));
   }
 
   /** Checks the device for each of its nodes, from this node; switches nothing. */
