@@ -1,6 +1,6 @@
 // Guest migration, including through HA.
 import { call } from '../api/session.svelte';
-import { parse, type Task } from '../tasks/tasks';
+import { parse, pathOf, type Task } from '../tasks/tasks';
 import { t } from '../ui/words';
 import { ended } from './actions';
 import type { Guest } from './guests';
@@ -8,25 +8,36 @@ import type { Way } from './ways';
 
 const LOOK_EVERY_MS = 1000;
 
-/** HA migrates a guest within its next rounds, unless something prevents it. */
-const HA_PATIENCE_MS = 60_000;
-
 const pause = () => new Promise(resolve => setTimeout(resolve, LOOK_EVERY_MS));
 
-/** The task in which HA executes the request; undefined if the guest arrived without one. */
-async function ofHa(order: Task, target: string): Promise<string | undefined> {
-  for (const began = Date.now(); Date.now() - began < HA_PATIENCE_MS; await pause()) {
+/** The task in which HA executes the request; undefined if the request ended before one was seen. */
+async function ofHa(upid: string): Promise<string | undefined> {
+  const order = parse(upid);
+  for (; ; await pause()) {
     const tasks = await call<Task[]>('GET', '/cluster/tasks');
     const its = tasks.find(task => task.type === 'qmigrate' && task.id === order.id && task.starttime >= order.starttime);
     if (its) {
       return its.upid;
     }
-    const guests = await call<Guest[]>('GET', '/cluster/resources', { type: 'vm' });
-    if (guests.some(guest => String(guest.vmid) === order.id && guest.node === target)) {
+    const state = await call<{ status: string }>('GET', `${pathOf(upid)}/status`);
+    if (state.status === 'stopped') {
       return undefined;
     }
   }
-  throw new Error(t('HA has not migrated the guest yet: see the guest’s page for the reason.'));
+}
+
+/** Follows a request to HA, which also ends if HA has deferred it. */
+async function throughHa(order: string, target: string, follow: (upid: string) => void) {
+  const its = await ofHa(order);
+  if (its) {
+    follow(its);
+    await ended(its);
+  }
+  await ended(order);
+  const guests = await call<Guest[]>('GET', '/cluster/resources', { type: 'vm' });
+  if (!its && !guests.some(guest => String(guest.vmid) === parse(order).id && guest.node === target)) {
+    throw new Error(t('HA has not migrated the guest yet: see the guest’s page for the reason.'));
+  }
 }
 
 /** Migrates the guest and waits for completion. @param follow is called with each task */
@@ -37,12 +48,5 @@ export async function move(guest: Guest, target: string, { eject, copy }: Way, f
   }
   const order = await call<string>('POST', `${path}/migrate`, { target, ...(guest.status === 'running' ? { online: '1' } : {}), ...(copy.length ? { 'with-local-disks': '1' } : {}) });
   follow(order);
-  await ended(order);
-  if (parse(order).type === 'hamigrate') {
-    const its = await ofHa(parse(order), target);
-    if (its) {
-      follow(its);
-      await ended(its);
-    }
-  }
+  await (parse(order).type === 'hamigrate' ? throughHa(order, target, follow) : ended(order));
 }

@@ -2,9 +2,11 @@ package org.quorate.api;
 
 import java.util.List;
 import java.util.Optional;
+import org.quorate.ha.manage.commands.HaGoal;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
 
 /** Simulates a cluster without an HA manager: commands act immediately. */
@@ -40,8 +42,8 @@ public final class NotManaged implements HaRequests {
   }
 
   @Override
-  public Optional<String> delay() {
-    return Optional.empty();
+  public void await(ServiceId sid, HaGoal goal, Progress log) {
+    // No HA manager runs here.
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.quorate.model.VmId;
+import org.quorate.model.pressure.Pressure;
 
 /**
  * The status of a guest.
@@ -34,6 +35,7 @@ public record GuestStatus(
    * @param memoryBytes host memory in use
    * @param disks as the process last reported them; empty if it has not, or no longer responds
    * @param usedDiskBytes in its root file system; empty if the host cannot see that
+   * @param pressure of its cgroup
    */
   public record Run(
       long pid,
@@ -44,8 +46,9 @@ public record GuestStatus(
       long netInBytes,
       long netOutBytes,
       Optional<DiskTraffic> disks,
-      OptionalLong usedDiskBytes) {
-    /** For a guest whose file systems the host cannot see. */
+      OptionalLong usedDiskBytes,
+      Pressure pressure) {
+    /** For a guest whose file systems and cgroup are unknown. */
     public Run(
         long pid,
         Duration uptime,
@@ -64,7 +67,8 @@ public record GuestStatus(
           netInBytes,
           netOutBytes,
           disks,
-          OptionalLong.empty());
+          OptionalLong.empty(),
+          Pressure.UNKNOWN);
     }
   }
 

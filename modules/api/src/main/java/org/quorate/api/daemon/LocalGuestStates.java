@@ -73,6 +73,7 @@ record LocalGuestStates(List<GuestDriver> drivers, MetricStore history) implemen
     out.put("maxmem", guest.maxMemoryBytes());
     out.putIfAbsent("disk", 0);
     out.put("maxdisk", guest.maxDiskBytes());
+    guest.run().ifPresent(run -> out.putAll(run.pressure().percentages()));
     return out;
   }
 }

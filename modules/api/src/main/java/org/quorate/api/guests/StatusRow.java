@@ -36,6 +36,7 @@ public final class StatusRow {
     // Clients expect both keys in every row.
     row.put("diskread", run.disks().map(GuestStatus.DiskTraffic::readBytes).orElse(0L));
     row.put("diskwrite", run.disks().map(GuestStatus.DiskTraffic::writtenBytes).orElse(0L));
+    row.putAll(run.pressure().percentages());
     guest.reason().ifPresent(reason -> row.put("status-reason", reason));
     if (guest.run().isPresent()) {
       row.put("pid", run.pid());

@@ -42,6 +42,7 @@ import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vm.VmEvacuation;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.ha.manage.commands.HaGoal;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.host.system.HaAbsence;
@@ -142,8 +143,8 @@ class BulkMethodsTest {
     }
 
     @Override
-    public Optional<String> delay() {
-      return Optional.empty();
+    public void await(ServiceId sid, HaGoal goal, Progress log) {
+      // No HA manager runs here.
     }
 
     @Override

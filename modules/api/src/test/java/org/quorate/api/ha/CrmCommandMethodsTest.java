@@ -150,7 +150,7 @@ class CrmCommandMethodsTest extends HaStory {
     assertThat(directory.resolve("ha/crm_commands")).doesNotExist();
     write("ha/manager_status", "{\"disarm\":{\"mode\":\"freeze\",\"state\":\"disarmed\"}}");
     call(Verb.POST, STATUS + "/disarm-ha", Map.of("resource-mode", "freeze"));
-    assertThat(commands.delay()).hasValueSatisfying(why -> assertThat(why).contains("arm-ha"));
+    refused(Verb.POST, move, there, "arm-ha");
   }
 
   private static String status(String state) {

@@ -94,7 +94,7 @@ final class ContainerNode {
         (ha, method, arguments) ->
             switch (method.getName()) {
               case "managed", "steered" -> managed.contains((ServiceId) arguments[0]);
-              case "obstacle", "delay", "warning" -> Optional.empty();
+              case "obstacle", "await", "warning" -> Optional.empty();
               default -> {
                 requests.add(method.getName() + " " + Arrays.toString(arguments));
                 yield List.of();

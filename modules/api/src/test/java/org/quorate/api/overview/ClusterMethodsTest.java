@@ -348,4 +348,15 @@ class ClusterMethodsTest {
       return List.of();
     }
   }
+
+  @Test
+  void aNodeHasTheStateThatTheHaManagerGivesIt() throws IOException {
+    Files.writeString(
+        etcPve.resolve("ha/manager_status"),
+        "{\"node_status\":{\"n1\":\"maintenance\",\"n3\":\"fence\"}}");
+
+    assertThat(new ClusterResources(new FakeCluster(), etcPve, _ -> 0).nodeRows())
+        .extracting(row -> row.get("hastate"))
+        .containsExactly("maintenance", null, "fence");
+  }
 }

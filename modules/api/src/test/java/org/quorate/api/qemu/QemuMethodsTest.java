@@ -33,9 +33,11 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.ha.manage.commands.HaGoal;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.UserId;
@@ -150,8 +152,8 @@ class QemuMethodsTest {
           }
 
           @Override
-          public Optional<String> delay() {
-            return Optional.empty();
+          public void await(ServiceId sid, HaGoal goal, Progress log) {
+            // No HA manager runs here.
           }
 
           @Override

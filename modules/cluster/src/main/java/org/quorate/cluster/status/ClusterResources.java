@@ -182,6 +182,7 @@ public final class ClusterResources {
 
   public List<Map<String, Object>> nodeRows() {
     List<Map<String, Object>> out = new ArrayList<>();
+    Map<?, ?> haStates = managerField("node_status");
     for (ClusterNode node : cluster.info().nodes()) {
       Map<String, Object> row = new LinkedHashMap<>();
       row.put("id", "node/" + node.name());
@@ -192,6 +193,9 @@ public final class ClusterResources {
       row.put("level", "");
       if (online) {
         row.putAll(published.node(node.name()));
+      }
+      if (haStates.get(node.name().value()) instanceof String state) {
+        row.put("hastate", state);
       }
       out.add(row);
     }
@@ -230,20 +234,26 @@ public final class ClusterResources {
 
   private Map<String, String> haStates() {
     Map<String, String> out = new HashMap<>();
-    try {
-      if (JsonMapper.shared().readValue(ReadLimit.DEFAULT.readString(managerStatus), Object.class)
-              instanceof Map<?, ?> status
-          && status.get("service_status") instanceof Map<?, ?> services) {
-        services.forEach(
+    managerField("service_status")
+        .forEach(
             (id, service) -> {
               if (service instanceof Map<?, ?> map && map.get("state") instanceof String state) {
                 out.put(String.valueOf(id), state);
               }
             });
-      }
-    } catch (IOException | JacksonException noManagerYet) {
-      // No HA manager has written its status: no guest has an HA state.
-    }
     return out;
+  }
+
+  /** Empty until an HA manager has written its status. */
+  private Map<?, ?> managerField(String name) {
+    try {
+      Object status =
+          JsonMapper.shared().readValue(ReadLimit.DEFAULT.readString(managerStatus), Object.class);
+      return status instanceof Map<?, ?> fields && fields.get(name) instanceof Map<?, ?> field
+          ? field
+          : Map.of();
+    } catch (IOException | JacksonException noManagerYet) {
+      return Map.of();
+    }
   }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +19,7 @@ import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.process.SystemdScope;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
@@ -188,7 +190,9 @@ public final class StatusReader {
         process.residentBytes(),
         traffic.in(),
         traffic.out(),
-        standstills.diskTraffic(vmid, process));
+        standstills.diskTraffic(vmid, process),
+        OptionalLong.empty(),
+        SystemdScope.pressure(vmid, process.pid()));
   }
 
   private double cpu(VmId vmid, QemuProcess process, int cpus) {

@@ -1,10 +1,14 @@
 package org.quorate.guest.process;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.VmId;
+import org.quorate.model.container.ContainerCgroup;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.pressure.Pressure;
 import org.quorate.model.process.OomScore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,12 +96,36 @@ public final class SystemdScope {
     }
     List<String> command = new ArrayList<>();
     command.addAll(List.of("systemd-run", "--quiet", "--scope", "--collect", "--slice=qemu"));
-    command.add("--unit=vm-" + vmid + "-" + Long.toString(now, Character.MAX_RADIX));
+    command.add("--unit=" + unitPrefix(vmid) + Long.toString(now, Character.MAX_RADIX));
     command.add("--description=VM " + vmid);
     command.add("--property=Before=" + STOPS_FIRST);
     properties.forEach(property -> command.add("--property=" + property));
     command.add("--");
     command.addAll(argv);
     return command;
+  }
+
+  private static String unitPrefix(VmId vmid) {
+    return "vm-" + vmid + "-";
+  }
+
+  /** The pressure in a VM's scope; unknown if its process shares a cgroup with others. */
+  public static Pressure pressure(VmId vmid, long pid) {
+    return pressure(vmid, Path.of("/proc", Long.toString(pid)), ContainerCgroup.ROOT);
+  }
+
+  static Pressure pressure(VmId vmid, Path process, Path cgroups) {
+    String unified = "0::/";
+    try {
+      return ReadLimit.DEFAULT
+          .readString(process.resolve("cgroup"))
+          .lines()
+          .filter(line -> line.startsWith(unified) && line.contains("/" + unitPrefix(vmid)))
+          .findFirst()
+          .map(line -> Pressure.ofCgroup(cgroups, line.substring(unified.length())))
+          .orElse(Pressure.UNKNOWN);
+    } catch (IOException ended) {
+      return Pressure.UNKNOWN;
+    }
   }
 }

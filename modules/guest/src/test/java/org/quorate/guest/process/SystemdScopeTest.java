@@ -2,8 +2,12 @@ package org.quorate.guest.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.VmId;
 
 class SystemdScopeTest {
@@ -32,5 +36,24 @@ class SystemdScopeTest {
             "qemu-system-x86_64",
             "-id",
             "100");
+  }
+
+  @Test
+  void onlyAVmInItsOwnScopeHasPressureValues(@TempDir Path root) throws IOException {
+    VmId vmid = new VmId(100);
+    for (String group :
+        List.of("qemu.slice/vm-100-abc.scope", "system.slice/quorate-api.service")) {
+      Files.writeString(
+          Files.createDirectories(root.resolve(group)).resolve("cpu.pressure"),
+          "some avg10=2.50 avg60=0.00 avg300=0.00 total=1\n");
+    }
+    assertThat(SystemdScope.pressure(vmid, root, root).percentages()).as("ended").isEmpty();
+
+    Files.writeString(root.resolve("cgroup"), "1:cpu:/\n0::/qemu.slice/vm-100-abc.scope\n");
+    assertThat(SystemdScope.pressure(vmid, root, root).percentages())
+        .containsEntry("pressurecpusome", 2.5);
+
+    Files.writeString(root.resolve("cgroup"), "0::/system.slice/quorate-api.service\n");
+    assertThat(SystemdScope.pressure(vmid, root, root).percentages()).isEmpty();
   }
 }

@@ -225,6 +225,16 @@ public final class HaFiles {
     return tree.exists(COMMANDS) || !taken().isEmpty();
   }
 
+  /** Whether a command for the service is queued, or taken by a round that has not completed. */
+  public boolean isCommandQueued(ServiceId sid) throws IOException {
+    // In this order, because the master renames the queue to a batch.
+    List<String> waiting = new ArrayList<>(lines(COMMANDS));
+    for (String batch : taken()) {
+      waiting.addAll(lines("ha/" + batch));
+    }
+    return waiting.stream().anyMatch(line -> line.contains(" " + sid + " "));
+  }
+
   /**
    * Takes all queued lines, or the batch that was taken earlier and not discarded. Call with the
    * lock "domain-ha" held, and call {@link #forgetCommands} when their round completes: until then

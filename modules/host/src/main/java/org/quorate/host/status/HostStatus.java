@@ -10,6 +10,7 @@ import java.util.Map;
 import org.quorate.host.status.ProcFiles.CpuTicks;
 import org.quorate.host.status.ProcFiles.Traffic;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.pressure.Pressure;
 
 /** Samples this host's status. CPU metrics are averages between the last two {@link #sample}s. */
 public final class HostStatus {
@@ -75,6 +76,7 @@ public final class HostStatus {
     Traffic traffic = traffic();
     out.put("netin", traffic.in());
     out.put("netout", traffic.out());
+    out.putAll(Pressure.ofHost(proc).percentages());
     return out;
   }
 
@@ -108,7 +110,7 @@ public final class HostStatus {
     out.put("boot-info", Map.of("mode", bootMode()));
     out.put("current-kernel", kernel());
     out.put("kversion", text("version").strip());
-
+    out.putAll(Pressure.ofHost(proc).percentages());
     return out;
   }
 

@@ -14,6 +14,7 @@ import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.pressure.Pressure;
 
 /** A guest's history, merged from all nodes on which it ran. */
 public final class GuestHistory {
@@ -61,6 +62,7 @@ public final class GuestHistory {
       if (time(row) <= firstRow) {
         row.keySet().retainAll(List.of("time"));
       }
+      Pressure.addAliases(row);
     }
     return rows;
   }

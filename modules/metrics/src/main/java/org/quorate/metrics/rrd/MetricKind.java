@@ -2,10 +2,16 @@ package org.quorate.metrics.rrd;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.quorate.model.pressure.Pressure;
 
-/** The object types that have a history, and their metrics in file order. */
+/**
+ * The object types that have a history, and their metrics in file order. A new metric goes at the
+ * end, so that existing files can be converted.
+ */
 public enum MetricKind {
   NODE(
+      Pressure.NAMES,
       "cpu",
       "maxcpu",
       "iowait",
@@ -19,6 +25,7 @@ public enum MetricKind {
       "netin",
       "netout"),
   GUEST(
+      Pressure.NAMES,
       "cpu",
       "maxcpu",
       "mem",
@@ -29,15 +36,15 @@ public enum MetricKind {
       "netout",
       "diskread",
       "diskwrite"),
-  STORAGE("total", "used");
+  STORAGE(List.of(), "total", "used");
 
   /** Cumulative byte counters, which are stored as bytes per second. */
   private static final Set<String> COUNTERS = Set.of("netin", "netout", "diskread", "diskwrite");
 
   private final List<String> metrics;
 
-  MetricKind(String... metrics) {
-    this.metrics = List.of(metrics);
+  MetricKind(List<String> last, String... first) {
+    this.metrics = Stream.concat(Stream.of(first), last.stream()).toList();
   }
 
   public List<String> metrics() {

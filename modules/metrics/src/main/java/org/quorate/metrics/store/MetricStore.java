@@ -21,6 +21,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.pressure.Pressure;
 import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,7 +110,9 @@ public final class MetricStore implements AutoCloseable {
 
   /** The node's rows for {@code rrddata}. */
   public List<Map<String, Object>> ofNode(Timeframe frame, boolean peaks) throws IOException {
-    return rows(MetricKind.NODE, "node", frame, peaks);
+    List<Map<String, Object>> rows = rows(MetricKind.NODE, "node", frame, peaks);
+    rows.forEach(Pressure::addAliases);
+    return rows;
   }
 
   public List<Map<String, Object>> ofGuest(VmId vmid, Timeframe frame, boolean peaks)

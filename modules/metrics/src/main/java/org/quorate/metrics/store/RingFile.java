@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.zip.CRC32;
 import org.quorate.metrics.rrd.Archive;
 import org.quorate.metrics.rrd.MetricKind;
 import org.quorate.metrics.rrd.Row;
+import org.quorate.model.io.DurableFile;
 
 /**
  * The archives of one object in a file of fixed size.
@@ -27,23 +29,33 @@ import org.quorate.metrics.rrd.Row;
  *          means, peaks (float, 4 bytes each); big-endian
  * </pre>
  *
- * A row that was never written, or is torn, is unknown; other rows are not affected.
+ * A row that was never written, or is torn, is unknown; other rows are not affected. A file of an
+ * earlier release lacks the last metrics: they read as unknown, and the first write converts it.
  */
 final class RingFile implements Closeable {
   private static final int HEADER = 1024;
   private static final String VERSION = "quorate-rrd 1\n";
 
   private final FileChannel channel;
+  private final MetricKind kind;
+
+  /** How many of the kind's metrics the file has. */
   private final int metrics;
+
   private final int rowBytes;
 
-  private RingFile(FileChannel channel, int metrics) {
+  private RingFile(FileChannel channel, MetricKind kind, int metrics) {
     this.channel = channel;
+    this.kind = kind;
     this.metrics = metrics;
-    this.rowBytes = 8 + 8 * metrics;
+    this.rowBytes = rowBytes(metrics);
   }
 
-  /** Thrown for a file whose header differs from the one that this version writes. */
+  private static int rowBytes(int metrics) {
+    return 8 + 8 * metrics;
+  }
+
+  /** Thrown for a file whose header neither this version nor an earlier one writes. */
   static final class Unreadable extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -63,15 +75,39 @@ final class RingFile implements Closeable {
     return checked(channel, file, kind);
   }
 
-  /** Opens a file, creating it if missing. */
+  /** Opens a file for {@link #add}, creating or converting it if necessary. */
   static RingFile make(Path file, MetricKind kind) throws IOException {
     FileChannel channel =
         FileChannel.open(
             file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     if (channel.size() == 0) {
-      write(channel, header(kind), 0);
+      write(channel, header(kind.metrics()), 0);
     }
-    return checked(channel, file, kind);
+    RingFile ring = checked(channel, file, kind);
+    if (ring.metrics == kind.metrics().size()) {
+      return ring;
+    }
+    try (ring) {
+      DurableFile.write(file, ring.withAllMetrics());
+    }
+    return open(file, kind);
+  }
+
+  /** The file's content in the current layout. */
+  private byte[] withAllMetrics() throws IOException {
+    int slots = Arrays.stream(Archive.values()).mapToInt(Archive::rows).sum();
+    int wider = rowBytes(kind.metrics().size());
+    ByteBuffer old = ByteBuffer.allocate(slots * rowBytes);
+    read(channel, old, HEADER);
+    ByteBuffer out = ByteBuffer.allocate(HEADER + slots * wider).put(header(kind.metrics()));
+    for (int slot = 0; slot < slots; slot++) {
+      int at = slot * rowBytes;
+      Optional<Row> row = row(old.array(), at, Integer.toUnsignedLong(old.getInt(at)));
+      if (row.isPresent()) {
+        out.put(HEADER + slot * wider, encoded(row.get()).array());
+      }
+    }
+    return out.array();
   }
 
   private static RingFile checked(FileChannel channel, Path file, MetricKind kind)
@@ -79,18 +115,21 @@ final class RingFile implements Closeable {
     try {
       ByteBuffer found = ByteBuffer.allocate(HEADER);
       read(channel, found, 0);
-      if (!found.flip().equals(header(kind))) {
-        throw new Unreadable(file);
+      found.flip();
+      for (int metrics = kind.metrics().size(); metrics > 0; metrics--) {
+        if (found.equals(header(kind.metrics().subList(0, metrics)))) {
+          return new RingFile(channel, kind, metrics);
+        }
       }
-      return new RingFile(channel, kind.metrics().size());
+      throw new Unreadable(file);
     } catch (IOException unreadable) {
       channel.close();
       throw unreadable;
     }
   }
 
-  private static ByteBuffer header(MetricKind kind) {
-    String text = VERSION + String.join(" ", kind.metrics()) + "\n";
+  private static ByteBuffer header(List<String> metrics) {
+    String text = VERSION + String.join(" ", metrics) + "\n";
     return ByteBuffer.allocate(HEADER).put(text.getBytes(StandardCharsets.US_ASCII)).rewind();
   }
 
@@ -137,31 +176,37 @@ final class RingFile implements Closeable {
 
   private Optional<Row> row(byte[] bytes, int at, long time) {
     ByteBuffer row = ByteBuffer.wrap(bytes, at, rowBytes);
-    if (row.getInt() != (int) time || row.getInt() != checksum(bytes, at)) {
+    if (row.getInt() != (int) time || row.getInt() != checksum(bytes, at, rowBytes)) {
       return Optional.empty();
     }
-    float[] means = new float[metrics];
-    float[] peaks = new float[metrics];
-    row.asFloatBuffer().get(means).get(peaks);
+    float[] means = new float[kind.metrics().size()];
+    Arrays.fill(means, Float.NaN);
+    float[] peaks = means.clone();
+    row.asFloatBuffer().get(means, 0, metrics).get(peaks, 0, metrics);
     return Optional.of(new Row(time, means, peaks));
   }
 
   private void write(Archive archive, Row row) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(rowBytes).putInt((int) row.time()).putInt(0);
-    for (int i = 0; i < metrics; i++) {
-      bytes.putFloat(row.mean(i));
-    }
-    for (int i = 0; i < metrics; i++) {
-      bytes.putFloat(row.peak(i));
-    }
-    bytes.putInt(4, checksum(bytes.array(), 0)).rewind();
-    write(channel, bytes, position(archive, archive.slot(row.time())));
+    write(channel, encoded(row), position(archive, archive.slot(row.time())));
   }
 
-  private int checksum(byte[] row, int at) {
+  /** The row with all metrics of the kind. */
+  private ByteBuffer encoded(Row row) {
+    int all = kind.metrics().size();
+    ByteBuffer bytes = ByteBuffer.allocate(rowBytes(all)).putInt((int) row.time()).putInt(0);
+    for (int i = 0; i < all; i++) {
+      bytes.putFloat(row.mean(i));
+    }
+    for (int i = 0; i < all; i++) {
+      bytes.putFloat(row.peak(i));
+    }
+    return bytes.putInt(4, checksum(bytes.array(), 0, bytes.capacity())).rewind();
+  }
+
+  private static int checksum(byte[] row, int at, int length) {
     CRC32 crc = new CRC32();
     crc.update(row, at, 4);
-    crc.update(row, at + 8, rowBytes - 8);
+    crc.update(row, at + 8, length - 8);
     return (int) crc.getValue();
   }
 

@@ -3,6 +3,8 @@ package org.quorate.metrics.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.metrics.rrd.Archive;
@@ -178,5 +181,41 @@ class MetricStoreTest {
         }
       }
     }
+  }
+
+  @Test
+  void aFileWithoutPressureValuesKeepsItsRowsWhenItGetsThem() throws IOException {
+    List<String> released = MetricKind.NODE.metrics().subList(0, 12);
+    ByteBuffer row = ByteBuffer.allocate(8 + 8 * released.size()).putInt((int) START).putInt(0);
+    for (int i = 0; row.hasRemaining(); i++) {
+      row.putFloat(i + 1);
+    }
+    CRC32 crc = new CRC32();
+    crc.update(row.array(), 0, 4);
+    crc.update(row.array(), 8, row.capacity() - 8);
+    row.putInt(4, (int) crc.getValue());
+    int position = 1024 + Archive.MINUTES.slot(START) * row.capacity();
+    ByteBuffer old = ByteBuffer.allocate(position + row.capacity()).put(position, row.array());
+    old.put(
+        ("quorate-rrd 1\n" + String.join(" ", released) + "\n")
+            .getBytes(StandardCharsets.US_ASCII));
+    Files.write(Files.createDirectories(directory.resolve("rrd")).resolve("node"), old.array());
+
+    now.addAndGet(60);
+    Map<String, Object> before;
+    try (MetricStore history = open()) {
+      before = last(history.ofNode(Timeframe.HOUR, true), 1);
+      history.node(Map.of("cpu", 1, "pressureiosome", 7));
+    }
+
+    assertThat(before).hasSize(13).containsEntry("cpu", 13L).containsEntry("netout", 24L);
+    try (MetricStore history = open()) {
+      var rows = history.ofNode(Timeframe.HOUR, true);
+      assertThat(last(rows, 1)).isEqualTo(before);
+      assertThat(last(rows, 0))
+          .isEqualTo(
+              Map.of("time", START + 60, "cpu", 1L, "pressureiosome", 7L, "pressuredisksome", 7L));
+    }
+    assertThat(directory.resolve("rrd/node.unreadable")).doesNotExist();
   }
 }

@@ -24,6 +24,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.model.container.ContainerCgroup;
+import org.quorate.model.pressure.Pressure;
 
 /** Reads the status of containers from their cgroups; it runs no program. */
 public final class ContainerStatusReader {
@@ -179,7 +180,8 @@ public final class ContainerStatusReader {
             traffic.in(),
             traffic.out(),
             Optional.of(new GuestStatus.DiskTraffic(counters.readBytes(), counters.writtenBytes())),
-            OptionalLong.of(usedBytes));
+            OptionalLong.of(usedBytes),
+            Pressure.ofCgroup(cgroup.root(), cgroup.name()));
     return new ContainerStatus(
         guest.with(
             Optional.of(run), frozen ? Optional.of("its processes are frozen") : guest.reason()),

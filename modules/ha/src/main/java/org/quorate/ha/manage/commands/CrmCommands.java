@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,9 @@ import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.files.ReplicaFiles;
 import org.quorate.ha.manage.config.HaResources;
+import org.quorate.ha.manage.config.RearmTimer;
 import org.quorate.ha.manage.live.Evacuation;
+import org.quorate.ha.manage.report.ServiceObservation;
 import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.status.Disarm;
 import org.quorate.ha.status.LrmStatus;
@@ -24,6 +27,7 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 
@@ -33,12 +37,15 @@ public final class CrmCommands implements HaRequests {
   private final ClusterView cluster;
   private final Evacuation evacuation;
   private final RearmTimer timer;
+  private final RequestFollower follower;
 
   public CrmCommands(HaResources resources, ClusterView cluster, Evacuation evacuation) {
     this.evacuation = evacuation;
     this.resources = resources;
     this.cluster = cluster;
     this.timer = new RearmTimer(resources.files(), InstantSource.system());
+    this.follower =
+        new RequestFollower(this::observe, InstantSource.system(), System::nanoTime, Thread::sleep);
   }
 
   /** As {@link HaResources#resolve}. */
@@ -102,13 +109,16 @@ public final class CrmCommands implements HaRequests {
   }
 
   @Override
-  public Optional<String> delay() throws IOException {
-    return Optional.ofNullable(resources.files().managerStatus().disarm())
-        .map(
-            disarm ->
-                "HA is disarmed in mode "
-                    + disarm.mode().text()
-                    + ": the request is deferred until 'ha-manager crm-command arm-ha'");
+  public void await(ServiceId sid, HaGoal goal, Progress log)
+      throws IOException, InterruptedException {
+    follower.await(sid, goal, log);
+  }
+
+  private ServiceObservation observe(ServiceId sid, Instant now) throws IOException {
+    if (!cluster.info().quorate()) {
+      throw new IOException("node '" + cluster.info().node() + "' has no quorum");
+    }
+    return ServiceObservation.read(resources.files(), cluster, sid, now);
   }
 
   @Override

@@ -70,20 +70,21 @@ public final class HaGuestRules {
         sid + " is under HA management, with requested state " + (started ? "started" : "stopped"));
   }
 
-  /** Requests a start, and warns if it is delayed. */
-  public void requestStart(VmId vmid, Progress log) throws IOException {
+  /** Requests a start, and {@linkplain HaRequests#await waits} for it. */
+  public void requestStart(VmId vmid, Progress log) throws IOException, InterruptedException {
     ServiceId sid = type.service(vmid);
     log.line("requesting HA to bring " + sid + " to state 'started'");
     ha.request(sid, RequestedState.STARTED);
-    ha.delay().ifPresent(log::warn);
+    ha.await(sid, new HaGoal.Started(), log);
   }
 
   /**
-   * Requests a stop, and warns if it is delayed.
+   * Requests a stop, and {@linkplain HaRequests#await waits} for it.
    *
    * @param timeoutSeconds for the shutdown before a hard stop; 0 = immediately
    */
-  public void requestStop(VmId vmid, int timeoutSeconds, Progress log) throws IOException {
+  public void requestStop(VmId vmid, int timeoutSeconds, Progress log)
+      throws IOException, InterruptedException {
     ServiceId sid = type.service(vmid);
     log.line(
         "requesting HA to stop "
@@ -92,20 +93,19 @@ public final class HaGuestRules {
                 ? " by force"
                 : ", by force if it has not shut down after " + timeoutSeconds + " s"));
     ha.stop(sid, timeoutSeconds);
-    ha.delay().ifPresent(log::warn);
+    ha.await(sid, new HaGoal.Stopped(), log);
   }
 
-  /** Requests a migration, and logs the guests that migrate with it. */
-  public void requestMigration(VmId vmid, NodeName target, Progress log) throws IOException {
+  /** Requests a migration, and {@linkplain HaRequests#await waits} for it. */
+  public void requestMigration(VmId vmid, NodeName target, Progress log)
+      throws IOException, InterruptedException {
     ServiceId sid = type.service(vmid);
     log.line("requesting HA to migrate " + sid + " to node '" + target + "'");
+    ha.await(sid, new HaGoal.Settled(), Progress.SILENT);
     for (ServiceId other : ha.move(sid, target)) {
       log.line(other + " is also migrated, because of a positive affinity rule");
     }
-    log.line(
-        "the migration runs in a separate task: see 'ha-manager status' or 'ha-manager why "
-            + sid
-            + "'");
+    ha.await(sid, new HaGoal.Migrated(target), log);
   }
 
   /**

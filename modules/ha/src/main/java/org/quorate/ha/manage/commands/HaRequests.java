@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 
@@ -63,8 +64,13 @@ public interface HaRequests {
    */
   void stop(ServiceId sid, int timeoutSeconds) throws IOException;
 
-  /** Why a request is not executed immediately; empty = it is. */
-  Optional<String> delay() throws IOException;
+  /**
+   * Waits until the HA manager has executed a request. If it cannot act now, this returns with a
+   * warning, and the request stays in effect; an interruption does not withdraw it either.
+   *
+   * @throws IOException if the HA manager failed, or the result is unknown
+   */
+  void await(ServiceId sid, HaGoal goal, Progress log) throws IOException, InterruptedException;
 
   /** A warning about migrating a guest that HA does not control to that node; empty = none. */
   default Optional<String> warning(NodeName target) throws IOException {

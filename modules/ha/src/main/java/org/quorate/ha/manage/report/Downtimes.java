@@ -72,7 +72,7 @@ final class Downtimes {
     return Downtime.of(sid, record, config, new StartConstraints(ties, reports), observed);
   }
 
-  private boolean isSilent(NodeName node) throws IOException {
+  boolean isSilent(NodeName node) throws IOException {
     Boolean known = silent.get(node);
     if (known == null) {
       long seen =

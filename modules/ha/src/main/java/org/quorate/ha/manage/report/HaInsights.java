@@ -98,7 +98,7 @@ public final class HaInsights {
         : GuestText.lock(files.tree().read(HaFiles.guestPath(sid, guest.home())).orElse(""));
   }
 
-  private boolean masterIsActive(ManagerStatus status) {
+  boolean masterIsActive(ManagerStatus status) {
     NodeName master = status.masterNode();
     if (master == null) {
       return false;
@@ -152,7 +152,7 @@ public final class HaInsights {
   }
 
   /** The service's history from all nodes. */
-  private List<PastDecision> past(ServiceId sid) {
+  List<PastDecision> past(ServiceId sid) {
     List<PastDecision> all = new ArrayList<>();
     for (ClusterNode node : cluster.info().nodes()) {
       cluster

@@ -1,4 +1,4 @@
-package org.quorate.ha.manage.commands;
+package org.quorate.ha.manage.config;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -19,16 +19,16 @@ public final class RearmTimer {
   private final HaFiles files;
   private final InstantSource clock;
 
-  RearmTimer(HaFiles files, InstantSource clock) {
+  public RearmTimer(HaFiles files, InstantSource clock) {
     this.files = files;
     this.clock = clock;
   }
 
-  void set(Duration wait) throws IOException {
+  public void set(Duration wait) throws IOException {
     files.tree().write(FILE, clock.instant().plus(wait).getEpochSecond() + "\n");
   }
 
-  void clear() throws IOException {
+  public void clear() throws IOException {
     files.tree().remove(FILE);
   }
 
@@ -45,7 +45,7 @@ public final class RearmTimer {
   }
 
   /** Whether the time has come. */
-  boolean isOver() throws IOException {
+  public boolean isOver() throws IOException {
     return due(files).filter(time -> !time.isAfter(clock.instant())).isPresent();
   }
 }
