@@ -36,6 +36,7 @@
     <module>modules/notifications</module>
     <module>modules/health</module>
     <module>modules/update</module>
+    <module>modules/preflight</module>
     <module>modules/web</module>
     <module>modules/api</module>
     <module>modules/cli</module>
@@ -98,6 +99,7 @@
       <dependency><groupId>org.quorate</groupId><artifactId>notifications</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>health</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>update</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.quorate</groupId><artifactId>preflight</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>web</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.quorate</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>

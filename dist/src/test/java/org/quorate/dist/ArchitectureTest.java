@@ -93,7 +93,9 @@ class ArchitectureTest {
                   "notifications",
                   "health",
                   "update")),
-          Map.entry("cli", List.of("model", "corosync", "cluster", "api")),
+          Map.entry(
+              "preflight", List.of("model", "operations", "storage", "guest", "access", "host")),
+          Map.entry("cli", List.of("model", "corosync", "cluster", "api", "preflight")),
           Map.entry("simulator", List.of("model", "clusterfs", "fencing", "ha", "update")),
           Map.entry("lab", List.of("model")),
           Map.entry(

@@ -37,6 +37,7 @@ final class CommandTables {
         "./quorate",
         CommandSpec.create()
             .addSubcommand("simulate", new CommandLine(Simulate.class))
+            .addSubcommand("preflight", CommandSpec.create())
             .addSubcommand("check-guests", CommandSpec.create()));
   }
 

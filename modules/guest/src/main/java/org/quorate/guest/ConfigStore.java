@@ -84,6 +84,11 @@ public class ConfigStore<C extends GuestConfig> {
     return type;
   }
 
+  /** The directory of the cluster's files, normally {@code /etc/pve}. */
+  public Path root() {
+    return nodes.resolveSibling("");
+  }
+
   /** The identities of replicated guests, which follow every change made here. */
   public ReplicaCatalogs catalogs() {
     return catalogs;

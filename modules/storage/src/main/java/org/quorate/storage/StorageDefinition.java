@@ -180,6 +180,11 @@ public record StorageDefinition(
                         + "' requires"));
   }
 
+  /** Whether Quorate has a driver for its type. */
+  public boolean isSupported() {
+    return isDirectory() || BLOCK.contains(type) || offersLuns();
+  }
+
   /** Why a guest's disk on it cannot be used on that node; empty when it can. */
   public Optional<String> refusal(NodeName node) {
     if (disabled) {
@@ -188,7 +193,7 @@ public record StorageDefinition(
     if (!nodes.isEmpty() && !nodes.contains(node)) {
       return Optional.of("storage '" + id + "' is not available on node '" + node + "'");
     }
-    return isDirectory() || BLOCK.contains(type) || offersLuns()
+    return isSupported()
         ? Optional.empty()
         : Optional.of(
             "storage '"

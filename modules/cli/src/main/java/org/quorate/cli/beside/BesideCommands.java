@@ -9,6 +9,7 @@ import org.quorate.api.local.CommandSession;
 import org.quorate.cli.Programs;
 import org.quorate.cli.fence.FenceCommands;
 import org.quorate.cli.hamanager.HaManager;
+import org.quorate.cli.quorate.PreflightCommand;
 import org.quorate.cli.schema.BashCompletion;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
@@ -71,6 +72,8 @@ public final class BesideCommands implements Program {
     ha.addSubcommand("without", without());
     program.addSubcommand("ha", ha);
     program.addSubcommand("fence", FenceCommands.spec(session));
+    program.addSubcommand(
+        PreflightCommand.NAME, PreflightCommand.spec(() -> session.out(), () -> session.cwd()));
     program.addSubcommand("completion", completion(session));
     return program;
   }

@@ -35,6 +35,9 @@ public final class Client {
   }
 
   private static int run(List<String> argv) {
+    if (Offline.isLocal(argv)) {
+      return Offline.run(argv);
+    }
     Path path = Path.of(System.getProperty("quorate.socket", "/run/quorate/api.sock"));
     try (SocketChannel channel = connect(path)) {
       return converse(channel, argv);

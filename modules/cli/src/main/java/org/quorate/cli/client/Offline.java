@@ -18,8 +18,14 @@ final class Offline {
 
   private Offline() {}
 
+  /** Whether the command reads only the caller's files, so that no daemon should run it. */
+  static boolean isLocal(List<String> argv) {
+    return argv.size() > 1 && argv.getFirst().equals("quorate") && argv.get(1).equals("preflight");
+  }
+
   static boolean knows(List<String> argv) {
     return argv.getFirst().equals("pveversion")
+        || argv.equals(List.of("quorate", "completion", "quorate"))
         || (argv.size() > 1
             && COMMANDS.getOrDefault(argv.getFirst(), Set.of()).contains(argv.get(1)));
   }

@@ -2,16 +2,19 @@ package org.quorate.cli.offline;
 
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import org.quorate.cli.pvecm.QuorumCommands;
 import org.quorate.cli.pveversion.Pveversion;
 import org.quorate.cli.quorate.CheckGuestsCommand;
+import org.quorate.cli.quorate.PreflightCommand;
+import org.quorate.cli.schema.BashCompletion;
 import org.quorate.cli.schema.Commands;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * {@code pvecm status|nodes|expected}, {@code pveversion} and {@code quorate check-guests} without
- * quorate-api.
+ * {@code pvecm status|nodes|expected}, {@code pveversion} and {@code quorate
+ * check-guests|preflight} without quorate-api.
  */
 public final class OfflineCommands {
   private static final int FAILED = 255;
@@ -22,6 +25,10 @@ public final class OfflineCommands {
    * @param args the program's name, then its arguments
    */
   public static void main(String[] args) {
+    if (List.of(args).equals(List.of("quorate", "completion", "quorate"))) {
+      System.out.println(BashCompletion.script("quorate", quorate()));
+      return;
+    }
     CommandLine line =
         new CommandLine(
             switch (args[0]) {
@@ -42,7 +49,9 @@ public final class OfflineCommands {
   private static CommandSpec quorate() {
     return Commands.group("quorate", "Quorate-specific commands that work without quorate-api.")
         .addSubcommand(
-            CheckGuestsCommand.NAME, CheckGuestsCommand.spec(() -> System.out, () -> Path.of("")));
+            CheckGuestsCommand.NAME, CheckGuestsCommand.spec(() -> System.out, () -> Path.of("")))
+        .addSubcommand(
+            PreflightCommand.NAME, PreflightCommand.spec(() -> System.out, () -> Path.of("")));
   }
 
   private static CommandSpec pvecm() {

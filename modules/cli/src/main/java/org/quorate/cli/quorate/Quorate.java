@@ -31,6 +31,7 @@ public final class Quorate implements Program {
             "quorate history storage.cfg --restore 12",
             "quorate clusterfs status",
             "quorate cluster shutdown",
+            "quorate preflight pve-copy",
             "quorate migratable 100",
             "quorate cpu-baseline",
             "quorate operations",
@@ -56,6 +57,8 @@ public final class Quorate implements Program {
     program.addSubcommand("cluster", ClusterCommands.spec(session, arguments));
     program.addSubcommand(
         CheckGuestsCommand.NAME, CheckGuestsCommand.spec(() -> session.out(), () -> session.cwd()));
+    program.addSubcommand(
+        PreflightCommand.NAME, PreflightCommand.spec(() -> session.out(), () -> session.cwd()));
     program.addSubcommand("migratable", MigratableCommand.spec(session));
     Commands.add(
         program,

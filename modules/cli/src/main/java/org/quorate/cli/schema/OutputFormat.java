@@ -59,7 +59,14 @@ public enum OutputFormat {
   private String text(CommandSession session, @Nullable Object answer, TextStyle style) {
     return switch (this) {
       case TEXT -> DataText.of(answer, session.tty() ? session.columns() : NO_WIDTH, style);
-      case YAML -> YamlText.of(answer);
+      case YAML, JSON, JSON_PRETTY -> data(answer);
+    };
+  }
+
+  /** An answer for scripts, where there is no session; as YAML unless JSON is asked for. */
+  public String data(@Nullable Object answer) {
+    return switch (this) {
+      case TEXT, YAML -> YamlText.of(answer);
       case JSON -> LINE.writeValueAsString(answer);
       case JSON_PRETTY -> PRETTY.writeValueAsString(answer);
     };

@@ -1,5 +1,6 @@
 package org.quorate.guest.config;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,32 @@ import org.quorate.model.config.PropertyString;
 public record Mappings(
     NodeName node, MappingFile pci, MappingFile usb, MappingFile directories, CpuModels models) {
   private static final String MAPPING = "mapping";
+
+  /** Reads a file below {@code /etc/pve}; one that does not exist is empty. */
+  @FunctionalInterface
+  public interface Source {
+    String text(String path) throws IOException;
+  }
+
+  /** The definitions in these files, for one node. */
+  public static Mappings read(NodeName node, Source files) throws IOException {
+    return new Mappings(
+        node,
+        MappingFile.parse(files.text("mapping/pci.cfg")),
+        MappingFile.parse(files.text("mapping/usb.cfg")),
+        MappingFile.parse(files.text("mapping/dir.cfg")),
+        CpuModels.parse(files.text("virtual-guest/cpu-models.conf")));
+  }
+
+  /**
+   * Checks that the mapping that an option names has an entry for the node.
+   *
+   * @throws InvalidInput if it has none
+   */
+  public void requireEntry(String key, String value) {
+    asked(key, value)
+        .ifPresent(name -> on(key, file(name.getKey()), name.getValue(), name.getKey()));
+  }
 
   /** The state of this node's PCI devices. */
   public interface Devices {

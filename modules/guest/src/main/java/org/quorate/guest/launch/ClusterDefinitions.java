@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
-import org.quorate.guest.config.CpuModels;
 import org.quorate.guest.config.Mappings;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.process.VfioDevices;
@@ -15,7 +14,6 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
-import org.quorate.model.config.MappingFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.tree.Mount;
 
@@ -34,12 +32,7 @@ public final class ClusterDefinitions {
 
   /** The current definitions, for one node. */
   Mappings of(NodeName node) throws IOException {
-    return new Mappings(
-        node,
-        MappingFile.parse(text("mapping/pci.cfg")),
-        MappingFile.parse(text("mapping/usb.cfg")),
-        MappingFile.parse(text("mapping/dir.cfg")),
-        CpuModels.parse(text("virtual-guest/cpu-models.conf")));
+    return Mappings.read(node, this::text);
   }
 
   private String text(String file) throws IOException {

@@ -21,6 +21,7 @@ import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.Throttle;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.edit.GuestEdit;
+import org.quorate.guest.firewall.UnenforcedFirewall;
 import org.quorate.guest.hotplug.qmp.DeviceUpdater;
 import org.quorate.guest.launch.LaunchPlanner;
 import org.quorate.guest.migration.IncomingState;
@@ -196,6 +197,7 @@ public final class GuestStart {
               + " is hibernated and must resume with the same machine type and CPU: start it without"
               + " overriding them, or discard its saved state with 'qm unlock'");
     }
+    new UnenforcedFirewall(store.root()).warn(store.type(), vmid, current.values(), progress);
     Prepared prepared;
     // The script may be what provides a CD image, whose absence fails no start.
     boolean hookRan =

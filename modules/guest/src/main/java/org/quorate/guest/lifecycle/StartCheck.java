@@ -184,7 +184,7 @@ public final class StartCheck {
   }
 
   /** Every volume that a start opens, but for CD images; see {@link CdImages}. */
-  private static Map<VolumeId, VolumeProbe.Access> needed(
+  public static Map<VolumeId, VolumeProbe.Access> needed(
       SortedMap<String, String> values, Optional<VolumeId> state) {
     Map<VolumeId, VolumeProbe.Access> needed = new LinkedHashMap<>();
     List<VolumeId> read = new ArrayList<>(state.stream().toList());
@@ -213,7 +213,8 @@ public final class StartCheck {
     return readOnly ? VolumeProbe.Access.READ : VolumeProbe.Access.WRITE;
   }
 
-  private static List<HostRequirement> devices(SortedMap<String, String> values) {
+  /** The host's devices that drives and serial ports name. */
+  public static List<HostRequirement> devices(SortedMap<String, String> values) {
     List<HostRequirement> needs = new ArrayList<>();
     for (Drive drive : Drive.in(values)) {
       drive

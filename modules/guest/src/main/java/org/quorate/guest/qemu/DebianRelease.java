@@ -45,6 +45,11 @@ public enum DebianRelease {
     throw new InvalidInput("Debian release '" + Quoted.of(name) + "' is not known: use 12 or 13");
   }
 
+  /** As in {@code Debian 13}. */
+  public String number() {
+    return number;
+  }
+
   /** A host with its QEMU, KVM, and a processor that has all that a CPU type may ask for. */
   public Host host() throws IOException {
     Set<String> parts = new HashSet<>(MODULES);

@@ -143,19 +143,18 @@ public final class QemuCommand {
   }
 
   /**
-   * What a host must have for these options, wherever the volumes are.
+   * The launch for these options with placeholders for the volumes: it tells what a host must have.
    *
    * @throws InvalidInput when an option is wrong or asks for something that is not supported
    */
-  public static List<HostRequirement> needs(
-      VmId vmid, SortedMap<String, String> values, Host host) {
+  public static LaunchSpec withoutVolumes(VmId vmid, SortedMap<String, String> values, Host host) {
     Map<String, Image> images = new HashMap<>();
     for (Drive drive : Drive.in(values)) {
       if (!drive.isEmpty()) {
         images.put(drive.key(), new Image("/" + drive.key(), DiskFormat.RAW));
       }
     }
-    return build(vmid, values, images, host, new RunFiles("/run/qemu-server")).needs();
+    return build(vmid, values, images, host, new RunFiles("/run/qemu-server"));
   }
 
   /** A file may have been edited or restored, and these values reach QEMU as they are. */

@@ -40,13 +40,9 @@ public final class GuestImages {
     Map<String, Image> images = new HashMap<>();
     for (Drive drive : Drive.in(values)) {
       Optional<VolumeId> volume = drive.volume();
-      if (volume.filter(VolumeId::isBase).isPresent()) {
-        throw new Refused(
-            drive.key()
-                + ": '"
-                + volume.get()
-                + "' is a template's read-only base image: clone the template, or convert it to a"
-                + " regular disk with 'qm disk move'");
+      Optional<String> base = baseRefusal(drive);
+      if (base.isPresent()) {
+        throw new Refused(base.get());
       }
       if (volume.isPresent()) {
         storages.requireNoBaseOfStorage(volume.get());
@@ -107,6 +103,20 @@ public final class GuestImages {
           drive.key() + ": disk '" + drive + "' was never allocated: set the option again");
     }
     return drive.device().map(device -> new Image(device, DiskFormat.RAW).withLocks(locked));
+  }
+
+  /** Why a VM cannot run on this drive's volume; empty unless it is a template's. */
+  public static Optional<String> baseRefusal(Drive drive) {
+    return drive
+        .volume()
+        .filter(VolumeId::isBase)
+        .map(
+            volume ->
+                drive.key()
+                    + ": '"
+                    + volume
+                    + "' is a template's read-only base image: clone the template, or convert it to a"
+                    + " regular disk with 'qm disk move'");
   }
 
   /** swtpm would take such an image for an empty state, and overwrite it. */

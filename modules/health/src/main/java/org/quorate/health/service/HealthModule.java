@@ -26,6 +26,7 @@ import org.quorate.health.checks.ClusterFacts;
 import org.quorate.health.checks.ConfigurationChecks;
 import org.quorate.health.checks.DataProtectionChecks;
 import org.quorate.health.checks.FencingChecks;
+import org.quorate.health.checks.FirewallCheck;
 import org.quorate.health.checks.HaChecks;
 import org.quorate.health.checks.HostChecks;
 import org.quorate.health.checks.LinkCheck;
@@ -186,6 +187,7 @@ public final class HealthModule {
         new HealthCheck("guests", REGULARLY, ha::guests),
         new HealthCheck("backups", REGULARLY, data::backups),
         new HealthCheck("replication", REGULARLY, data::replication),
+        new HealthCheck("firewall", RARELY, new FirewallCheck(cluster)::run),
         new HealthCheck("configuration", RARELY, configuration::configuration),
         new HealthCheck("notifications", REGULARLY, configuration::notifications));
   }

@@ -26,23 +26,39 @@ public final class BackupJobList {
   private final CronJobs cron;
   private final StorageConfig storages;
 
-  private BackupJobList(Tree tree) throws IOException {
+  private BackupJobList(String jobs, String crontab, StorageConfig storages) {
     configured =
-        SectionConfig.parse(tree.read(FILE).orElse("")).sections().stream()
+        SectionConfig.parse(jobs).sections().stream()
             .filter(job -> job.type().equals(BackupJobs.TYPE))
             .toList();
-    cron = CronJobs.parse(tree.file(CronJobs.FILE).map(file -> file.text()).orElse(""));
-    storages =
-        tree.file(StorageConfig.PATH).map(StorageConfig::parse).orElseGet(StorageConfig::absent);
+    cron = CronJobs.parse(crontab);
+    this.storages = storages;
+  }
+
+  /** From the texts of {@code jobs.cfg} and {@code vzdump.cron}. */
+  public static BackupJobList of(String jobs, String crontab, StorageConfig storages) {
+    return new BackupJobList(jobs, crontab, storages);
+  }
+
+  private static BackupJobList of(Tree tree) throws IOException {
+    return of(
+        tree.read(FILE).orElse(""),
+        tree.read(CronJobs.FILE).orElse(""),
+        tree.file(StorageConfig.PATH).map(StorageConfig::parse).orElseGet(StorageConfig::absent));
   }
 
   public static BackupJobList read(SectionFile jobs) throws IOException {
-    return new BackupJobList(jobs.tree());
+    return of(jobs.tree());
+  }
+
+  /** The lines of {@code vzdump.cron} that do not run. */
+  public List<FileNotice> ignoredLines() {
+    return cron.notices();
   }
 
   /** The jobs that cannot run, and the options without effect that somebody may rely on. */
   public static List<FileNotice> notices(Tree tree) throws IOException {
-    BackupJobList list = new BackupJobList(tree);
+    BackupJobList list = of(tree);
     List<FileNotice> notices = new ArrayList<>(list.cron.notices());
     for (Section job : list.configured) {
       list.problems(job).forEach(problem -> notices.add(job.notice(FILE, problem)));
@@ -54,7 +70,8 @@ public final class BackupJobList {
     return notices;
   }
 
-  private List<String> problems(Section job) {
+  /** Why one of its jobs cannot run, and its options without effect that somebody may rely on. */
+  public List<String> problems(Section job) {
     if (Flag.isOff(job.get("enabled").orElse(""))) {
       return List.of();
     }

@@ -12,6 +12,7 @@ import org.quorate.guest.HookScript;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
+import org.quorate.guest.firewall.UnenforcedFirewall;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.IgnoredSettings;
 import org.quorate.guest.lxc.config.MountPoint;
@@ -99,6 +100,7 @@ public record ContainerStart(
           ownership.notStarted(vmid) + ": " + String.join("; ", config.invalidOptions()));
     }
     IgnoredSettings.in(config).forEach(ignored -> progress.line("WARN: " + ignored));
+    new UnenforcedFirewall(store.root()).warn(store.type(), vmid, config.values(), progress);
     // The script may be what mounts a bind mount's source, or creates the bridge or the device.
     try {
       cleanup.hooks().run(vmid, config, HookScript.Phase.PRE_START, progress);

@@ -132,7 +132,8 @@ public final class ContainerStartCheck {
     return config.withValues(new TreeMap<>(config.pending().over(config.values())));
   }
 
-  private static Map<VolumeId, VolumeProbe.Access> volumes(ContainerConfig config) {
+  /** Every volume that a start opens. */
+  public static Map<VolumeId, VolumeProbe.Access> volumes(ContainerConfig config) {
     Map<VolumeId, VolumeProbe.Access> needed = new LinkedHashMap<>();
     for (MountPoint mount : config.mountPoints()) {
       VolumeProbe.Access access =

@@ -10,6 +10,7 @@ import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.firewall.UnenforcedFirewall;
 import org.quorate.guest.hotplug.qmp.DeviceTopologyReader;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationForecast;
@@ -125,6 +126,7 @@ public final class LiveMigration {
       MigrationId id = MigrationId.of(random.nextLong());
       Migration migration = new Migration(vmid, id, settings.node());
       progress.line("starting migration of VM " + vmid + " to node '" + target + "'");
+      new UnenforcedFirewall(store.root()).warn(store.type(), vmid, config.values(), progress);
       try (RunningOperation running = migrationRecords.beginOutgoing(vmid, new Entry(target, id))) {
         store.write(vmid, store.require(vmid).with("lock", ConfigLock.MIGRATE));
         MigrationSource source =

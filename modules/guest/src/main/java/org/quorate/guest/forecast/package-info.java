@@ -1,0 +1,5 @@
+/** Predicts the starts of the guests in a copy of {@code /etc/pve}, without a daemon. */
+@NullMarked
+package org.quorate.guest.forecast;
+
+import org.jspecify.annotations.NullMarked;

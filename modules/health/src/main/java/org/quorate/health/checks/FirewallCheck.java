@@ -1,0 +1,78 @@
+package org.quorate.health.checks;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorate.guest.firewall.UnenforcedFirewall;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.health.CheckOutcome;
+import org.quorate.health.Finding;
+import org.quorate.health.node.NodeReport;
+import org.quorate.model.GuestType;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
+import org.quorate.model.config.GuestConfig;
+
+/** The check {@code firewall}: rules of Proxmox VE's firewall that are enabled and not enforced. */
+public record FirewallCheck(ClusterFacts cluster) {
+  public CheckOutcome run() throws IOException {
+    UnenforcedFirewall firewall = new UnenforcedFirewall(cluster.ha().tree().root());
+    // A node that has never published a report runs Proxmox VE, which enforces the rules.
+    List<NodeName> nodes =
+        cluster.nodes().stream()
+            .filter(node -> cluster.view().published(node, NodeReport.KEY).isPresent())
+            .toList();
+    List<Finding> findings = new ArrayList<>();
+    for (Map.Entry<ServiceId, NodeName> home : cluster.ha().homes().entrySet()) {
+      if (nodes.contains(home.getValue())) {
+        guest(firewall, home.getKey(), home.getValue()).ifPresent(findings::add);
+      }
+    }
+    for (NodeName node : nodes) {
+      host(firewall, node).ifPresent(findings::add);
+    }
+    return CheckOutcome.of("no guest or host relies on firewall rules", findings);
+  }
+
+  private Optional<Finding> guest(UnenforcedFirewall firewall, ServiceId sid, NodeName node) {
+    GuestType type = GuestType.of(sid).orElseThrow();
+    VmId vmid = VmId.parse(sid.name());
+    String id = "firewall/" + vmid;
+    Optional<Finding> finding;
+    try {
+      GuestConfig config =
+          GuestConfig.parse(cluster.ha().tree().read(HaFiles.guestPath(sid, node)).orElse(""));
+      finding =
+          config.isTemplate()
+              ? Optional.empty()
+              : firewall
+                  .ofGuest(type, vmid, config.settings())
+                  .map(gap -> Finding.critical(id, gap.problem(), gap.remedy()));
+    } catch (IOException | InvalidInput unreadable) {
+      finding = Optional.of(unknown(id, type.label(vmid), unreadable));
+    }
+    return finding.map(found -> found.about(Finding.VMID, vmid));
+  }
+
+  private static Optional<Finding> host(UnenforcedFirewall firewall, NodeName node) {
+    String id = "firewall/node:" + node;
+    Optional<Finding> finding;
+    try {
+      finding = firewall.ofHost(node).map(gap -> Finding.warning(id, gap.problem(), gap.remedy()));
+    } catch (IOException unreadable) {
+      finding = Optional.of(unknown(id, "node '" + node + "'", unreadable));
+    }
+    return finding.map(found -> found.about(Finding.NODE, node));
+  }
+
+  private static Finding unknown(String id, String subject, Exception unreadable) {
+    return Finding.warning(
+        id,
+        subject + " may have firewall rules, which are not enforced: " + unreadable.getMessage(),
+        "Repair or remove the file.");
+  }
+}

@@ -1,0 +1,31 @@
+package org.quorate.model.tree;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
+
+/** Reads a configuration file whose absence must be told from a failure to read it. */
+public final class TextFiles {
+  private TextFiles() {}
+
+  /**
+   * The file; empty if it does not exist. A link without a target is not absent, a pipe would
+   * block, and binary data would pass for a file without settings.
+   *
+   * @throws IOException see {@link org.quorate.model.io.ReadFailure}
+   */
+  public static Optional<FileText> read(Path path) throws IOException {
+    if (Files.exists(path, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(path)) {
+      throw new IOException("it is not a regular file, or a link to one");
+    }
+    Optional<FileText> file = Mount.read(path, ReadLimit.DEFAULT::readBytes).map(FileText::of);
+    if (file.filter(found -> found.text().indexOf('\0') >= 0).isPresent()) {
+      throw new IOException("it is not a text file");
+    }
+    return file;
+  }
+}

@@ -1,0 +1,131 @@
+package org.quorate.preflight;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.quorate.model.NodeName;
+import org.quorate.model.Quoted;
+import org.quorate.preflight.Reason.Topic;
+import org.quorate.storage.DirectoryLayout;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.StorageConfig;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.StorageType;
+import org.quorate.storage.VolumeId;
+
+/** Checks the storages of {@code storage.cfg}, and the volumes that guests have on them. */
+record StorageChecks(SiteCopy site) {
+  /** The packages that a type needs, and that Quorate's package does not bring. */
+  private static final Map<String, String> PACKAGES =
+      Map.of(
+          "btrfs", "btrfs-progs",
+          "cephfs", "ceph-common",
+          "cifs", "cifs-utils",
+          "iscsi", "open-iscsi",
+          "lvmthin", "thin-provisioning-tools",
+          "nfs", "nfs-common",
+          "rbd", "ceph-common",
+          "zfspool", "zfs-dkms and zfsutils-linux");
+
+  List<Item> all() throws IOException {
+    StorageConfig config = site.storages();
+    List<Item> items = new ArrayList<>();
+    if (!site.has(StorageConfig.PATH)) {
+      return items;
+    }
+    for (StorageDefinition storage : config.storages()) {
+      items.add(of(storage));
+    }
+    new TreeMap<>(config.skipped())
+        .forEach(
+            (id, notice) -> {
+              Item.Draft draft = new Item.Draft();
+              draft.reasons.add(Reason.change(Topic.OPTION, notice.toString()));
+              items.add(draft.item(Item.Kind.STORAGE, id, ""));
+            });
+    return items;
+  }
+
+  private Item of(StorageDefinition storage) {
+    Item.Draft draft = new Item.Draft();
+    unsupported(storage).ifPresent(draft.reasons::add);
+    if (storage.isSupported()) {
+      StorageType type = StorageType.defined(storage.type());
+      for (String key : type.needed()) {
+        draft.check(
+            Topic.OPTION,
+            () -> {
+              var unused = storage.needed(key);
+            });
+      }
+      Optional.ofNullable(PACKAGES.get(storage.type()))
+          .ifPresent(names -> draft.notes.add("install " + names + " on the hosts"));
+      if (storage.flag("snapshot-as-volume-chain", false)) {
+        draft.notes.add(
+            "guests run on its volume chains, but their snapshots cannot be used: see"
+                + " docs/guide/storage.md");
+      }
+      if (!storage.shared()) {
+        draft.unchecked.add("whether it is on the system disk, which a reinstallation erases");
+      }
+    }
+    return draft.item(Item.Kind.STORAGE, storage.id(), storage.type());
+  }
+
+  /** Why nothing can use this storage; empty if its type is supported. */
+  static Optional<Reason> unsupported(StorageDefinition storage) {
+    if (storage.isSupported()) {
+      return Optional.empty();
+    }
+    String named = "storage '" + storage.id() + "' ";
+    return Optional.of(
+        storage.type().equals("pbs")
+            ? Reason.stay(
+                Topic.BACKUP_SERVER,
+                named
+                    + "is a Proxmox Backup Server, which is not supported: back up to a directory,"
+                    + " NFS, CIFS or CephFS storage, and keep a Proxmox VE host to restore its backups")
+            : Reason.stay(
+                Topic.STORAGE,
+                named
+                    + "has type '"
+                    + Quoted.of(storage.type())
+                    + "', which is not supported: move its volumes to another storage first"));
+  }
+
+  /** Checks a volume that the start of a guest on that node opens. */
+  void volume(Optional<NodeName> node, VolumeId volume, Item.Draft draft) throws IOException {
+    StorageConfig config = site.storages();
+    Optional<StorageDefinition> found = config.storage(volume.storage());
+    if (found.isEmpty()) {
+      if (site.has(StorageConfig.PATH)) {
+        draft.reasons.add(
+            Reason.change(
+                Topic.STORAGE,
+                config.absence(volume.storage()) + ": define it, or remove '" + volume + "'"));
+      }
+      return;
+    }
+    StorageDefinition storage = found.get();
+    unsupported(storage)
+        .or(
+            () ->
+                node.flatMap(storage::refusal)
+                    .map(
+                        why ->
+                            Reason.change(Topic.STORAGE, why + ": change that with 'pvesm set'")))
+        .ifPresent(draft.reasons::add);
+    if (storage.isSupported()
+        && !storage.isDirectory()
+        && DirectoryLayout.format(volume) == DiskFormat.QCOW2) {
+      draft.reasons.add(
+          Reason.change(
+              Topic.STORAGE,
+              "'%s' is qcow2 on a block storage, which runs but cannot be backed up, resized or snapshotted: convert it with 'qm disk move --format raw' while the VM is stopped"
+                  .formatted(volume)));
+    }
+  }
+}
