@@ -9,7 +9,17 @@ import org.quorate.model.StorageId;
  * @param bytesPerSecond the bandwidth limit; 0 for none
  */
 public record BackupOptions(
-    StorageId storage, String compression, long bytesPerSecond, FileBackupOptions files) {
+    StorageId storage,
+    String compression,
+    long bytesPerSecond,
+    FileBackupOptions files,
+    ArchiveFormat format) {
+  /** For the default format. */
+  public BackupOptions(
+      StorageId storage, String compression, long bytesPerSecond, FileBackupOptions files) {
+    this(storage, compression, bytesPerSecond, files, ArchiveFormat.TAR);
+  }
+
   /** For a backup of disks. */
   public BackupOptions(StorageId storage, String compression, long bytesPerSecond) {
     this(storage, compression, bytesPerSecond, FileBackupOptions.DEFAULT);

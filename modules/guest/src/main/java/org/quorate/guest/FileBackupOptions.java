@@ -24,4 +24,14 @@ public record FileBackupOptions(
   public FileBackupOptions {
     excluded = List.copyOf(excluded);
   }
+
+  /** What the compressor adds to an archive's name; it also compresses a VM's VMA archive. */
+  public String compressorSuffix() {
+    return switch (compressor) {
+      case "zstd" -> ".zst";
+      case "gzip" -> ".gz";
+      case "lzop" -> ".lzo";
+      default -> "";
+    };
+  }
 }

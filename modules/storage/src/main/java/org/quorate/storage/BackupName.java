@@ -2,7 +2,10 @@ package org.quorate.storage;
 
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.VmId;
@@ -39,6 +42,22 @@ public record BackupName(String type, VmId vmid, LocalDateTime time) {
                   Integer.parseInt(m.group(8)))));
     } catch (DateTimeException noDate) {
       return Optional.empty();
+    }
+  }
+
+  /**
+   * The name for a new backup. Names have a resolution of seconds, and the clock can step back: it
+   * must not be that of an earlier backup, in any format.
+   */
+  public static BackupName free(
+      String type, VmId vmid, LocalDateTime now, List<StoredFile> present) {
+    Set<BackupName> taken = new HashSet<>();
+    present.forEach(file -> parse(file.id().name()).ifPresent(taken::add));
+    for (LocalDateTime time = now.withNano(0); ; time = time.plusSeconds(1)) {
+      BackupName name = new BackupName(type, vmid, time);
+      if (!taken.contains(name)) {
+        return name;
+      }
     }
   }
 

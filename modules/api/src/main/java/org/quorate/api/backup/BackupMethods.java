@@ -16,6 +16,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.disclosure.GuestView;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.api.rights.VolumeRights;
+import org.quorate.guest.backup.VmBackup;
 import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.lxc.backup.ContainerArchive;
@@ -24,7 +25,6 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
 import org.quorate.storage.Content;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.archive.BackupArchive;
 import org.quorate.storage.node.Storages;
 
 /** {@code /nodes/{node}/vzdump}: runs a backup now. */
@@ -146,7 +146,7 @@ public final class BackupMethods implements MethodSet {
     byte[] config =
         ContainerArchive.isOne(file)
             ? ContainerArchive.config(file).bytes()
-            : BackupArchive.config(file);
+            : VmBackup.of(file).configFile();
     return GuestView.text(call, FileText.of(config).text());
   }
 }

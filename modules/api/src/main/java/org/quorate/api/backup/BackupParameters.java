@@ -2,6 +2,7 @@ package org.quorate.api.backup;
 
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
+import org.quorate.guest.ArchiveFormat;
 import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.guest.backup.job.IgnoredOption;
 
@@ -66,6 +67,10 @@ final class BackupParameters {
             Type.text(1024),
             "Containers: leave out temporary files and PID files (default: 1)")
         .optional("tmpdir", Type.text(1024), "Containers: directory for the copy of mode suspend")
+        .optional(
+            ArchiveFormat.OPTION,
+            Type.oneOf("tar", "vma"),
+            "VMs: tar (the default, with checksums) or vma, which Proxmox VE can restore")
         .optional("node", Type.NODE, "Only run on this node");
     for (String name :
         new String[] {

@@ -13,7 +13,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
-import org.quorate.guest.backup.BackupVerification;
+import org.quorate.guest.backup.VmBackup;
 import org.quorate.guest.backup.job.VzdumpProgress;
 import org.quorate.guest.lxc.backup.ContainerArchive;
 import org.quorate.model.VmId;
@@ -97,7 +97,7 @@ public final class VerifyMethods implements MethodSet {
               Verification result =
                   ContainerArchive.isOne(archive)
                       ? ContainerArchive.verify(archive, new VzdumpProgress(log))
-                      : BackupVerification.verify(archive, new VzdumpProgress(log));
+                      : VmBackup.of(archive).verify(new VzdumpProgress(log));
               switch (result) {
                 case VERIFIED -> log.line("'" + name + "': " + result.text());
                 case NO_DIGESTS -> log.warn("'" + name + "': " + result.text());

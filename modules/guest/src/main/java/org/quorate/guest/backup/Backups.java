@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntConsumer;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
@@ -27,6 +27,7 @@ import org.quorate.guest.GuestLocks;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.CompressedCopy;
 import org.quorate.guest.blocks.DurableWrites;
+import org.quorate.guest.blocks.LocalExports;
 import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.config.Drive;
@@ -36,12 +37,10 @@ import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
-import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.ByteSize;
 import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
-import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
@@ -54,7 +53,6 @@ import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.archive.BackupArchive;
 import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.directory.PartialFile;
 import org.quorate.storage.image.Image;
@@ -119,15 +117,14 @@ public final class Backups {
     Running backup = lock(vmid);
     VmConfig config = backup.config;
     try {
-      String name = freeName(files, request.storage(), vmid, now);
+      String name = freeName(files, request, vmid, now);
       try (PartialFile archive = files.receive(Content.BACKUP, name);
           FileChannel channel =
               FileChannel.open(archive.path(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
         progress.line("creating archive '" + archive.id() + "'");
-        var writer = new BackupArchive.Writer(channel, now.toEpochSecond(ZoneOffset.UTC));
-        writer.config(saved(config));
-        save(vmid, config, request, new Target(writer, archive.path(), files, name), progress);
-        writer.finish(BackupVerification.reporting("computing the checksum of", progress));
+        BackupOutput output = output(vmid, archive, channel, request, now, progress);
+        save(vmid, config, new Target(output, files, name), progress);
+        output.finish();
         archive.keep();
         // Older backups may be pruned next, so the new name has to be durable too.
         try (DurableWrites named = DurableWrites.toNew(storages.path(archive.id()).toString())) {
@@ -141,22 +138,39 @@ public final class Backups {
     }
   }
 
-  /**
-   * Names have a resolution of seconds, and the clock can step back: a backup must not replace an
-   * earlier one.
-   */
   private static String freeName(
-      DirectoryFiles files, StorageId storage, VmId vmid, LocalDateTime now) throws IOException {
-    for (LocalDateTime time = now; ; time = time.plusSeconds(1)) {
-      String name = new BackupName(GuestType.VM.apiName(), vmid, time) + ".tar";
-      if (files.find(new VolumeId(storage, Content.BACKUP.word() + "/" + name)).isEmpty()) {
-        return name;
-      }
-    }
+      DirectoryFiles files, BackupOptions request, VmId vmid, LocalDateTime now)
+      throws IOException {
+    String suffix =
+        switch (request.format()) {
+          case TAR -> ".tar";
+          case VMA -> ".vma" + request.files().compressorSuffix();
+        };
+    return BackupName.free(GuestType.VM.apiName(), vmid, now, files.list(Content.BACKUP)) + suffix;
   }
 
-  private record Target(
-      BackupArchive.Writer writer, Path file, DirectoryFiles files, String name) {}
+  private BackupOutput output(
+      VmId vmid,
+      PartialFile archive,
+      FileChannel channel,
+      BackupOptions request,
+      LocalDateTime now,
+      Progress progress) {
+    return switch (request.format()) {
+      case TAR ->
+          new TarOutput(
+              archive.path(), channel, now.toEpochSecond(ZoneOffset.UTC), request, progress);
+      case VMA ->
+          new VmaOutput(
+              archive,
+              now.atZone(ZoneId.systemDefault()).toEpochSecond(),
+              settings.nodes().resolveSibling("firewall/" + vmid + ".fw"),
+              request,
+              progress);
+    };
+  }
+
+  private record Target(BackupOutput output, DirectoryFiles files, String name) {}
 
   /** A backup of this daemon that has locked its guest. */
   private final class Running {
@@ -236,17 +250,17 @@ public final class Backups {
     return disks;
   }
 
-  private void save(
-      VmId vmid, VmConfig config, BackupOptions request, Target target, Progress progress)
+  private void save(VmId vmid, VmConfig config, Target target, Progress progress)
       throws IOException, InterruptedException {
     List<Disk> disks = disks(config, progress);
     Map<String, PartialFile> aside = new HashMap<>();
+    List<BackupOutput.Source> sources = new ArrayList<>();
     try (StorageDaemon daemon = StorageDaemon.start(settings.run())) {
       if (processes.find(vmid).isEmpty()) {
         for (Disk disk : disks) {
-          write(
-              daemon.blocks(), opened(daemon, disk, disk.image()), disk, request, target, progress);
+          sources.add(opened(daemon, disk, disk.image()));
         }
+        target.output().write(saved(config), sources);
         return;
       }
       for (Disk disk : disks) {
@@ -257,21 +271,18 @@ public final class Backups {
         take(moment, vmid, config, disks, aside, progress);
         for (Disk disk : disks) {
           if (disk.seen()) {
-            try {
-              write(blocks, moment.node(disk.key()), disk, request, target, progress);
-            } catch (IOException failed) {
-              throw moment.explain(failed);
-            }
+            sources.add(
+                new BackupOutput.Source(
+                    disk.key(), disk.volume(), blocks, moment.node(disk.key())));
           } else {
             String copy = requireNonNull(aside.get(disk.key())).path().toString();
-            write(
-                daemon.blocks(),
-                opened(daemon, disk, disk.image().copiedTo(copy)),
-                disk,
-                request,
-                target,
-                progress);
+            sources.add(opened(daemon, disk, disk.image().copiedTo(copy)));
           }
+        }
+        try {
+          target.output().write(saved(config), sources);
+        } catch (IOException failed) {
+          throw moment.explain(failed);
         }
         // A fleecing image that lost a write may have supplied wrong blocks.
         for (PartialFile file : aside.values()) {
@@ -336,27 +347,13 @@ public final class Backups {
     }
   }
 
-  private static String opened(StorageDaemon daemon, Disk disk, Image image)
+  private static BackupOutput.Source opened(StorageDaemon daemon, Disk disk, Image image)
       throws IOException, InterruptedException {
     Map<String, Object> node = image.node();
     node.put("node-name", disk.key());
     node.put("read-only", true);
     daemon.blocks().add(node);
-    return disk.key();
-  }
-
-  private static void write(
-      BlockLayer blocks,
-      String node,
-      Disk disk,
-      BackupOptions request,
-      Target target,
-      Progress progress)
-      throws IOException, InterruptedException {
-    IntConsumer percent = DiskCopy.percent(disk.key(), progress);
-    new CompressedCopy(blocks, target.file(), request.compression(), request.bytesPerSecond())
-        .write(node, disk.volume().size().bytes(), target.writer().begin(), percent);
-    target.writer().end(disk.key());
+    return new BackupOutput.Source(disk.key(), disk.volume(), daemon.blocks(), disk.key());
   }
 
   /** Recovers {@link #KIND}: aborts the backup and unlocks the guest. */
@@ -371,6 +368,7 @@ public final class Backups {
         if (processes.find(vmid).isPresent()) {
           BlockLayer blocks = processes.blocks(vmid);
           CompressedCopy.release(blocks);
+          LocalExports.release(blocks);
           PointInTimeView.release(blocks);
         }
         unlock(vmid);

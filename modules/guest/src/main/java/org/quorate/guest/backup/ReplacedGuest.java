@@ -2,7 +2,6 @@ package org.quorate.guest.backup;
 
 import java.io.IOException;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,7 +18,6 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.archive.BackupArchive;
 
 /**
  * What becomes of the volumes and snapshots of a guest that a restore replaces.
@@ -50,9 +48,7 @@ record ReplacedGuest(DiskSnapshots diskSnapshots, VmId vmid, VmConfig config) {
    * The volumes to free: disks whose slot the backup fills, saved memory and cloud-init drives. A
    * disk with {@code backup=0} is in no backup, so it always stays.
    */
-  Set<VolumeId> replacedBy(List<BackupArchive.Entry> saved, VmConfig restored) {
-    Set<String> slots = new HashSet<>();
-    saved.forEach(entry -> entry.disk().ifPresent(slots::add));
+  Set<VolumeId> replacedBy(Set<String> slots, VmConfig restored) {
     Set<VolumeId> replaced = new HashSet<>();
     for (Map.Entry<String, String> option : config.values().entrySet()) {
       GuestDisks.drive(option.getKey(), option.getValue())

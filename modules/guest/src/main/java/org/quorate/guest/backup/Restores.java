@@ -4,11 +4,12 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -38,11 +39,10 @@ import org.quorate.model.config.Flag;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.archive.BackupArchive;
 import org.quorate.storage.archive.FileVersion;
-import org.quorate.storage.image.BlockOptions;
 import org.quorate.storage.node.Storages;
 
 /** Restores guests from backups. */
@@ -156,19 +156,27 @@ public final class Restores {
    * @throws InvalidInput when the file is no backup
    */
   public VmConfig config(Path archive) throws IOException {
+    return open(archive).config();
+  }
+
+  private static VmBackup open(Path archive) throws IOException {
     String name = String.valueOf(archive.getFileName());
     if (BackupName.parse(name)
         .filter(backup -> backup.type().equals(GuestType.CONTAINER.apiName()))
         .isPresent()) {
       throw new InvalidInput("'" + name + "' is a container's backup: use 'pct restore'");
     }
-    return VmConfig.parse(BackupArchive.config(archive));
+    return VmBackup.of(archive);
   }
 
   /** Runs the checks of {@link #restore} that do not read the disks. */
   public void check(Path archive, VmId vmid, Request request) throws IOException {
-    var readable = config(archive);
-    BackupVerification.requireValidDisks(archive);
+    check(open(archive), vmid, request);
+  }
+
+  private void check(VmBackup backup, VmId vmid, Request request) throws IOException {
+    var readable = backup.config();
+    var valid = backup.disks();
     if (request.storage().isPresent()) {
       storages.requireImages(request.storage().get());
     }
@@ -194,16 +202,23 @@ public final class Restores {
   public void restore(Path archive, VmId vmid, Request request, Progress progress)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
-      check(archive, vmid, request);
+      FileVersion version = FileVersion.of(archive);
+      VmBackup backup = open(archive);
+      check(backup, vmid, request);
       try {
-        restoreLocked(archive, vmid, request, progress);
+        restoreLocked(new Source(archive, version, backup), vmid, request, progress);
       } finally {
         activeVolumes.release(vmid);
       }
     }
   }
 
-  private void restoreLocked(Path archive, VmId vmid, Request request, Progress progress)
+  /**
+   * @param version of the file before it was first read
+   */
+  private record Source(Path file, FileVersion version, VmBackup backup) {}
+
+  private void restoreLocked(Source source, VmId vmid, Request request, Progress progress)
       throws IOException, InterruptedException {
     Optional<VmConfig> before = store.read(vmid);
     ReplacedGuest old = new ReplacedGuest(diskSnapshots, vmid, before.orElseGet(VmConfig::empty));
@@ -211,16 +226,19 @@ public final class Restores {
     Set<VolumeId> replaced;
     boolean done = false;
     try {
-      FileVersion verified = FileVersion.of(archive);
-      progress.line("archive: " + BackupVerification.verify(archive, progress).text());
-      VmConfig config = restored(archive, vmid, request, old, allocated, progress);
-      replaced = old.replacedBy(BackupArchive.entries(archive), config);
-      if (!FileVersion.of(archive).equals(verified)) {
+      VmBackup backup = source.backup();
+      backup.prepareRestore(progress);
+      SequencedMap<String, Volume> disks = new LinkedHashMap<>();
+      VmConfig config = restored(backup, vmid, request, old, allocated, disks, progress);
+      backup.extract(
+          disks, new RestoreTarget(storages, diskCopy, settings.run(), bytesPerSecond), progress);
+      replaced = old.replacedBy(disks.keySet(), config);
+      if (!FileVersion.of(source.file()).equals(source.version())) {
         throw new IOException(
             "cannot restore VM "
                 + vmid
                 + ": '"
-                + archive
+                + source.file()
                 + "' changed during the restore. Try again when nothing writes to it");
       }
       allocated.replace(replaced);
@@ -247,26 +265,29 @@ public final class Restores {
     }
   }
 
+  /**
+   * Allocates the guest's volumes, and returns its configuration.
+   *
+   * @param disks receives the empty volumes for the archived disks, by option
+   */
   private VmConfig restored(
-      Path archive,
+      VmBackup backup,
       VmId vmid,
       Request request,
       ReplacedGuest old,
       NewDisks allocated,
+      Map<String, Volume> disks,
       Progress progress)
       throws IOException, InterruptedException {
-    VmConfig saved = config(archive);
+    VmConfig saved = backup.config();
     saved.problems().forEach(problem -> progress.warn("configuration in the backup: " + problem));
-    Map<String, BackupArchive.Entry> disks = new HashMap<>();
-    for (BackupArchive.Entry entry : BackupArchive.entries(archive)) {
-      entry.disk().ifPresent(key -> disks.put(key, entry));
-    }
+    Map<String, DiskSize> sizes = backup.disks();
     SortedMap<String, String> values = new TreeMap<>(saved.values());
     values.keySet().removeAll(NOT_RESTORED);
     values.keySet().removeIf(key -> key.startsWith("unused"));
     List<VolumeId> doubtful = new ArrayList<>(); // they may be the disks that the backup lacks
     for (Drive drive : Drive.in(values)) {
-      BackupArchive.Entry entry = disks.get(drive.key());
+      DiskSize size = sizes.get(drive.key());
       Optional<VolumeId> was = drive.volume();
       if (drive.isSeed()) {
         StorageId storage = target(drive.key(), was.orElseThrow(), request);
@@ -276,9 +297,13 @@ public final class Restores {
           allocated.add(seed.id());
         }
         values.put(drive.key(), drive.allocated(seed.id(), seed.size()).toString());
-      } else if (entry != null && was.isPresent()) {
+      } else if (size != null && was.isPresent()) {
         StorageId storage = target(drive.key(), was.get(), request);
-        Volume made = disk(archive, entry, drive, vmid, storage, allocated, progress);
+        DiskFormat format = storages.format(storage, DirectoryLayout.format(was.get()));
+        Volume made = guestDisks.allocate(storage, vmid, format, size, progress);
+        allocated.add(made.id());
+        progress.line(drive.key() + ": restoring to '" + made.id() + "', " + made.size());
+        disks.put(drive.key(), made);
         values.put(drive.key(), drive.allocated(made.id(), made.size()).toString());
       } else if (!drive.cdrom() && (was.isEmpty() || !old.hasExcluded(drive.key(), was.get()))) {
         values.remove(drive.key());
@@ -309,32 +334,6 @@ public final class Restores {
     } catch (InvalidInput unusable) {
       throw new Refused(key + ": " + unusable.getMessage() + "; choose another with --storage");
     }
-  }
-
-  private Volume disk(
-      Path archive,
-      BackupArchive.Entry entry,
-      Drive drive,
-      VmId vmid,
-      StorageId storage,
-      NewDisks allocated,
-      Progress progress)
-      throws IOException, InterruptedException {
-    DiskFormat format =
-        storages.format(storage, DirectoryLayout.format(drive.volume().orElseThrow()));
-    Volume made =
-        guestDisks.allocate(
-            storage, vmid, format, BackupVerification.diskSize(archive, entry), progress);
-    allocated.add(made.id());
-    progress.line(drive.key() + ": restoring to '" + made.id() + "', " + made.size());
-    Map<String, Object> file = Map.of("driver", "file", "filename", archive.toString());
-    Map<String, Object> member = Map.of("driver", "raw", "offset", entry.offset(), "file", file);
-    String image =
-        BlockOptions.fileName(Map.of("file", member, "backing", BlockOptions.NO_BACKING));
-    diskCopy
-        .limitedTo(bytesPerSecond)
-        .fill(drive.key(), List.of("-f", "qcow2", image), made, progress);
-    return made;
   }
 
   /** The storages that a restore writes to. */

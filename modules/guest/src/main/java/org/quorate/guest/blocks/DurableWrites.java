@@ -218,7 +218,7 @@ public final class DurableWrites implements AutoCloseable {
     return FLUSH + Integer.toHexString(node.hashCode());
   }
 
-  private static IOException notDurable(String target, IOException cause) {
+  static IOException notDurable(String target, IOException cause) {
     return new IOException(
         "cannot flush the writes to "
             + target

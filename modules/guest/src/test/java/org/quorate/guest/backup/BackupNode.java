@@ -7,11 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.guest.BackupLog;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vm.Guests;
@@ -74,6 +76,18 @@ final class BackupNode {
 
   Path backUp(VmId vmid) throws Exception {
     return backUp(vmid, "store", Progress.SILENT);
+  }
+
+  /** As {@code vzdump --archive-format vma --compress WORD}. */
+  Path backUpAsVma(VmId vmid, String storage, String compress, Progress log) throws Exception {
+    now = now.plusSeconds(1);
+    BackupRequest request =
+        BackupRequest.of(
+            Map.of("all", "1", "storage", storage, "archive-format", "vma", "compress", compress));
+    BackupOptions options =
+        new BackupOptions(
+            request.storage(), request.compression(), 0, request.files(), request.format());
+    return wiring.runtime.storages.path(guests.backups().take(vmid, options, now, log));
   }
 
   /** Restores to the original storages, replacing a guest with that id. */

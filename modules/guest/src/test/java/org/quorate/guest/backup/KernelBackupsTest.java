@@ -99,4 +99,27 @@ class KernelBackupsTest {
       node.guests.driver().destroy(vm, false, true, Progress.SILENT);
     }
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"san", "thin", "zfs"})
+  void aVmaArchiveIsRestoredWithItsZeros(String storage) throws Exception {
+    VmId vm = new VmId(900_140);
+    node.guests.creation().create(vm, Map.of("scsi0", storage + ":0.003"), Progress.SILENT);
+    try {
+      node.wiring.runtime.storages.activate(node.volume(vm, "scsi0"));
+      node.io(vm, "scsi0", "write -P 0 0 3M");
+      node.io(vm, "scsi0", "write -P 7 1M 4k");
+      Path archive = node.backUpAsVma(vm, "store", "0", Progress.SILENT);
+      node.wiring.runtime.storages.activate(node.volume(vm, "scsi0"));
+      node.io(vm, "scsi0", "write -P 9 0 3M");
+      node.restore(archive, vm);
+      node.restore(archive, vm); // on thick LVM, into the extents of the first volume
+      node.wiring.runtime.storages.activate(node.volume(vm, "scsi0"));
+      node.io(vm, "scsi0", "read -P 0 0 1M");
+      node.io(vm, "scsi0", "read -P 7 1M 4k");
+      node.io(vm, "scsi0", "read -P 0 1028k 1M");
+    } finally {
+      node.guests.driver().destroy(vm, false, true, Progress.SILENT);
+    }
+  }
 }

@@ -1,6 +1,7 @@
 package org.quorate.guest.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -19,18 +21,21 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.BackupLog;
 import org.quorate.guest.NodeKeys;
 import org.quorate.guest.ScriptedAgent;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.FailingTargets;
+import org.quorate.guest.blocks.LocalExports;
 import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.volume.PointInTimeDisks;
 import org.quorate.guest.volume.PointInTimeDisks.Disk;
 import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;
 import org.quorate.testing.Suite;
@@ -275,6 +280,92 @@ class RunningBackupTest {
     assertThatThrownBy(() -> node.backUp(VM, "other", Progress.SILENT))
         .isInstanceOf(IOException.class);
     assertThat(dir.resolve("other/dump")).isEmptyDirectory();
+    assertThat(node.guests.config(VM).get("lock")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", ",iothread=1,format=qcow2"})
+  void aVmaArchiveHasTheDisksAsTheyWereWhenItBegan(String options) throws Exception {
+    create(
+        Map.of(
+            "scsi0", "store:0.03125" + options,
+            "scsi1", "store:0.004,ro=1" + options,
+            "bios", "ovmf",
+            "efidisk0", "store:1,efitype=4m",
+            "tpmstate0", "store:1,version=v2.0"));
+    node.io(VM, "scsi0", "write -P 1 0 24M");
+    node.io(VM, "scsi1", "write -P 4 1M 1M");
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    BlockLayer blocks = node.wiring.runtime.processes.blocks(VM);
+    var nodes = blocks.nodes();
+    Path archive = node.backUpAsVma(VM, "store", "zstd", overwriting("-P 2 0 32M"));
+    assertThat(blocks.nodes()).isEqualTo(nodes);
+    node.restore(archive, COPY);
+    node.io(COPY, "scsi0", "read -P 1 0 24M");
+    node.io(COPY, "scsi0", "read -P 0 24M 8M");
+    node.io(COPY, "scsi1", "read -P 4 1M 1M");
+    node.restore(node.backUpAsVma(VM, "store", "0", Progress.SILENT), COPY);
+    node.io(COPY, "scsi0", "read -P 2 0 32M");
+    node.guests.driver().start(COPY, StartOptions.DEFAULT, Progress.SILENT);
+  }
+
+  /** The guest writes to scsi0 when the first part of that disk has been archived. */
+  private Progress overwriting(String range) {
+    return new BackupLog() {
+      @Override
+      public void line(String text) {
+        if (text.matches("scsi0: 1[0-9] %")) {
+          assertThatCode(() -> node.guestWrites(VM, "scsi0", range)).doesNotThrowAnyException();
+        }
+      }
+    };
+  }
+
+  @Test
+  void aVmaArchiveWhosePointInTimeIsLostIsNotKept() throws Exception {
+    targets.tmpfs(dir.resolve("other"), 40);
+    create(Map.of("scsi0", "store:0.0625"));
+    node.io(VM, "scsi0", "write -P 1 0 64M");
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    assertThatThrownBy(() -> node.backUpAsVma(VM, "other", "zstd", overwriting("-P 2 0 64M")))
+        .hasMessageContaining("no space for the fleecing data");
+    assertThat(dir.resolve("other/dump")).isEmptyDirectory();
+    assertThat(node.wiring.runtime.processes.blocks(VM).nodes())
+        .noneMatch(name -> name.startsWith("moment"));
+  }
+
+  @Test
+  void theExportOfAnInterruptedVmaBackupIsRemoved() throws Exception {
+    create(Map.of("scsi0", "store:0.004"));
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    BlockLayer blocks = node.wiring.runtime.processes.blocks(VM);
+    var nodes = blocks.nodes();
+    node.wiring.runtime.store.write(VM, node.guests.config(VM).with("lock", "backup"));
+    var drive =
+        new PointInTimeView.Drive(
+            blocks.size("drive-scsi0"), Files.createFile(dir.resolve("aside")));
+    PointInTimeView view = PointInTimeView.prepare(blocks, new TreeMap<>(Map.of("scsi0", drive)));
+    view.take(() -> {});
+    LocalExports.start(blocks).open(view.node("scsi0"), false).close();
+    view.abandon();
+    node.guests.backups().recover(Backups.KIND.of(VM.toString()), Progress.SILENT);
+    assertThat(blocks.nodes()).isEqualTo(nodes);
+    assertThat(node.backUpAsVma(VM, "store", "0", Progress.SILENT)).exists();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raw", "qcow2"})
+  void aStorageThatLosesWritesGetsNeitherAVmaArchiveNorItsDisks(String format) throws Exception {
+    targets.fileSystem(dir.resolve("other"), 96, 8);
+    create(Map.of("scsi0", "store:0.03,format=" + format));
+    node.io(VM, "scsi0", "write -P 1 0 24M");
+    Path archive = node.backUpAsVma(VM, "store", "0", Progress.SILENT);
+    var request = new Restores.Request(Optional.of(new StorageId("other")), true, false);
+    assertThatThrownBy(() -> node.guests.restores().restore(archive, VM, request, Progress.SILENT))
+        .hasMessageContaining("free space and no I/O errors");
+    node.io(VM, "scsi0", "read -P 1 0 24M");
+    assertThatThrownBy(() -> node.backUpAsVma(VM, "other", "0", Progress.SILENT))
+        .isInstanceOf(IOException.class);
     assertThat(node.guests.config(VM).get("lock")).isEmpty();
   }
 }

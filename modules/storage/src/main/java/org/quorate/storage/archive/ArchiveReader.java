@@ -196,8 +196,8 @@ final class ArchiveReader implements Closeable {
     return new InvalidInput(
         "cannot read backup '"
             + path.getFileName()
-            + "': its header is damaged, or its format is not supported. Restore Proxmox VE vzdump"
-            + " archives (.vma) on a Proxmox VE node");
+            + "': its header is damaged, or its format is not supported. A VM's backup is a tar"
+            + " archive of Quorate or a VMA archive (.vma) of Proxmox VE");
   }
 
   @Override

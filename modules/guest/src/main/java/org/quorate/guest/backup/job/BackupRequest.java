@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.guest.ArchiveFormat;
 import org.quorate.guest.FileBackupOptions;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
@@ -40,6 +41,7 @@ public record BackupRequest(
     String compression,
     long bytesPerSecond,
     FileBackupOptions files,
+    ArchiveFormat format,
     Optional<Retention> retention,
     boolean prune,
     String notes,
@@ -109,6 +111,7 @@ public record BackupRequest(
         compression(options.getOrDefault("compress", "0")),
         number("bwlimit", options.getOrDefault("bwlimit", "0"), "KiB/s") * KIB,
         files(options),
+        ArchiveFormat.parse(options.getOrDefault(ArchiveFormat.OPTION, "tar")),
         retention(options),
         isSet(options, "remove", true),
         options.getOrDefault("notes-template", "{{guestname}}"),

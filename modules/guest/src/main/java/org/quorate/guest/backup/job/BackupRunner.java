@@ -271,7 +271,11 @@ public final class BackupRunner {
       LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());
       BackupOptions how =
           new BackupOptions(
-              request.storage(), request.compression(), request.bytesPerSecond(), request.files());
+              request.storage(),
+              request.compression(),
+              request.bytesPerSecond(),
+              request.files(),
+              request.format());
       VolumeId made = source.archiver().take(vmid, how, now.withNano(0), progress);
       files.note(made, request.notes(names(driver, vmid)));
       if (request.kept()) {

@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.blocks.SendRateLimiter;
+import org.quorate.guest.compression.Compression;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.MountPoint;
-import org.quorate.guest.lxc.rootfs.Compression;
 import org.quorate.guest.lxc.rootfs.RootArchive;
 import org.quorate.model.Progress;
 import org.quorate.storage.archive.SealedTar;
@@ -27,12 +27,7 @@ record ArchiveWriter(
     ContainerConfig config, BackupOptions options, long changedSeconds, PartialFile file) {
   /** The end of the file's name. */
   static String suffix(BackupOptions options) {
-    return switch (options.files().compressor()) {
-      case "zstd" -> ".tar.zst";
-      case "gzip" -> ".tar.gz";
-      case "lzop" -> ".tar.lzo";
-      default -> ".tar";
-    };
+    return ".tar" + options.files().compressorSuffix();
   }
 
   /** The mount points that the archive contains, in mount order. */

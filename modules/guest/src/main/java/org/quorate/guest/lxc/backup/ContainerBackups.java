@@ -6,10 +6,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.guest.BackupOptions;
@@ -106,20 +104,11 @@ public record ContainerBackups(
     }
   }
 
-  /** Retention tells backups apart by their time, so another compression is no other name. */
   private static String freeName(
       DirectoryFiles files, BackupOptions options, VmId vmid, LocalDateTime now)
       throws IOException {
-    Set<BackupName> taken = new HashSet<>();
-    files
-        .list(Content.BACKUP)
-        .forEach(file -> BackupName.parse(file.id().name()).ifPresent(taken::add));
-    for (LocalDateTime time = now; ; time = time.plusSeconds(1)) {
-      BackupName name = new BackupName(GuestType.CONTAINER.apiName(), vmid, time.withNano(0));
-      if (!taken.contains(name)) {
-        return name + ArchiveWriter.suffix(options);
-      }
-    }
+    return BackupName.free(GuestType.CONTAINER.apiName(), vmid, now, files.list(Content.BACKUP))
+        + ArchiveWriter.suffix(options);
   }
 
   private record Locked(ContainerConfig config, RunningOperation running) {}

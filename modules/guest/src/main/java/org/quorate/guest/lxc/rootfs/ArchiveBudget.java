@@ -6,6 +6,7 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.quorate.guest.blocks.SendRateLimiter;
+import org.quorate.guest.compression.BlockInput;
 import org.quorate.model.ByteSize;
 
 /**

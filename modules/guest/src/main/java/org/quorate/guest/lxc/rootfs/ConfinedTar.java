@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.quorate.guest.compression.StreamProcess;
 import org.quorate.guest.lxc.config.IdMap;
 
 /**

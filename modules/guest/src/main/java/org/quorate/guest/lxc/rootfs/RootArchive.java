@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.quorate.guest.compression.StreamProcess;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.guest.lxc.config.MountPoint;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.guest.compression.StreamProcess;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.model.process.Uninterruptible;
 

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.guest.compression.Decompression;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ReadLimit;
 

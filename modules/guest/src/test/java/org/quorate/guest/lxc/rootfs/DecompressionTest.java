@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
+import org.quorate.guest.compression.Decompression;
 
 class DecompressionTest {
   /** More than a pipe holds, so the program stays until it is read. */

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.compression.StreamProcess;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.testing.Suite;

@@ -1,4 +1,4 @@
-package org.quorate.guest.lxc.rootfs;
+package org.quorate.guest.compression;
 
 import java.io.IOException;
 import java.io.InputStream;

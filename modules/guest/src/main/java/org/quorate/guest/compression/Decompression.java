@@ -1,4 +1,4 @@
-package org.quorate.guest.lxc.rootfs;
+package org.quorate.guest.compression;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -11,11 +11,13 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The expanded bytes of a compressed stream. The format is taken from its first bytes. */
 public final class Decompression extends BlockInput {
   private static final int BUFFER_BYTES = 64 << 10;
+  private static final int MAGIC_BYTES = 8;
 
   /** By magic number. The memory limits admit every preset, and zstd's {@code --long=28}. */
   private static final Map<String, List<String>> PROGRAMS =
@@ -32,7 +34,9 @@ public final class Decompression extends BlockInput {
 
   private final String program;
   private final StreamProcess process;
-  private final Thread feeder;
+
+  /** Null if the program reads a file itself. */
+  private final @Nullable Thread feeder;
 
   /** Set by {@link #feeder} if the archive cannot be read. */
   private volatile @Nullable IOException readFailure;
@@ -41,6 +45,12 @@ public final class Decompression extends BlockInput {
     program = argv.getFirst();
     process = new StreamProcess(withoutPrivileges(argv));
     feeder = Thread.ofPlatform().daemon().name("archive-input").start(() -> feed(source));
+  }
+
+  private Decompression(List<String> argv, Path file) throws IOException {
+    program = argv.getFirst();
+    process = new StreamProcess(withoutPrivileges(argv), file);
+    feeder = null;
   }
 
   /** The program parses what a user has uploaded, and needs only its pipes. */
@@ -60,15 +70,36 @@ public final class Decompression extends BlockInput {
   /** The source itself if it is not compressed. */
   public static InputStream of(InputStream source) throws IOException {
     InputStream in = new BufferedInputStream(source, BUFFER_BYTES);
-    in.mark(8);
-    String magic = HexFormat.of().formatHex(in.readNBytes(8));
+    in.mark(MAGIC_BYTES);
+    Optional<List<String>> program = program(in);
     in.reset();
-    for (Map.Entry<String, List<String>> format : PROGRAMS.entrySet()) {
-      if (magic.matches(format.getKey() + ".*")) {
-        return new Decompression(format.getValue(), in);
-      }
+    return program.isPresent() ? new Decompression(program.get(), in) : in;
+  }
+
+  /** The same for a file, whose compressed bytes then do not pass through this process. */
+  public static InputStream of(Path file) throws IOException {
+    Optional<List<String>> program = program(file);
+    return program.isPresent()
+        ? new Decompression(program.get(), file)
+        : Files.newInputStream(file);
+  }
+
+  public static boolean isCompressed(Path file) throws IOException {
+    return program(file).isPresent();
+  }
+
+  private static Optional<List<String>> program(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return program(in);
     }
-    return in;
+  }
+
+  private static Optional<List<String>> program(InputStream in) throws IOException {
+    String magic = HexFormat.of().formatHex(in.readNBytes(MAGIC_BYTES));
+    return PROGRAMS.entrySet().stream()
+        .filter(format -> magic.matches(format.getKey() + ".*"))
+        .map(Map.Entry::getValue)
+        .findAny();
   }
 
   private void feed(InputStream source) {
@@ -103,7 +134,9 @@ public final class Decompression extends BlockInput {
   private void requireSuccess() throws IOException {
     try {
       int code = process.await();
-      feeder.join();
+      if (feeder != null) {
+        feeder.join();
+      }
       IOException failure = readFailure;
       if (failure != null) {
         throw new IOException(String.valueOf(failure.getMessage()), failure);
@@ -125,6 +158,8 @@ public final class Decompression extends BlockInput {
   @Override
   public void close() {
     process.close();
-    feeder.interrupt();
+    if (feeder != null) {
+      feeder.interrupt();
+    }
   }
 }

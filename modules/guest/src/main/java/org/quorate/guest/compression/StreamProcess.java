@@ -1,9 +1,10 @@
-package org.quorate.guest.lxc.rootfs;
+package org.quorate.guest.compression;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -12,7 +13,7 @@ import org.quorate.model.process.BoundProcesses;
 import org.quorate.model.process.OomScore;
 
 /** A program that an archive streams through. It ends with the daemon, or when it is closed. */
-final class StreamProcess implements AutoCloseable {
+public final class StreamProcess implements AutoCloseable {
   /** An archive can provoke a message for each of its entries. */
   private static final int MAX_ERROR_BYTES = 16 << 10;
 
@@ -36,8 +37,17 @@ final class StreamProcess implements AutoCloseable {
   /** Set by {@link #errorReader}. */
   private volatile boolean volumeFull;
 
-  StreamProcess(List<String> argv) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(argv);
+  public StreamProcess(List<String> argv) throws IOException {
+    this(argv, ProcessBuilder.Redirect.PIPE);
+  }
+
+  /** The program reads the file as its standard input, and needs no permission to open it. */
+  StreamProcess(List<String> argv, Path input) throws IOException {
+    this(argv, ProcessBuilder.Redirect.from(input.toFile()));
+  }
+
+  private StreamProcess(List<String> argv, ProcessBuilder.Redirect input) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(argv).redirectInput(input);
     // tar and the decompressors take options from the environment.
     builder.environment().clear();
     builder.environment().put("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
@@ -64,36 +74,36 @@ final class StreamProcess implements AutoCloseable {
   }
 
   /** Whether the program has reported so far that it has no room for a file. */
-  boolean foundVolumeFull() {
+  public boolean foundVolumeFull() {
     return volumeFull;
   }
 
-  long pid() {
+  public long pid() {
     return process.pid();
   }
 
-  OutputStream input() {
+  public OutputStream input() {
     return process.getOutputStream();
   }
 
-  InputStream output() {
+  public InputStream output() {
     return process.getInputStream();
   }
 
   /** Whether it exits within the time. */
-  boolean endsWithin(Duration limit) throws InterruptedException {
+  public boolean endsWithin(Duration limit) throws InterruptedException {
     return process.waitFor(limit);
   }
 
   /** Waits for the exit code. */
-  int await() throws InterruptedException {
+  public int await() throws InterruptedException {
     int code = process.waitFor();
     errorReader.join();
     return code;
   }
 
   /** The first messages, after {@link #await}. */
-  List<String> messages() {
+  public List<String> messages() {
     return errors
         .lines()
         .filter(line -> !line.isBlank())

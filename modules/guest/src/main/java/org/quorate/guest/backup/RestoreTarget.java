@@ -1,0 +1,13 @@
+package org.quorate.guest.backup;
+
+import java.nio.file.Path;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.storage.node.Storages;
+
+/**
+ * What a restore needs of its node to write volumes.
+ *
+ * @param run a directory for the runtime files of QEMU's tools
+ * @param bytesPerSecond the write limit; 0 for none
+ */
+public record RestoreTarget(Storages storages, DiskCopy diskCopy, Path run, long bytesPerSecond) {}

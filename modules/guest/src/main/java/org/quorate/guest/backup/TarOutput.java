@@ -1,0 +1,53 @@
+package org.quorate.guest.backup;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.List;
+import org.quorate.guest.BackupOptions;
+import org.quorate.guest.blocks.CompressedCopy;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.model.Progress;
+import org.quorate.storage.archive.BackupArchive;
+
+/** Writes a {@link BackupArchive}. QEMU itself writes the disks into the file. */
+final class TarOutput implements BackupOutput {
+  private final BackupArchive.Writer writer;
+  private final Path file;
+  private final BackupOptions options;
+  private final Progress progress;
+
+  /**
+   * @param channel of the empty file, open for reading and writing
+   */
+  TarOutput(
+      Path file,
+      FileChannel channel,
+      long changedSeconds,
+      BackupOptions options,
+      Progress progress) {
+    this.writer = new BackupArchive.Writer(channel, changedSeconds);
+    this.file = file;
+    this.options = options;
+    this.progress = progress;
+  }
+
+  @Override
+  public void write(String config, List<Source> disks) throws IOException, InterruptedException {
+    writer.config(config);
+    for (Source disk : disks) {
+      new CompressedCopy(disk.blocks(), file, options.compression(), options.bytesPerSecond())
+          .write(
+              disk.node(),
+              disk.volume().size().bytes(),
+              writer.begin(),
+              DiskCopy.percent(disk.key(), progress));
+      writer.end(disk.key());
+    }
+  }
+
+  @Override
+  public void finish() throws IOException {
+    writer.finish(TarBackup.reporting("computing the checksum of", progress));
+  }
+}

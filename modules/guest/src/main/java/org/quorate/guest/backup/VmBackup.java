@@ -1,0 +1,53 @@
+package org.quorate.guest.backup;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.SequencedMap;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.Volume;
+import org.quorate.storage.archive.BackupArchive.Verification;
+
+/**
+ * A VM's backup in either format. It holds no file open. The methods throw {@link InvalidInput} for
+ * a damaged archive or another kind of file.
+ */
+public sealed interface VmBackup permits TarBackup, VmaBackup {
+  /** Recognizes the format. */
+  static VmBackup of(Path archive) throws IOException {
+    if (!Files.isRegularFile(archive)) {
+      throw new InvalidInput(
+          "backup '%s' does not exist or is not a regular file. List backups with 'pvesm list STORAGE'"
+              .formatted(archive));
+    }
+    return VmaBackup.isOne(archive) ? VmaBackup.read(archive) : new TarBackup(archive);
+  }
+
+  /** The configuration file as it is archived. */
+  byte[] configFile() throws IOException;
+
+  /** The configuration to restore. Each archived disk names its default storage and format. */
+  VmConfig config() throws IOException;
+
+  /** The archived disks by option, as scsi0. Reads only headers. */
+  Map<String, DiskSize> disks() throws IOException;
+
+  /** Reads the whole archive. Takes time in proportion to its size. */
+  Verification verify(Progress progress) throws IOException, InterruptedException;
+
+  /** Runs the checks that cannot wait for {@link #extract}, and logs what is not restored. */
+  void prepareRestore(Progress progress) throws IOException;
+
+  /**
+   * Writes disks into new volumes. On return the archive has passed all its checks, and the volumes
+   * are durable and deactivated.
+   *
+   * @param volumes by option
+   */
+  void extract(SequencedMap<String, Volume> volumes, RestoreTarget target, Progress progress)
+      throws IOException, InterruptedException;
+}

@@ -1,0 +1,137 @@
+package org.quorate.guest.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+import org.quorate.guest.compression.Decompression;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.volume.DiskCopy;
+import org.quorate.model.Progress;
+import org.quorate.model.Quoted;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.Volume;
+import org.quorate.storage.archive.BackupArchive;
+import org.quorate.storage.archive.BackupArchive.Verification;
+import org.quorate.storage.vma.VmaDevice;
+import org.quorate.storage.vma.VmaExtent;
+import org.quorate.storage.vma.VmaHeader;
+import org.quorate.storage.vma.VmaReader;
+
+/** A backup in Proxmox VE's format. It is checked and restored in a single pass. */
+record VmaBackup(Path archive, VmaHeader header) implements VmBackup {
+  /** The name of the guest's firewall rules in an archive. */
+  static final String FIREWALL = "qemu-server.fw";
+
+  /** Half of an extent's MD5 digest, which no compressor can shorten. */
+  private static final int MIN_COMPRESSED_EXTENT_BYTES = 8;
+
+  /** QEMU rounds the size of an image up to this. */
+  private static final int SECTOR_BYTES = 512;
+
+  /** By its name or its first bytes. Quorate's own format is never compressed as a whole. */
+  static boolean isOne(Path archive) throws IOException {
+    if (archive.toString().matches(".*\\.vma(\\.[a-z]+)?") || Decompression.isCompressed(archive)) {
+      return true;
+    }
+    try (InputStream in = Files.newInputStream(archive)) {
+      return VmaHeader.hasMagic(in.readNBytes(Long.BYTES));
+    }
+  }
+
+  /** Reads only the header. */
+  static VmaBackup read(Path archive) throws IOException {
+    try (VmaInput input = VmaInput.open(archive)) {
+      return new VmaBackup(archive, input.header());
+    }
+  }
+
+  @Override
+  public byte[] configFile() {
+    byte[] file = header.files().get(BackupArchive.CONFIG);
+    if (file == null) {
+      throw VmaReader.damaged(archive.toString(), "it has no " + BackupArchive.CONFIG);
+    }
+    return file;
+  }
+
+  private VmaConfig parsed() {
+    return VmaConfig.parse(archive.toString(), configFile(), header.devices());
+  }
+
+  @Override
+  public VmConfig config() {
+    return parsed().config();
+  }
+
+  @Override
+  public Map<String, DiskSize> disks() throws IOException {
+    requirePlausibleLength();
+    Map<String, DiskSize> sizes = new HashMap<>();
+    parsed().disks().forEach((key, device) -> sizes.put(key, volumeSize(device)));
+    return sizes;
+  }
+
+  private static DiskSize volumeSize(VmaDevice device) {
+    return new DiskSize(Math.max(1, Math.ceilDiv(device.bytes(), SECTOR_BYTES)) * SECTOR_BYTES);
+  }
+
+  /** A few bytes must not make a restore allocate the terabytes that a header claims. */
+  private void requirePlausibleLength() throws IOException {
+    int extentBytes =
+        Decompression.isCompressed(archive) ? MIN_COMPRESSED_EXTENT_BYTES : VmaExtent.HEADER_BYTES;
+    long bytes = Files.size(archive);
+    if (bytes < header.minExtents() * extentBytes) {
+      throw VmaReader.damaged(
+          archive.toString(),
+          "it is truncated: " + bytes + " bytes cannot hold the disks that its header lists");
+    }
+  }
+
+  @Override
+  public Verification verify(Progress progress) throws IOException, InterruptedException {
+    var valid = disks();
+    try (VmaInput input = VmaInput.open(archive)) {
+      input.writeTo(VmaVolumes.DISCARD, DiskCopy.percent("verifying the archive", progress));
+    }
+    return Verification.NO_DIGESTS;
+  }
+
+  @Override
+  public void prepareRestore(Progress progress) {
+    if (header.files().containsKey(FIREWALL)) {
+      progress.warn("the firewall rules in the backup are not restored: Quorate has no firewall");
+    }
+    Map<String, VmaDevice> disks = parsed().disks();
+    for (VmaDevice device : header.devices()) {
+      if (!disks.containsValue(device)) {
+        progress.warn(
+            "'%s' in the backup is not restored: it is no disk of the archived configuration"
+                .formatted(Quoted.of(device.name())));
+      }
+    }
+  }
+
+  @Override
+  public void extract(SequencedMap<String, Volume> volumes, RestoreTarget target, Progress progress)
+      throws IOException, InterruptedException {
+    Map<String, VmaDevice> devices = parsed().disks();
+    try (VmaInput input = VmaInput.open(archive);
+        VmaVolumes sink = new VmaVolumes(target)) {
+      if (!input.header().devices().equals(header.devices())) {
+        throw new IOException("backup '" + archive + "' changed during the restore");
+      }
+      for (Map.Entry<String, Volume> disk : volumes.entrySet()) {
+        sink.open(disk.getKey(), requireNonNull(devices.get(disk.getKey())), disk.getValue());
+      }
+      input.writeTo(sink, DiskCopy.percent("restoring the disks", progress));
+      sink.finish();
+    }
+    progress.line("archive: complete; the VMA format has no digests of the data");
+  }
+}

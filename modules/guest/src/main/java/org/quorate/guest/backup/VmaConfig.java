@@ -1,0 +1,163 @@
+package org.quorate.guest.backup;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.config.PropertyString;
+import org.quorate.storage.DirectoryLayout;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.vma.VmaDevice;
+import org.quorate.storage.vma.VmaReader;
+
+/**
+ * The configuration in a VMA archive. A line {@code #qmdump#map:OPTION:DEVICE:STORAGE:FORMAT:} for
+ * each disk assigns a device of the archive to an option.
+ *
+ * @param config without these lines
+ * @param disks the devices to restore, by option
+ */
+record VmaConfig(VmConfig config, Map<String, VmaDevice> disks) {
+  private static final String HINT = "#qmdump#";
+  private static final Pattern MAP =
+      Pattern.compile("#qmdump#map:([^:]+):([^:]+):([^:]*):([^:]*):?");
+  private static final Pattern DEVICE = Pattern.compile("drive-([a-z]+[0-9]+)(?:-backup)?");
+  private static final Pattern DRIVE =
+      Pattern.compile("(?:ide|sata|scsi|virtio|efidisk|tpmstate)(?:0|[1-9][0-9]?)");
+
+  /** For a disk that was on no storage, such as a device of the host. Every node has it. */
+  private static final String DEFAULT_STORAGE = "local";
+
+  /** One line; the storage and the format may be empty. */
+  private record Hint(VmaDevice device, String storage, String format) {}
+
+  /** The name of an option's device. */
+  static String deviceName(String key) {
+    return "drive-" + key + (key.startsWith("tpmstate") ? "-backup" : "");
+  }
+
+  /**
+   * The file to archive.
+   *
+   * @param disks by option
+   */
+  static byte[] file(String config, Map<String, Volume> disks) {
+    // A line of the notes must not pass for a hint; the escape reads back as the same note.
+    StringBuilder text = new StringBuilder(config.replaceAll("(?m)^" + HINT, "#qmdump%23"));
+    disks.forEach(
+        (key, volume) ->
+            text.append(
+                "%smap:%s:%s:%s:%s:\n"
+                    .formatted(
+                        HINT,
+                        key,
+                        deviceName(key),
+                        volume.id().storage(),
+                        volume.format().word())));
+    return text.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  /**
+   * @param archive its name, for messages
+   * @throws InvalidInput if the hints contradict the devices or each other
+   */
+  static VmaConfig parse(String archive, byte[] file, List<VmaDevice> devices) {
+    StringBuilder rest = new StringBuilder();
+    Map<String, Hint> hints = new TreeMap<>();
+    // ISO 8859-1 keeps the bytes of the other lines, whatever their encoding.
+    for (String line : new String(file, StandardCharsets.ISO_8859_1).split("\n")) {
+      if (line.startsWith(HINT + "map:")) {
+        read(archive, line.strip(), devices, hints);
+      } else if (!line.startsWith(HINT)) {
+        rest.append(line).append('\n');
+      }
+    }
+    VmConfig config = VmConfig.parse(rest.toString().getBytes(StandardCharsets.ISO_8859_1));
+    for (VmaDevice device : devices) { // archives that vzdump did not write have no hints
+      Matcher name = DEVICE.matcher(device.name());
+      if (name.matches() && !isAssigned(device, hints)) {
+        hints.putIfAbsent(name.group(1), new Hint(device, "", ""));
+      }
+    }
+    Map<String, VmaDevice> disks = new HashMap<>();
+    for (Map.Entry<String, Hint> hint : hints.entrySet()) {
+      String key = hint.getKey();
+      Optional<PropertyString> disk =
+          config
+              .get(key)
+              .filter(_ -> DRIVE.matcher(key).matches())
+              .map(value -> PropertyString.parse(value, "file"))
+              .filter(drive -> !drive.get("media").equals(Optional.of("cdrom")));
+      if (disk.isPresent()) {
+        config = config.with(key, located(key, disk.get(), hint.getValue()).toString());
+        disks.put(key, hint.getValue().device());
+      }
+    }
+    return new VmaConfig(config, Map.copyOf(disks));
+  }
+
+  private static void read(
+      String archive, String line, List<VmaDevice> devices, Map<String, Hint> hints) {
+    Matcher fields = MAP.matcher(line);
+    String quoted = "the line '" + Quoted.of(line) + "' of its configuration ";
+    if (!fields.matches()) {
+      throw VmaReader.damaged(archive, quoted + "is invalid");
+    }
+    VmaDevice device =
+        devices.stream()
+            .filter(one -> one.name().equals(fields.group(2)) && !one.isMemory())
+            .findAny()
+            .orElseThrow(() -> VmaReader.damaged(archive, quoted + "names a disk that it lacks"));
+    if (isAssigned(device, hints) || hints.containsKey(fields.group(1))) {
+      throw VmaReader.damaged(archive, quoted + "repeats a disk");
+    }
+    hints.put(fields.group(1), new Hint(device, fields.group(3), fields.group(4)));
+  }
+
+  private static boolean isAssigned(VmaDevice device, Map<String, Hint> hints) {
+    return hints.values().stream().anyMatch(hint -> hint.device().equals(device));
+  }
+
+  /**
+   * The drive with a volume that has the hint's storage and format, so that the permission check
+   * and the restore agree on them. The restore replaces this volume and never opens it.
+   */
+  private static PropertyString located(String key, PropertyString drive, Hint hint) {
+    Optional<VolumeId> was = volume(key, drive);
+    String storage =
+        hint.storage().isEmpty()
+            ? was.map(volume -> volume.storage().value()).orElse(DEFAULT_STORAGE)
+            : hint.storage();
+    boolean qcow2 =
+        hint.format().isEmpty()
+            ? was.map(DirectoryLayout::format).equals(Optional.of(DiskFormat.QCOW2))
+            : hint.format().equals(DiskFormat.QCOW2.word());
+    DiskFormat format = qcow2 && !key.startsWith("tpmstate") ? DiskFormat.QCOW2 : DiskFormat.RAW;
+    if (was.isPresent()
+        && was.get().storage().value().equals(storage)
+        && DirectoryLayout.format(was.get()) == format) {
+      return drive;
+    }
+    VolumeId standIn = VolumeId.parse(storage + ":100/vm-100-disk-0." + format.word());
+    return drive.without("volume").without("format").with("file", standIn.toString());
+  }
+
+  /** Empty for a path of the host, and for a format that Quorate does not have, such as vmdk. */
+  private static Optional<VolumeId> volume(String key, PropertyString drive) {
+    try {
+      return Drive.of(key, drive.toString()).flatMap(Drive::volume);
+    } catch (InvalidInput unsupported) {
+      return Optional.empty();
+    }
+  }
+}
