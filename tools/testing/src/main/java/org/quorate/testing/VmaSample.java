@@ -116,7 +116,8 @@ public final class VmaSample {
       byte[] content = contents[entry.device()];
       int mask = 0;
       for (int bit = 0; bit < 16 && content != null; bit++) {
-        int at = Math.clamp((long) entry.cluster() * CLUSTER + bit * BLOCK, 0, content.length);
+        int at =
+            Math.clamp((long) entry.cluster() * CLUSTER + (long) bit * BLOCK, 0, content.length);
         byte[] block = Arrays.copyOfRange(content, at, at + BLOCK);
         if (entry.cluster() % 5 == 3 || !Arrays.equals(block, new byte[BLOCK])) {
           mask |= 1 << bit;

@@ -18,6 +18,7 @@ public record IgnoredOption(String name, String reason, boolean important) {
   private static final Set<String> EFFECTIVE =
       Set.of(
           "all",
+          "archive-format",
           "bwlimit",
           "comment",
           "compress",
