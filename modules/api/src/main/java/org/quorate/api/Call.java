@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.users.Privileges;
 import org.quorate.model.NodeName;
@@ -27,6 +28,7 @@ public final class Call {
   private final Map<String, String> variables;
   private final Map<String, String> given;
   private final Map<String, String> extra;
+  private final Set<String> cleared;
   private final IgnoredParameters tasks;
   private final @Nullable InputStream file;
 
@@ -36,6 +38,7 @@ public final class Call {
       Map<String, String> variables,
       Map<String, String> given,
       Map<String, String> extra,
+      Set<String> cleared,
       Tasks tasks,
       @Nullable InputStream file) {
     this.caller = caller;
@@ -43,6 +46,7 @@ public final class Call {
     this.variables = Map.copyOf(variables);
     this.given = Collections.unmodifiableMap(new LinkedHashMap<>(given));
     this.extra = Collections.unmodifiableMap(new LinkedHashMap<>(extra));
+    this.cleared = Set.copyOf(cleared);
     this.tasks = new IgnoredParameters(tasks);
     this.file = file;
   }
@@ -135,10 +139,12 @@ public final class Call {
 
   /** The values of a {@link Type#LIST}; empty when it was not given. */
   public List<String> list(String name) {
-    return optional(name).stream()
-        .flatMap(text -> Arrays.stream(text.split(text.indexOf(0) >= 0 ? "\0" : "[,; ]+", -1)))
-        .filter(item -> !item.isEmpty())
-        .toList();
+    return Type.Items.split(optional(name).orElse(""));
+  }
+
+  /** The fields that were given empty, and are therefore not among {@link #all()}. */
+  public Set<String> cleared() {
+    return cleared;
   }
 
   /** Every parameter given, in its normal form, without the path's variables. */

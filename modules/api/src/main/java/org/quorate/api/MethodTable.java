@@ -31,6 +31,7 @@ public final class MethodTable {
 
   private final PermissionEnforcer access;
   private final Quotas quotas;
+  private final EmptyValues emptyValues;
 
   /** Methods that only root@pam may call, unless they are for everyone. */
   public MethodTable(List<? extends MethodSet> sets) {
@@ -63,6 +64,7 @@ public final class MethodTable {
         all.add(new Row(PathTemplate.of(method.path()), method));
       }
     }
+    emptyValues = new EmptyValues(seen.values());
     for (Method index : Indexes.of(seen.values())) {
       all.add(new Row(PathTemplate.of(index.path()), index));
     }
@@ -153,7 +155,9 @@ public final class MethodTable {
       parameters.putAll(form.fields());
       file = form.file();
     }
-    Call call = ParameterValidator.call(found, caller, held, parameters, tasks, file);
+    Call call =
+        ParameterValidator.call(
+            found, caller, held, emptyValues.apply(found.method(), parameters), tasks, file);
     try {
       PermissionEnforcer.enforce(found, held, call);
       Method method = found.method();

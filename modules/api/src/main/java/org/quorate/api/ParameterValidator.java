@@ -36,13 +36,13 @@ final class ParameterValidator {
       MethodTable.Found found,
       Caller caller,
       Privileges.Held held,
-      Map<String, String> given,
+      EmptyValues.Applied given,
       Tasks tasks,
       @Nullable InputStream file) {
     Map<String, String> variables = found.variables();
     ParameterValidator verification = new ParameterValidator(found.method().parameters());
     variables.forEach(verification::variable);
-    Map<String, String> own = verification.withoutRepeatedVariables(variables, given);
+    Map<String, String> own = verification.withoutRepeatedVariables(variables, given.parameters());
     own.forEach(verification::given);
     verification.missing(variables, own);
     verification.needs(own);
@@ -50,7 +50,7 @@ final class ParameterValidator {
       throw ApiException.parameters(verification.errors);
     }
     Call call =
-        new Call(caller, held, variables, verification.normal, verification.extra, tasks, file);
+        new Call(caller, held, variables, verification.normal, verification.extra, given.cleared(), tasks, file);
     verification.ignored.forEach(call::warn);
     return call;
   }

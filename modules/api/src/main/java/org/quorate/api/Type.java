@@ -238,6 +238,12 @@ public sealed interface Type {
 
   /** A list, read with {@link Call#list}. */
   record Items() implements Type {
+    static List<String> split(String text) {
+      return Arrays.stream(text.split(text.indexOf(0) >= 0 ? "\0" : "[,; ]+", -1))
+          .filter(item -> !item.isEmpty())
+          .toList();
+    }
+
     @Override
     public String schema() {
       return "array";

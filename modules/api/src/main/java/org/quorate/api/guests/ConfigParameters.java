@@ -1,8 +1,10 @@
 package org.quorate.api.guests;
 
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -14,6 +16,7 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.config.PendingChanges;
 import org.quorate.guest.config.VmOption;
 import org.quorate.model.config.Flag;
+import org.quorate.model.config.Tags;
 
 /** What the configuration methods of all guest types have in common. */
 public final class ConfigParameters {
@@ -38,7 +41,10 @@ public final class ConfigParameters {
   }
 
   /** A value as JSON: a number where the option is an integer or a boolean, else text. */
-  public static Object json(VmOption.@Nullable Kind kind, String value) {
+  public static Object json(String key, VmOption.@Nullable Kind kind, String value) {
+    if (key.equals(Tags.KEY)) {
+      return Tags.joined(value);
+    }
     if (kind instanceof VmOption.Kind.Bool && Flag.parse(value).isPresent()) {
       return Flag.isOn(value) ? 1L : 0L;
     }
@@ -50,10 +56,19 @@ public final class ConfigParameters {
 
   /** The change that a call asks for; status 400 if it is empty. */
   public static ConfigChange change(Call call, Map<String, String> options) {
+    // A value can be empty in its stored form only, such as tags=";".
+    Map<String, String> set = new LinkedHashMap<>(options);
+    Set<String> delete = new LinkedHashSet<>(call.list("delete"));
+    options.forEach(
+        (key, value) -> {
+          if (set.remove(key, "")) {
+            delete.add(key);
+          }
+        });
     ConfigChange wanted =
         new ConfigChange(
-            options,
-            call.list("delete"),
+            set,
+            List.copyOf(delete),
             call.list("revert"),
             call.optional("digest"),
             call.flag("skiplock", false),
@@ -66,11 +81,15 @@ public final class ConfigParameters {
 
   /**
    * The answer of {@code …/pending}: a row for each option, with its current and its next value.
+   *
+   * @param current the answer of {@code …/config?current=1}, so that both have the same keys
    */
   public static List<Map<String, Object>> pending(
-      Map<String, String> values, PendingChanges pending, BiFunction<String, String, Object> json) {
+      Map<String, Object> current,
+      PendingChanges pending,
+      BiFunction<String, String, Object> json) {
     SortedMap<String, Map<String, Object>> rows = new TreeMap<>();
-    values.forEach((key, value) -> row(rows, key).put("value", json.apply(key, value)));
+    current.forEach((key, value) -> row(rows, key).put("value", value));
     pending.values().forEach((key, value) -> row(rows, key).put("pending", json.apply(key, value)));
     pending
         .deletes()

@@ -10,6 +10,7 @@ import org.quorate.guest.lifecycle.StartCheck;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Tags;
 
 /** The status fields of any guest, in the shape that clients of Proxmox VE read. */
 public final class StatusRow {
@@ -42,7 +43,7 @@ public final class StatusRow {
       row.put("pid", run.pid());
     }
     guest.lock().ifPresent(lock -> row.put("lock", lock));
-    guest.tags().ifPresent(tags -> row.put("tags", tags));
+    Tags.shown(guest.tags()).ifPresent(tags -> row.put("tags", tags));
     if (guest.template()) {
       row.put("template", 1);
     }

@@ -233,7 +233,7 @@ public final class ContainerMethods implements MethodSet {
   private Object pending(Call call) throws IOException {
     ContainerConfig config = containers.config(call.vmid());
     return ConfigParameters.pending(
-        ContainerParameters.current(config),
+        ContainerParameters.json(config, false),
         ContainerParameters.pending(config),
         ContainerParameters::json);
   }

@@ -12,6 +12,7 @@ import org.quorate.api.Call;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.guests.ConfigParameters;
+import org.quorate.guest.config.OptionValidator;
 import org.quorate.guest.config.PendingChanges;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.ContainerOption;
@@ -126,12 +127,19 @@ final class ContainerParameters {
   /** As {@link #given(Call)}; Ansible sends {@code rootfs=8} for 8 GiB on {@code storage}. */
   static Map<String, String> givenAtCreation(Call call) {
     String storage = call.optional("storage").orElse("local");
-    return given(
-        call,
-        (key, value) ->
-            MountPoint.isKey(key) && value.matches("[0-9]+(\\.[0-9]+)?(,.*)?")
-                ? storage + ":" + value
-                : value);
+    Map<String, String> options =
+        given(
+            call,
+            (key, value) ->
+                MountPoint.isKey(key) && value.matches("[0-9]+(\\.[0-9]+)?(,.*)?")
+                    ? storage + ":" + value
+                    : value);
+    // In a restore, an empty value removes the backup's option.
+    call.cleared().stream()
+        .filter(
+            key -> ContainerOption.isRemoval(key, "") || key.equals(ContainerOption.DESCRIPTION))
+        .forEach(key -> options.put(key, ""));
+    return options;
   }
 
   private static Map<String, String> given(Call call, BinaryOperator<String> expanded) {
@@ -142,7 +150,10 @@ final class ContainerParameters {
             (key, value) -> {
               if (call.extra().containsKey(key) || ContainerOption.of(key).isPresent()) {
                 try {
-                  options.put(key, ContainerOption.normal(key, expanded.apply(key, value)));
+                  options.put(
+                      key,
+                      ContainerOption.normal(
+                          key, OptionValidator.entered(key, expanded.apply(key, value))));
                 } catch (InvalidInput refused) {
                   // Clients print the key before the message.
                   errors.put(
@@ -159,7 +170,7 @@ final class ContainerParameters {
   }
 
   /** The current options, with {@code env}, which is stored as raw lines. */
-  static SortedMap<String, String> current(ContainerConfig config) {
+  private static SortedMap<String, String> current(ContainerConfig config) {
     return withEnvironment(config.values(), config.environment());
   }
 
@@ -214,6 +225,6 @@ final class ContainerParameters {
 
   static Object json(String key, String value) {
     return ConfigParameters.json(
-        ContainerOption.of(key).map(ContainerOption::kind).orElse(null), value);
+        key, ContainerOption.of(key).map(ContainerOption::kind).orElse(null), value);
   }
 }

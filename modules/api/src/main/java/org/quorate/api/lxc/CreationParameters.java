@@ -11,6 +11,7 @@ import org.quorate.api.guests.AllocationRights;
 import org.quorate.api.guests.BandwidthLimit;
 import org.quorate.api.guests.FirstStart;
 import org.quorate.api.guests.PoolParameters;
+import org.quorate.guest.config.SshKeys;
 import org.quorate.guest.lxc.backup.ContainerRestores;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.edit.CreationRequest;
@@ -107,6 +108,8 @@ final class CreationParameters {
   private static Credentials credentials(Call call) {
     return new Credentials(
         call.optional("password").map(Secret::of),
-        call.optional(KEYS).filter(keys -> !keys.isBlank()));
+        call.optional(KEYS)
+            .filter(keys -> !keys.isBlank())
+            .map(keys -> SshKeys.checked(KEYS, keys)));
   }
 }

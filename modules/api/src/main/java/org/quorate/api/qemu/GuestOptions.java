@@ -48,8 +48,11 @@ final class GuestOptions {
               boolean family = call.extra().containsKey(key);
               boolean option = family || key.equals(CDROM) || VmOption.of(key).isPresent();
               if (option && !GuestView.isMask(key, value)) {
-                options.put(key, value);
-                check(key, value, errors);
+                try {
+                  options.put(key, checked(key, value));
+                } catch (InvalidInput refused) {
+                  errors.put(key, String.valueOf(refused.getMessage()));
+                }
               }
             });
     if (!errors.isEmpty()) {
@@ -58,22 +61,28 @@ final class GuestOptions {
     return options;
   }
 
-  private static void check(String key, String value, Map<String, String> errors) {
-    try {
-      if (!key.equals(CDROM)) {
-        OptionValidator.normal(key, value);
-      }
-    } catch (InvalidInput refused) {
-      errors.put(key, String.valueOf(refused.getMessage()));
+  private static String checked(String key, String value) {
+    String entered = OptionValidator.entered(key, value);
+    if (!key.equals(CDROM) && !entered.isEmpty()) {
+      OptionValidator.normal(key, entered);
     }
+    return entered;
+  }
+
+  /** As {@link #given}, without the options that are empty: a new VM has none to remove. */
+  static Map<String, String> givenAtCreation(Call call) {
+    Map<String, String> options = given(call);
+    options.values().removeIf(String::isEmpty);
+    return options;
   }
 
   /** The values as JSON: numbers where the option is a number or a boolean, else text. */
-  static Map<String, Object> json(SortedMap<String, String> values, VmConfig config) {
+  static Map<String, Object> json(
+      SortedMap<String, String> values, String description, VmConfig config) {
     Map<String, Object> json = new LinkedHashMap<>();
     values.forEach((key, value) -> json.put(key, json(key, value)));
-    if (!config.description().isEmpty()) {
-      json.put("description", config.description());
+    if (!description.isEmpty()) {
+      json.put("description", description);
     }
     json.put("digest", config.digest());
     return json;
@@ -81,6 +90,6 @@ final class GuestOptions {
 
   static Object json(String key, String stored) {
     return ConfigParameters.json(
-        VmOption.of(key).map(VmOption::kind).orElse(null), GuestView.value(key, stored));
+        key, VmOption.of(key).map(VmOption::kind).orElse(null), GuestView.value(key, stored));
   }
 }

@@ -313,18 +313,21 @@ public final class QemuMethods implements MethodSet {
     if (call.optional("snapshot").isPresent()) {
       String name = call.string("snapshot");
       return GuestOptions.json(
-          config.snapshot(name).orElseThrow(() -> ObjectKind.SNAPSHOT.missing(name)), config);
+          config.snapshot(name).orElseThrow(() -> ObjectKind.SNAPSHOT.missing(name)), config.snapshotDescription(name), config);
     }
     SortedMap<String, String> values = new TreeMap<>(config.values());
     if (!call.flag("current", false)) {
       values = new TreeMap<>(config.pending().over(config.values()));
     }
-    return GuestOptions.json(values, config);
+    return GuestOptions.json(values, config.description(), config);
   }
 
   private Object pending(Call call) throws IOException {
     VmConfig config = guests.config(call.vmid());
-    return ConfigParameters.pending(config.values(), config.pending(), GuestOptions::json);
+    return ConfigParameters.pending(
+        GuestOptions.json(config.values(), config.description(), config),
+        config.pending(),
+        GuestOptions::json);
   }
 
   private Object create(Call call) throws IOException {
@@ -332,7 +335,7 @@ public final class QemuMethods implements MethodSet {
       return new RestoreHandler(guests, haRules, registrations, speed()).start(call);
     }
     VmId vmid = call.vmid();
-    Map<String, String> options = GuestOptions.given(call);
+    Map<String, String> options = GuestOptions.givenAtCreation(call);
     call.ignore("storage", "", "without 'archive', each disk names its own storage");
     guests.creation().check(vmid, options);
     FirstStart first = FirstStart.of(call);

@@ -142,7 +142,7 @@ class ReplicationMethodsTest {
             \tnovel yes
             \tsource node1
             \trate 2.5
-            \tcomment two lines
+            \tcomment two%0Alines
             """);
     Map<?, ?> row = (Map<?, ?>) call(Verb.GET, JOBS + "/100-0", Map.of());
     assertThat(row.get("guest")).isEqualTo(100L);

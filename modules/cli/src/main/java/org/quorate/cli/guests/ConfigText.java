@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.CommandSession;
 import org.quorate.model.config.Flag;
+import org.quorate.model.config.PercentText;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -23,9 +24,7 @@ public final class ConfigText {
       Map<String, String> sorted = new TreeMap<>();
       config.forEach((key, value) -> sorted.put(text(key), text(value)));
       sorted.remove("digest");
-      // One line per key, for scripts: line breaks in a description are encoded.
-      sorted.forEach(
-          (key, value) -> session.out().println(key + ": " + value.replace("\n", "%0A")));
+      sorted.forEach((key, value) -> session.out().println(line(key, value)));
     }
     return 0;
   }
@@ -38,7 +37,14 @@ public final class ConfigText {
       for (Object one : rows) {
         Map<?, ?> row = (Map<?, ?>) one;
         String key = text(row.get("key"));
-        value(session, "cur", key, row.get("value"));
+        if (row.get("value") instanceof List<?> rawLines) {
+          for (Object line : rawLines) {
+            List<?> pair = (List<?>) line;
+            value(session, "cur", text(pair.getFirst()), pair.getLast());
+          }
+        } else if (!key.equals("digest")) {
+          value(session, "cur", key, row.get("value"));
+        }
         value(session, "new", key, row.get("pending"));
         if (row.get("delete") != null) {
           session.out().println("del " + key);
@@ -51,8 +57,15 @@ public final class ConfigText {
   private static void value(
       CommandSession session, String word, String key, @Nullable Object value) {
     if (value != null) {
-      session.out().println(word + " " + key + ": " + text(value).replace("\n", "%0A"));
+      session.out().println(word + " " + line(key, text(value)));
     }
+  }
+
+  /** One line per key, for scripts: notes are percent-encoded. */
+  private static String line(String key, String value) {
+    return key
+        + ": "
+        + (key.equals("description") ? PercentText.encode(value) : value.replace("\n", "%0A"));
   }
 
   /** For the command {@code status}, if it is there. */

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.quorate.model.config.OptionLine;
+import org.quorate.model.config.PercentText;
 
 /**
  * The text of a file of {@code key: value} lines, preceded by a description in comments. Changes
@@ -21,7 +22,7 @@ public record OptionFile(String text) {
     String description =
         text.lines()
             .takeWhile(line -> line.startsWith("#"))
-            .map(line -> line.substring(1) + "\n")
+            .map(line -> PercentText.decodeComment(line.substring(1)) + "\n")
             .collect(Collectors.joining());
     if (!description.isEmpty()) {
       values.put(DESCRIPTION, description);
@@ -31,13 +32,18 @@ public record OptionFile(String text) {
   }
 
   private static void put(Map<String, String> values, OptionLine option) {
-    values.put(option.key(), option.value());
+    boolean notes = option.key().equals(DESCRIPTION);
+    values.put(option.key(), notes ? PercentText.decodeComment(option.value()) : option.value());
   }
 
   OptionFile with(String key, String value) {
     if (key.equals(DESCRIPTION)) {
       OptionFile bare = without(key);
-      String comment = value.lines().map(line -> "#" + line + "\n").collect(Collectors.joining());
+      String comment =
+          value
+              .lines()
+              .map(line -> "#" + PercentText.encodeComment(line) + "\n")
+              .collect(Collectors.joining());
       return new OptionFile(comment + bare.text());
     }
     List<String> lines = new ArrayList<>(text.lines().toList());
@@ -58,9 +64,8 @@ public record OptionFile(String text) {
       while (!lines.isEmpty() && lines.getFirst().startsWith("#")) {
         lines.removeFirst();
       }
-    } else {
-      lines.removeIf(line -> is(line, key));
     }
+    lines.removeIf(line -> is(line, key));
     return of(lines);
   }
 

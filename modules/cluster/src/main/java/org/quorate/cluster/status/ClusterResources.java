@@ -23,6 +23,7 @@ import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.GuestConfig;
+import org.quorate.model.config.Tags;
 import org.quorate.model.io.ReadLimit;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -148,12 +149,8 @@ public final class ClusterResources {
     if (state.get("mem") instanceof Number used && used.longValue() > config.memoryBytes()) {
       out.put("mem", config.memoryBytes());
     }
-    for (String text : List.of("lock", "tags")) {
-      String value = config.get(text, "");
-      if (!value.isEmpty()) {
-        out.put(text, value);
-      }
-    }
+    config.get("lock").ifPresent(lock -> out.put("lock", lock));
+    Tags.shown(config.get(Tags.KEY)).ifPresent(tags -> out.put(Tags.KEY, tags));
     if (haState != null) {
       out.put("hastate", haState.equals("started") ? startedOrNot(out) : haState);
     }

@@ -49,6 +49,15 @@ record ConfigSection(String name, @Nullable String header, List<Line> lines) {
   }
 
   Optional<String> get(String key) {
+    return isNotes(key) ? Optional.empty() : stored(key);
+  }
+
+  /** Notes are no option, except among pending changes, which have no comment lines. */
+  private boolean isNotes(String key) {
+    return key.equals(Description.KEY) && !name.equals("PENDING") && !name.equals("pve:pending");
+  }
+
+  private Optional<String> stored(String key) {
     return lines.stream()
         .filter(line -> key.equals(line.key()))
         .map(Line::value)
@@ -59,7 +68,7 @@ record ConfigSection(String name, @Nullable String header, List<Line> lines) {
   SortedMap<String, String> values() {
     SortedMap<String, String> values = new TreeMap<>();
     for (Line line : lines) {
-      if (line.key() != null && !line.value().isEmpty()) {
+      if (line.key() != null && !line.value().isEmpty() && !isNotes(line.key())) {
         values.put(line.key(), line.value());
       }
     }
@@ -137,15 +146,21 @@ record ConfigSection(String name, @Nullable String header, List<Line> lines) {
     return new ConfigSection(name, header, changed);
   }
 
+  /** Comment lines win: earlier releases wrote them and left the old option in the file. */
   String description() {
-    return Description.decode(
-        lines.stream().map(Line::raw).filter(raw -> raw.startsWith("#")).toList());
+    List<String> comments =
+        lines.stream().map(Line::raw).filter(raw -> raw.startsWith("#")).toList();
+    return comments.isEmpty()
+        ? stored(Description.KEY).map(Description::decodeOption).orElse("")
+        : Description.decode(comments);
   }
 
   ConfigSection withDescription(String text) {
     List<Line> changed = new ArrayList<>();
     Description.encode(text).forEach(raw -> changed.add(new Line(raw, null, "")));
-    lines.stream().filter(line -> !line.raw().startsWith("#")).forEach(changed::add);
+    without(Description.KEY).lines.stream()
+        .filter(line -> !line.raw().startsWith("#"))
+        .forEach(changed::add);
     return new ConfigSection(name, header, changed);
   }
 

@@ -8,6 +8,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
+import org.quorate.model.config.Tags;
 
 /** Validates option values before they are used. */
 public final class OptionValidator {
@@ -26,6 +27,20 @@ public final class OptionValidator {
         VmOption.of(key)
             .orElseThrow(() -> new InvalidInput("'" + Quoted.of(key) + "' is not a VM option"));
     return normal(key, option.kind(), value);
+  }
+
+  /**
+   * Applies the rules that hold for new input only: files and backups that break them still load.
+   *
+   * @return the value for {@link #normal}, or empty text if it removes the option
+   * @throws InvalidInput if the value is invalid
+   */
+  public static String entered(String key, String value) {
+    return switch (key) {
+      case Tags.KEY -> Tags.checked(value);
+      case "sshkeys" -> SshKeys.entered(value);
+      default -> value;
+    };
   }
 
   /** The value in its stored form, for an option of this kind. */

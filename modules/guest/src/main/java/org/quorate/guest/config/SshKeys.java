@@ -26,11 +26,8 @@ public final class SshKeys {
    * @throws InvalidInput if it contains no key, or a private key; the message omits the text
    */
   static String normal(String value) {
-    boolean plain = value.chars().anyMatch(Character::isWhitespace);
-    String text = plain ? value : decoded(value);
-    if (text.contains("PRIVATE KEY-----")) {
-      throw new InvalidInput("sshkeys contains a private key: specify the public key, FILE.pub");
-    }
+    String text = plain(value);
+    requirePublic("sshkeys", text);
     List<String> keys = lines(encoded(text));
     if (keys.isEmpty() || !keys.stream().allMatch(key -> KEY.matcher(key).matches())) {
       throw new InvalidInput(
@@ -38,6 +35,41 @@ public final class SshKeys {
               + " AAAA… name'");
     }
     return encoded(text);
+  }
+
+  /** A new value of {@code sshkeys}, {@linkplain #checked checked}; empty text if it is blank. */
+  static String entered(String value) {
+    return checked("sshkeys", plain(value)).isBlank() ? "" : value;
+  }
+
+  /**
+   * Returns lines for {@code authorized_keys} if each is a complete key, a comment or blank.
+   *
+   * @throws InvalidInput naming the parameter and the first wrong line, without its text
+   */
+  public static String checked(String parameter, String text) {
+    requirePublic(parameter, text);
+    List<String> lines = text.lines().map(String::strip).toList();
+    for (int i = 0; i < lines.size(); i++) {
+      String line = lines.get(i);
+      if (!line.isEmpty() && !line.startsWith("#") && !AuthorizedKey.isComplete(line)) {
+        throw new InvalidInput(
+            "line %d of %s is not a complete OpenSSH public key: each key must be on one line, like 'ssh-ed25519 AAAA… name'"
+                .formatted(i + 1, parameter));
+      }
+    }
+    return text;
+  }
+
+  private static void requirePublic(String parameter, String text) {
+    if (text.contains("PRIVATE KEY-----")) {
+      throw new InvalidInput(
+          parameter + " contains a private key: specify the public key, FILE.pub");
+    }
+  }
+
+  private static String plain(String value) {
+    return value.chars().anyMatch(Character::isWhitespace) ? value : decoded(value);
   }
 
   /** The individual keys of a stored value. */

@@ -21,6 +21,9 @@ import org.quorate.model.NodeName;
  * key several times.
  */
 public record MappingFile(Map<String, Entry> entries) {
+  /** The property with free text, which is percent-encoded in the file. */
+  private static final String DESCRIPTION = "description";
+
   /**
    * One named mapping.
    *
@@ -68,6 +71,8 @@ public record MappingFile(Map<String, Entry> entries) {
       String value = parts.length > 1 ? parts[1] : "1";
       if (parts[0].equals("map")) {
         maps.add(value);
+      } else if (parts[0].equals(DESCRIPTION)) {
+        properties.put(DESCRIPTION, parts.length > 1 ? PercentText.decodeComment(value) : "");
       } else {
         properties.put(parts[0], value);
       }
@@ -114,6 +119,10 @@ public record MappingFile(Map<String, Entry> entries) {
   }
 
   private static void line(StringBuilder text, String key, String value) {
-    text.append('\t').append(key).append(' ').append(value).append('\n');
+    text.append('\t')
+        .append(key)
+        .append(' ')
+        .append(key.equals(DESCRIPTION) ? PercentText.encode(value) : value)
+        .append('\n');
   }
 }

@@ -20,6 +20,9 @@ public final class Section {
   static final Pattern ID = Pattern.compile("[^\\s\\p{Cntrl}]+");
   static final Pattern KEY = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]*");
 
+  /** The property with free text, which is percent-encoded in the file. */
+  private static final String COMMENT = "comment";
+
   /** A line of the file, verbatim. Without a key it is a comment or unparsable. */
   record Line(String raw, @Nullable String key, String value) {
     /**
@@ -34,9 +37,12 @@ public final class Section {
       boolean property =
           KEY.matcher(key).matches()
               && value.chars().noneMatch(c -> c != '\t' && Character.isISOControl(c));
-      return property
-          ? new Line(raw, key.toLowerCase(Locale.ROOT), value.isEmpty() ? "1" : value)
-          : new Line(raw, null, "");
+      if (!property) {
+        return new Line(raw, null, "");
+      }
+      return key.equalsIgnoreCase(COMMENT)
+          ? new Line(raw, COMMENT, PercentText.decodeComment(value))
+          : new Line(raw, key.toLowerCase(Locale.ROOT), value.isEmpty() ? "1" : value);
     }
 
     /** Also a repetition of the key, which has no effect. */
@@ -93,7 +99,11 @@ public final class Section {
 
   /** The property's value; "1" for a key without a value. */
   public Optional<String> get(String key) {
-    return lines.stream().filter(line -> key.equals(line.key())).map(Line::value).findFirst();
+    return lines.stream()
+        .filter(line -> key.equals(line.key()))
+        .map(Line::value)
+        .findFirst()
+        .filter(value -> !value.isEmpty());
   }
 
   /**
@@ -125,7 +135,7 @@ public final class Section {
   public Map<String, String> properties() {
     Map<String, String> map = new LinkedHashMap<>();
     for (Line line : lines) {
-      if (line.key() != null) {
+      if (line.key() != null && !line.value().isEmpty()) {
         map.put(line.key(), line.value());
       }
     }
@@ -138,7 +148,11 @@ public final class Section {
    * @throws InvalidInput if the key or value does not fit on one line
    */
   public Section with(String key, String value) {
+    boolean encoded = key.equals(COMMENT);
     String text = Whitespace.strip(value);
+    if (encoded && !text.isEmpty()) {
+      text = PercentText.encodeComment(value).strip();
+    }
     if (!KEY.matcher(key).matches()
         || text.isEmpty()
         || text.chars().anyMatch(Character::isISOControl)) {
@@ -147,7 +161,8 @@ public final class Section {
               + Quoted.of(key + " " + value)
               + "' is not a valid property: use one line 'key value'");
     }
-    Line written = new Line("\t" + key + " " + text, key, text);
+    Line written =
+        new Line("\t" + key + " " + text, key, encoded ? PercentText.decode(text) : text);
     List<Line> changed = new ArrayList<>();
     boolean there = false;
     for (Line old : lines) {

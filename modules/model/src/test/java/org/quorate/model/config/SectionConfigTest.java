@@ -93,8 +93,7 @@ class SectionConfigTest {
   @Test
   void aValueThatWouldBreakTheFileIsRefused() {
     Section section = Section.of("vm", "100");
-    assertThatThrownBy(() -> section.with("comment", "a\nvm: 101"))
-        .isInstanceOf(InvalidInput.class);
+    assertThatThrownBy(() -> section.with("path", "a\nvm: 101")).isInstanceOf(InvalidInput.class);
     assertThatThrownBy(() -> section.with("a key", "x")).isInstanceOf(InvalidInput.class);
     assertThatThrownBy(() -> section.with("comment", " ")).isInstanceOf(InvalidInput.class);
     assertThatThrownBy(() -> section.with("comment", "\u00a0")).isInstanceOf(InvalidInput.class);
