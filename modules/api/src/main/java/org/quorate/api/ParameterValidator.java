@@ -50,7 +50,15 @@ final class ParameterValidator {
       throw ApiException.parameters(verification.errors);
     }
     Call call =
-        new Call(caller, held, variables, verification.normal, verification.extra, given.cleared(), tasks, file);
+        new Call(
+            caller,
+            held,
+            variables,
+            verification.normal,
+            verification.extra,
+            given.cleared(),
+            tasks,
+            file);
     verification.ignored.forEach(call::warn);
     return call;
   }

@@ -313,7 +313,9 @@ public final class QemuMethods implements MethodSet {
     if (call.optional("snapshot").isPresent()) {
       String name = call.string("snapshot");
       return GuestOptions.json(
-          config.snapshot(name).orElseThrow(() -> ObjectKind.SNAPSHOT.missing(name)), config.snapshotDescription(name), config);
+          config.snapshot(name).orElseThrow(() -> ObjectKind.SNAPSHOT.missing(name)),
+          config.snapshotDescription(name),
+          config);
     }
     SortedMap<String, String> values = new TreeMap<>(config.values());
     if (!call.flag("current", false)) {

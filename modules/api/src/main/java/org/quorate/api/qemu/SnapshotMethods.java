@@ -109,7 +109,9 @@ final class SnapshotMethods implements MethodSet {
     VmConfig config = guests.config(call.vmid());
     String name = call.path("snapname");
     return GuestOptions.json(
-        config.snapshot(name).orElseThrow(() -> ObjectKind.SNAPSHOT.missing(name)), config.snapshotDescription(name), config);
+        config.snapshot(name).orElseThrow(() -> ObjectKind.SNAPSHOT.missing(name)),
+        config.snapshotDescription(name),
+        config);
   }
 
   private @Nullable Object describe(Call call) throws IOException, InterruptedException {

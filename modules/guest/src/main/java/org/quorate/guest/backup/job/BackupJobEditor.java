@@ -68,7 +68,10 @@ public final class BackupJobEditor {
         job = job.withAll(given.getKey(), BackupRequest.patterns(given.getValue()));
         continue;
       }
-      String value = given.getValue().replace("\n", "\\n");
+      String value =
+          given.getKey().equals("comment")
+              ? given.getValue()
+              : given.getValue().replace("\n", "\\n");
       job = value.isEmpty() ? job.without(given.getKey()) : job.with(given.getKey(), value);
     }
     for (String key : removed) {

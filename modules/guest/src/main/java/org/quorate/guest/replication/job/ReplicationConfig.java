@@ -167,7 +167,10 @@ public final class ReplicationConfig {
     Section job = before;
     for (Map.Entry<String, String> given : options.entrySet()) {
       String key = given.getKey();
-      String value = given.getValue().replace("\n", " ").strip();
+      String value =
+          given.getKey().equals("comment")
+              ? given.getValue()
+              : given.getValue().replace("\n", " ").strip();
       boolean off = value.isEmpty() || key.equals("disable") && Flag.isOff(value);
       job = off ? job.without(key) : job.with(key, value);
     }
