@@ -39,7 +39,6 @@
 
 <Dialog title={t('Clone {guest}', { guest: label(guest) })} action={t('Clone')} run={copy} {close}>
   <p>{t('The clone gets its own disks, MAC addresses and UUID. It is not started.')}</p>
-  {#if guest.status === 'running'}<p><b>{t('{name} is running: shut it down before cloning it.', { name: guest.name })}</b></p>{/if}
   <div class="pair">
     <Field name="name" label={t('Name')} bind:value={name} check={nameFlaw} />
     <Field name="newid" label={t('ID')} bind:value={newid} type="number" />

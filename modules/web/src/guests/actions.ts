@@ -116,7 +116,7 @@ export function further(guest: Guest): Choice[] {
     !guest.template && may('VM.Snapshot') && { label: t('Take a snapshot…'), hint: t('saves the current disk state for a rollback'), run: () => open(TakeSnapshot, { guest }) },
     !guest.template && may('VM.Backup') && { label: t('Back up…'), hint: t('to a backup storage, without downtime'), run: () => open(BackUp, { guests: [guest] }) },
     may('VM.Config.Options') && { label: t('Name, tags, pool…'), run: () => open(ChangeName, { guest }) },
-    may('VM.Clone') && { label: t('Clone…'), hint: guest.status === 'running' ? t('the guest must be shut down') : t('a full clone, including disks'), run: () => open(CloneGuest, { guest }) },
+    may('VM.Clone') && { label: t('Clone…'), hint: t('a full clone, including disks'), run: () => open(CloneGuest, { guest }) },
     !guest.template &&
       may('Sys.Console') &&
       (guest.hastate

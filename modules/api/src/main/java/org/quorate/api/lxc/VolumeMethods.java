@@ -18,6 +18,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.BandwidthLimit;
 import org.quorate.api.guests.GuestTasks;
+import org.quorate.api.guests.ReassignParameters;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.lxc.config.MountPoint;
@@ -218,12 +219,6 @@ record VolumeMethods(Containers containers, BandwidthLimit speed) implements Met
   }
 
   private Object reassign(Call call) throws IOException {
-    refuse(
-        call,
-        "A reassigned volume stays on its storage: omit this option.",
-        STORAGE,
-        "delete",
-        "bwlimit");
     String key = call.string(VOLUME);
     var from = new Reassignment.DriveSlot(call.vmid(), key, call.optional(DIGEST));
     var to =
@@ -231,7 +226,16 @@ record VolumeMethods(Containers containers, BandwidthLimit speed) implements Met
             VmId.parse(call.string(TARGET)),
             call.optional(TARGET_KEY).orElse(key),
             call.optional(TARGET_DIGEST));
-    return task(call, "move_volume", log -> containers.disks().reassign(from, to, log));
+    List<String> ignored =
+        ReassignParameters.check(
+            call, containers.config(call.vmid()).get(key).flatMap(MountPoint::volumeIn));
+    return task(
+        call,
+        "move_volume",
+        log -> {
+          ignored.forEach(log::line);
+          containers.disks().reassign(from, to, log);
+        });
   }
 
   private static void refuse(Call call, String reason, String... parameters) {

@@ -17,10 +17,12 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.BandwidthLimit;
+import org.quorate.api.guests.ReassignParameters;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.ovf.OvfMachine;
 import org.quorate.guest.vm.Guests;
+import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -179,26 +181,24 @@ final class DiskMethods implements MethodSet {
   }
 
   private Object give(Call call, VmId taker) throws IOException {
-    for (String other : List.of("storage", "format", "delete", "bwlimit")) {
-      if (call.optional(other).isPresent()) {
-        throw ApiException.parameter(
-            other, "A reassigned disk stays on its storage: omit this option.");
-      }
-    }
-
     guests.config(taker);
     String disk = call.string("disk");
     var from = new Reassignment.DriveSlot(call.vmid(), disk, call.optional("digest"));
     var to =
         new Reassignment.DriveSlot(
             taker, call.optional("target-disk").orElse(disk), call.optional("target-digest"));
-    guests.config(call.vmid());
+    List<String> ignored =
+        ReassignParameters.check(
+            call, guests.config(call.vmid()).get(disk).flatMap(GuestDisks::volumeOf));
     return call.tasks()
         .start(
             "qmmove",
             call.vmid().toString(),
             call.user(),
-            log -> guests.disks().give(from, to, log))
+            log -> {
+              ignored.forEach(log::line);
+              guests.disks().give(from, to, log);
+            })
         .toString();
   }
 
@@ -265,10 +265,7 @@ final class DiskMethods implements MethodSet {
   }
 
   private static Map<String, Object> told(OvfMachine machine) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    machine.name().ifPresent(name -> row.put("name", name));
-    row.put("cores", machine.cores());
-    machine.memoryMebibytes().ifPresent(memory -> row.put("memory", memory));
+    Map<String, Object> row = new LinkedHashMap<>(machine.options());
     for (OvfMachine.Disk disk : machine.disks()) {
       row.put(
           disk.key(),

@@ -108,10 +108,7 @@ public final class ImportMethods implements MethodSet {
     try (FileRange file = storages.files(volume.storage()).openImport(volume)) {
       machine = guests.ovf().read(file);
     }
-    Map<String, Object> arguments = new LinkedHashMap<>();
-    machine.name().ifPresent(name -> arguments.put("name", name));
-    machine.memoryMebibytes().ifPresent(memory -> arguments.put("memory", memory));
-    arguments.put("cores", machine.cores());
+    Map<String, Object> arguments = machine.options();
     Map<String, Object> disks = new LinkedHashMap<>();
     for (OvfMachine.Disk disk : machine.disks()) {
       disk.file().ifPresent(file -> disks.put(disk.key(), diskVolume(volume, file)));

@@ -318,7 +318,7 @@ unprivileged: 1
   void aMoveNamesEitherAStorageOrAContainer() {
     String move = "POST /100/move_volume";
     assertThat(node.refusal(ROOT, move, "volume=rootfs")).contains("Specify a target storage");
-    assertThat(node.refusal(ROOT, move, "volume=rootfs", "storage=local", "target-vmid=101"))
+    assertThat(node.refusal(ROOT, move, "volume=rootfs", "storage=other", "target-vmid=101"))
         .contains("stays on its storage");
     assertThat(node.refusal(ROOT, move, "volume=rootfs", "storage=local", "target-volume=mp0"))
         .contains("add target-vmid");

@@ -189,6 +189,36 @@ class TenantRightsTest {
   }
 
   @Test
+  void aVolumeOfAnotherVmidNeedsTheRightToAllVolumesAlsoInARollback() {
+    call(ROOT, "POST " + CONTENT + " vmid=9999 filename=vm-9999-pvc.qcow2 format=qcow2 size=1M");
+    call(ANNA, "POST /qemu vmid=111 pool=anna");
+    String attach = "POST /qemu/111/config scsi1=local:9999/vm-9999-pvc.qcow2";
+    denied(ANNA, attach, "/storage/local, Datastore.Allocate");
+    denied(ANNA, attach + ",shared=1", "/storage/local, Datastore.Allocate");
+    call(ROOT, "PUT /access/acl path=/storage/local users=bert@pve roles=PVEDatastoreAdmin");
+    call(ROOT, "PUT /access/acl path=/vms/111 users=bert@pve roles=PVEVMAdmin");
+    call(BERT, attach);
+    call(ANNA, "POST /qemu/111/snapshot snapname=first");
+    call(ANNA, "POST /qemu/111/snapshot/first/rollback");
+    call(BERT, "PUT /qemu/111/unlink idlist=scsi1");
+    denied(ANNA, "POST /qemu/111/snapshot/first/rollback", "/storage/local, Datastore.Allocate");
+  }
+
+  @Test
+  void aReassignmentTakesTheParametersOfAMoveThatChangeNothing() {
+    call(ANNA, "POST /qemu vmid=111 pool=anna");
+    String there = "POST /qemu/110/move_disk disk=scsi0 target-vmid=111";
+    assertThatThrownBy(() -> call(ANNA, there + " format=qcow2"))
+        .isInstanceOfSatisfying(
+            ApiException.class, e -> assertThat(e.errors()).containsOnlyKeys("format"));
+    call(ANNA, there + " delete=0 bwlimit=0");
+    assertThat(volumes(ANNA, "GET " + CONTENT)).containsExactly("local:111/vm-111-disk-0.raw");
+    String back = "POST /qemu/111/move_disk disk=scsi0 target-vmid=110";
+    call(ANNA, back + " delete=1 bwlimit=100 storage=local format=raw");
+    assertThat(volumes(ANNA, "GET " + CONTENT)).containsExactly("local:110/vm-110-disk-0.raw");
+  }
+
+  @Test
   void anUploadReplacesNoImageOfAnotherTenantsGuest() throws IOException {
     Path images = Files.createDirectories(dir.resolve("store/template/iso"));
     Files.writeString(images.resolve("a_b.iso"), "image");

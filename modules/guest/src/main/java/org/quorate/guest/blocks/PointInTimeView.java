@@ -201,6 +201,9 @@ public final class PointInTimeView implements AutoCloseable {
   /** Removes a point-in-time view from a running guest, also one left by a previous daemon. */
   public static void release(BlockLayer blocks) throws IOException, InterruptedException {
     Set<String> nodes = blocks.nodes();
+    if (ViewCopy.isAmong(nodes)) {
+      new ViewCopy(blocks).release();
+    }
     for (String view : nodes) {
       if (view.startsWith(NODE)) {
         blocks.remove(view);

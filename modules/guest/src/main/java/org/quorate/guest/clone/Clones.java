@@ -71,6 +71,7 @@ public final class Clones {
   private final DiskCopy diskCopy;
   private final NewDisks.Factory newDisksFactory;
   private final DiskCopy copies;
+  private final RunningSource runningSource;
 
   public Clones(
       GuestSettings guestSettings,
@@ -81,6 +82,7 @@ public final class Clones {
       DiskSnapshots diskSnapshots,
       Journal journal,
       DiskCopy diskCopy,
+      RunningSource runningSource,
       NewDisks.Factory newDisksFactory) {
     this(
         guestSettings,
@@ -91,6 +93,7 @@ public final class Clones {
         diskSnapshots,
         journal,
         diskCopy,
+        runningSource,
         newDisksFactory,
         0);
   }
@@ -104,6 +107,7 @@ public final class Clones {
       DiskSnapshots diskSnapshots,
       Journal journal,
       DiskCopy diskCopy,
+      RunningSource runningSource,
       NewDisks.Factory newDisksFactory,
       long bytesPerSecond) {
     this.guestSettings = guestSettings;
@@ -114,6 +118,7 @@ public final class Clones {
     this.diskSnapshots = diskSnapshots;
     this.journal = journal;
     this.diskCopy = diskCopy;
+    this.runningSource = runningSource;
     this.newDisksFactory = newDisksFactory;
 
     this.copies = diskCopy.limitedTo(bytesPerSecond);
@@ -130,6 +135,7 @@ public final class Clones {
         diskSnapshots,
         journal,
         diskCopy,
+        runningSource,
         newDisksFactory,
         bytesPerSecond);
   }
@@ -183,9 +189,6 @@ public final class Clones {
     ConfigLock.requireUnlocked(vmid, config, false);
     if (store.everywhere().containsKey(request.vmid())) {
       throw taken(request.vmid());
-    }
-    if (processes.find(vmid).isPresent()) {
-      throw new Refused("VM " + vmid + " is running: shut it down to clone it");
     }
     for (Drive drive : Drive.in(values(vmid, config, request))) {
       if (drive.device().isPresent() && !drive.cdrom()) {
@@ -244,7 +247,7 @@ public final class Clones {
             : config.values());
   }
 
-  /** Clones a stopped guest with its disks; the clone gets new MAC addresses and identifiers. */
+  /** Clones a guest with its disks; the clone gets new MAC addresses and identifiers. */
   public void clone(VmId vmid, Request request, Progress progress)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
@@ -254,12 +257,33 @@ public final class Clones {
       NewDisks allocated = take(vmid, request.vmid());
       boolean done = false;
       try {
+        boolean running = request.snapshot().isEmpty() && processes.find(vmid).isPresent();
+        List<Drive> inUse = new ArrayList<>();
         for (Drive drive : Drive.in(values)) {
           Optional<VolumeId> volume = drive.volume();
-          if (volume.isPresent() && (drive.isSeed() || !drive.cdrom())) {
-            Volume copy = copy(drive, volume.get(), request, allocated, progress);
-            values.put(drive.key(), drive.allocated(copy.id(), copy.size()).toString());
+          if (running && volume.isPresent() && !drive.isSeed() && !drive.cdrom()) {
+            inUse.add(drive);
+          } else if (volume.isPresent() && (drive.isSeed() || !drive.cdrom())) {
+            put(values, drive, copy(drive, volume.get(), request, allocated, progress));
           }
+        }
+        if (!inUse.isEmpty()) {
+          RunningSource.Targets targets =
+              (drive, volume, size) -> {
+                Volume made =
+                    copies.allocate(
+                        drive.key(),
+                        volume,
+                        size,
+                        request.vmid(),
+                        request.storage().orElse(volume.id().storage()),
+                        format(drive, request),
+                        allocated::add,
+                        progress);
+                put(values, drive, made);
+                return made;
+              };
+          runningSource.copy(vmid, config, inUse, targets, copies, progress);
         }
         identify(vmid, values, request);
         VmConfig made = VmConfig.empty().withValues(values);
@@ -277,6 +301,14 @@ public final class Clones {
         progress.line("the clone is on node '" + request.target().get() + "'");
       }
     }
+  }
+
+  private static void put(SortedMap<String, String> values, Drive drive, Volume copy) {
+    values.put(drive.key(), drive.allocated(copy.id(), copy.size()).toString());
+  }
+
+  private static Optional<DiskFormat> format(Drive drive, Request request) {
+    return drive.isRawOnly() ? Optional.of(DiskFormat.RAW) : request.format();
   }
 
   private NewDisks take(VmId original, VmId vmid) throws IOException, InterruptedException {
@@ -305,15 +337,13 @@ public final class Clones {
     if (request.snapshot().isPresent()) {
       requireReadable(drive, volume, request.snapshot().get());
     }
-    Optional<DiskFormat> format =
-        drive.isRawOnly() ? Optional.of(DiskFormat.RAW) : request.format();
     return copies.copy(
         drive.key(),
         volume,
         request.snapshot(),
         request.vmid(),
         target,
-        format,
+        format(drive, request),
         allocated::add,
         progress);
   }

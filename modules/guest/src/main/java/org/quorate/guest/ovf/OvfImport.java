@@ -157,9 +157,7 @@ public final class OvfImport {
       throws IOException, InterruptedException {
     OvfMachine machine = read(descriptor);
     Map<String, String> options = new HashMap<>();
-    machine.name().ifPresent(name -> options.put("name", name));
-    machine.memoryMebibytes().ifPresent(memory -> options.put("memory", memory.toString()));
-    options.put("cores", Integer.toString(machine.cores()));
+    machine.options().forEach((key, value) -> options.put(key, value.toString()));
     creation.create(vmid, options, progress);
     boolean done = false;
     try {
@@ -179,6 +177,11 @@ public final class OvfImport {
       if (!done) {
         driver.destroy(vmid, true, false, progress);
       }
+    }
+    if (machine.uefi()) {
+      progress.line(
+          "the VM boots with UEFI, whose variables were not imported: add a disk for them with 'qm set %s --efidisk0 %s:1,efitype=4m'"
+              .formatted(vmid, storage));
     }
     if (machine.cards() > 0) {
       progress.line(

@@ -1,6 +1,8 @@
 package org.quorate.guest.ovf;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.quorate.storage.DiskSize;
 
@@ -12,11 +14,29 @@ import org.quorate.storage.DiskSize;
  * @param memoryMebibytes empty if not specified
  * @param disks in attachment order
  * @param cards the number of NICs
+ * @param uefi whether it boots with UEFI
  */
 public record OvfMachine(
-    Optional<String> name, int cores, Optional<Long> memoryMebibytes, List<Disk> disks, int cards) {
+    Optional<String> name,
+    int cores,
+    Optional<Long> memoryMebibytes,
+    List<Disk> disks,
+    int cards,
+    boolean uefi) {
   public OvfMachine {
     disks = List.copyOf(disks);
+  }
+
+  /** Its options other than disks and NICs, as strings and numbers. */
+  public Map<String, Object> options() {
+    Map<String, Object> options = new LinkedHashMap<>();
+    name.ifPresent(word -> options.put("name", word));
+    options.put("cores", cores);
+    memoryMebibytes.ifPresent(memory -> options.put("memory", memory));
+    if (uefi) {
+      options.put("bios", "ovmf");
+    }
+    return options;
   }
 
   /**

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -50,6 +51,11 @@ public final class OvfReader {
       Pattern.compile("byte(?:\\s*\\*\\s*2\\s*\\^\\s*([0-9]{1,2}))?");
   private static final Pattern NAME =
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]{0,61}[A-Za-z0-9])?");
+
+  /** The units of OVF 0.9, as powers of two. */
+  private static final Map<String, Integer> NAMED_UNITS =
+      Map.of("kilobytes", 10, "kb", 10, "megabytes", 20, "mb", 20, "gigabytes", 30, "gb", 30);
+
   private static final int MAX_CORES = 512;
   private static final int MEBI = 20;
 
@@ -115,6 +121,10 @@ public final class OvfReader {
 
   private OvfMachine machine() {
     List<Element> systems = all(document, "VirtualSystem");
+    // OVF 0.9 and oVirt have generic elements with an xsi:type.
+    all(document, "Content").stream()
+        .filter(content -> attribute(content, "type").matches("(.*:)?VirtualSystem_Type"))
+        .forEach(systems::add);
     if (systems.size() != 1) {
       throw new InvalidInput(
           systems.isEmpty()
@@ -131,7 +141,7 @@ public final class OvfReader {
     List<OvfMachine.Disk> disks = new ArrayList<>();
     for (Element item : items) {
       switch (text(item, "ResourceType")) {
-        case PROCESSOR -> cores = (int) number(item, "VirtualQuantity", MAX_CORES);
+        case PROCESSOR -> cores = cores(item);
         case MEMORY -> memory = Optional.of(mebibytes(item));
         case CARD -> cards++;
         case DISK -> disks.add(disk(item, items));
@@ -147,18 +157,33 @@ public final class OvfReader {
         cores,
         memory,
         disks,
-        cards);
+        cards,
+        OvfFirmware.isUefi(system));
+  }
+
+  /** oVirt may give only the topology. */
+  private static int cores(Element item) {
+    if (text(item, "VirtualQuantity").isEmpty() && !text(item, "num_of_sockets").isEmpty()) {
+      long each =
+          text(item, "cpu_per_socket").isEmpty() ? 1 : number(item, "cpu_per_socket", MAX_CORES);
+      return (int) (each * number(item, "num_of_sockets", MAX_CORES / each));
+    }
+    return (int) number(item, "VirtualQuantity", MAX_CORES);
   }
 
   private static long mebibytes(Element item) {
     long quantity = number(item, "VirtualQuantity", Long.MAX_VALUE >> 31);
     String units = text(item, "AllocationUnits");
-    int power = units.isEmpty() || units.equalsIgnoreCase("MegaBytes") ? MEBI : power(units);
+    int power = units.isEmpty() ? MEBI : power(units);
     return Math.max(1, (quantity << Math.min(power, 30)) >> MEBI);
   }
 
   /** The power of two that a unit of DSP0004 stands for, {@code byte * 2^20}. */
   private static int power(String units) {
+    Integer named = NAMED_UNITS.get(units.strip().toLowerCase(Locale.ROOT));
+    if (named != null) {
+      return named;
+    }
     Matcher m = UNITS.matcher(units.strip());
     if (!m.matches()) {
       throw new InvalidInput(
@@ -183,7 +208,7 @@ public final class OvfReader {
 
   private OvfMachine.Disk disk(Element item, List<Element> items) {
     String source = text(item, "HostResource");
-    Element disk = named("Disk", "diskId", source.replaceFirst("^(ovf:)?/disk/", ""));
+    Element disk = named("Disk", "diskId", source.replaceFirst("^(ovf:)?/?disk/", ""));
     if (disk == null) {
       throw new InvalidInput("the OVF descriptor has no disk '" + Quoted.of(source) + "'");
     }
@@ -243,7 +268,7 @@ public final class OvfReader {
     String parent = text(item, "Parent");
     String bus =
         items.stream()
-            .filter(one -> !parent.isEmpty() && text(one, "InstanceID").equals(parent))
+            .filter(one -> !parent.isEmpty() && instance(one).equals(parent))
             .flatMap(
                 one -> Optional.ofNullable(CONTROLLERS.get(text(one, "ResourceType"))).stream())
             .findFirst()
@@ -256,6 +281,12 @@ public final class OvfReader {
     return free + place;
   }
 
+  /** OVF 0.9 has the second spelling. */
+  private static String instance(Element item) {
+    String id = text(item, "InstanceID");
+    return id.isEmpty() ? text(item, "InstanceId") : id;
+  }
+
   private @Nullable Element named(String element, String attribute, String value) {
     return all(document, element).stream()
         .filter(one -> attribute(one, attribute).equals(value))
@@ -264,7 +295,7 @@ public final class OvfReader {
   }
 
   /** An attribute with or without its prefix. */
-  private static String attribute(Element element, String name) {
+  static String attribute(Element element, String name) {
     for (int i = 0; i < element.getAttributes().getLength(); i++) {
       Node one = element.getAttributes().item(i);
       if (name.equals(one.getLocalName())) {
@@ -275,7 +306,7 @@ public final class OvfReader {
   }
 
   /** The text of a direct child; empty if there is none. */
-  private static String text(Element element, String child) {
+  static String text(Element element, String child) {
     for (Node one = element.getFirstChild(); one != null; one = one.getNextSibling()) {
       if (child.equals(one.getLocalName())) {
         return one.getTextContent().strip();
@@ -284,7 +315,7 @@ public final class OvfReader {
     return "";
   }
 
-  private static List<Element> all(Node in, String name) {
+  static List<Element> all(Node in, String name) {
     NodeList found =
         in instanceof Document document
             ? document.getElementsByTagNameNS("*", name)

@@ -3,6 +3,7 @@ package org.quorate.guest.vm;
 import org.quorate.guest.backup.Backups;
 import org.quorate.guest.backup.Restores;
 import org.quorate.guest.clone.Clones;
+import org.quorate.guest.clone.RunningSource;
 import org.quorate.guest.snapshot.Snapshots;
 
 /** Builds snapshots, clones, backups and restores. */
@@ -33,6 +34,12 @@ public final class CopyWiring {
             volumes.diskSnapshots,
             runtime.journal,
             volumes.diskCopy,
+            new RunningSource(
+                runtime.settings,
+                runtime.storages,
+                runtime.processes,
+                runtime.guestFreeze,
+                volumes.pointInTimeDisksFactory),
             volumes.newDisksFactory);
     restores =
         new Restores(

@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
+import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.blocks.InternalSnapshot;
 import org.quorate.guest.blocks.Mirrors;
+import org.quorate.guest.blocks.ViewCopy;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.Progress;
@@ -31,7 +33,7 @@ import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
 import org.quorate.storage.node.VolumeChains.Kind;
 
-/** Copies a volume without writers into a new one with qemu-img; unallocated space stays thin. */
+/** Copies a volume or image without writers into a new volume; unallocated space stays thin. */
 public final class DiskCopy {
   private static final int STEP = 10;
 
@@ -87,15 +89,30 @@ public final class DiskCopy {
             .find(from)
             .orElseThrow(
                 () -> new Refused(key + ": volume '" + from + "' does not exist on this node"));
-    DiskFormat wanted =
-        format.isPresent() ? format.get() : storages.format(target, source.format());
     try (Source image = open(source, snapshot)) {
-      Volume made = guestDisks.allocate(target, owner, wanted, image.size(), progress);
-      allocated.add(made.id());
-      progress.line(key + ": copying '" + from + "' to '" + made.id() + "', " + image.size());
+      Volume made = allocate(key, source, image.size(), owner, target, format, allocated, progress);
       fill(key, image.arguments(), made, progress);
       return made;
     }
+  }
+
+  /** The first half of {@link #copy}: the empty volume, which one of the fill methods writes. */
+  public Volume allocate(
+      String key,
+      Volume source,
+      DiskSize size,
+      VmId owner,
+      StorageId target,
+      Optional<DiskFormat> format,
+      NewDisks.Taker allocated,
+      Progress progress)
+      throws IOException, InterruptedException {
+    DiskFormat wanted =
+        format.isPresent() ? format.get() : storages.format(target, source.format());
+    Volume made = guestDisks.allocate(target, owner, wanted, size, progress);
+    allocated.add(made.id());
+    progress.line(key + ": copying '" + source.id() + "' to '" + made.id() + "', " + size);
+    return made;
   }
 
   /**
@@ -124,7 +141,8 @@ public final class DiskCopy {
     }
     boolean opened = false;
     try {
-      Image image = storages.open(id);
+      // Nothing writes to an internal snapshot, although a running guest locks its file.
+      Image image = snapshot.isEmpty() ? storages.open(id) : storages.open(id).withLocks(false);
       Optional<Source> grown =
           snapshot.isEmpty() ? Optional.empty() : grownSince(volume, image, snapshot.get());
       if (grown.isPresent()) {
@@ -197,6 +215,20 @@ public final class DiskCopy {
   public void fill(String key, ForeignImage image, Volume made, Progress progress)
       throws IOException, InterruptedException {
     fill(key, ForeignImage.COPY_LAUNCHER, image.arguments(), made, progress);
+  }
+
+  /** The same for a node of a running guest's point-in-time view. */
+  public void fill(String key, BlockLayer guest, String node, Volume made, Progress progress)
+      throws IOException, InterruptedException {
+    Image target = storages.open(made.id());
+    boolean zeroed = storages.allocatesZeroed(made.id().storage());
+    try {
+      new ViewCopy(guest).write(node, target, zeroed, bytesPerSecond, percent(key, progress));
+    } catch (IOException failed) {
+      throw notCopied(key, failed);
+    } finally {
+      deactivate(made.id());
+    }
   }
 
   private void fill(

@@ -184,6 +184,11 @@ public final class PointInTimeDisks implements AutoCloseable {
   /** Does the preparation for {@link #take} that does not affect the guest. */
   public void prepare() throws IOException, InterruptedException {
     identify();
+    prepareLocally();
+  }
+
+  /** As {@link #prepare}, for a copy that stays on this node and needs no credentials. */
+  public void prepareLocally() throws IOException, InterruptedException {
     if (guest.isEmpty()) {
       return;
     }
@@ -270,9 +275,11 @@ public final class PointInTimeDisks implements AutoCloseable {
   }
 
   private Path beside(Disk disk) throws IOException {
-    Path path = storages.path(disk.volume().id());
+    VolumeId id = disk.volume().id();
+    boolean local = storages.address(id).startsWith("/");
+    Path path = local ? storages.path(id) : Path.of(id.own().name());
     String name = "." + path.getFileName() + ASIDE;
-    if (Files.isRegularFile(path)) {
+    if (local && Files.isRegularFile(path)) {
       return path.resolveSibling(name);
     }
     // A device's directory is in memory, so it cannot hold the image.

@@ -116,6 +116,18 @@ class ImportFromTest {
   }
 
   @Test
+  void theVolumeMayBeNamedWithFileAndASizeIsIgnored() throws Exception {
+    converted("qcow2", imports.resolve("cloud.qcow2"));
+    String drive = "file=store:0,import-from=store:import/cloud.qcow2,size=1073741824,aio=io_uring";
+    node.create(VM, Map.of("scsi0", drive));
+    set("scsi1", drive);
+    for (String key : List.of("scsi0", "scsi1")) {
+      assertCopyOf(raw, key);
+      assertThat(node.guests.config(VM).get(key).orElseThrow()).contains("size=4M", "aio=io_uring");
+    }
+  }
+
+  @Test
   void aDiskInsideAnOvaIsReadInPlace() throws Exception {
     Path export = Files.createDirectories(dir.resolve("export"));
     String name = "my " + "long".repeat(30) + ".vmdk";

@@ -97,6 +97,12 @@ class OvfImportTest {
   }
 
   @Test
+  void aGuestWithUefiKeepsIt() throws Exception {
+    take(good.replace("</Name>", "</Name><Firmware type='EFI'/>"), StandardCharsets.UTF_8);
+    assertThat(node.guests.config(VM).get("bios")).contains("ovmf");
+  }
+
+  @Test
   void whatLeadsElsewhereOrIsNotWholeIsRefused() throws Exception {
     Files.createSymbolicLink(dir.resolve("export/link.vmdk"), dir.resolve("disk.raw"));
     Map<String, String> wrong =

@@ -29,6 +29,7 @@ public record VolumeChains(Storages storages) {
     BACK_UP("back up", true),
     RESIZE("resize", true),
     MOVE_RUNNING("move a running VM's disk", true),
+    CLONE_RUNNING("clone a running VM's disk", true),
     SNAPSHOT("take a snapshot of", false),
     ROLL_BACK("roll back", false),
     DELETE_SNAPSHOT("delete a snapshot of", false),
