@@ -5,6 +5,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Program;
+import org.quorate.model.InvalidInput;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code qmrestore}: restores a VM from a backup. */
@@ -18,11 +19,17 @@ public final class Qmrestore implements Program {
         .converted("archive", Qmrestore::archive)
         .example("qmrestore local:backup/vzdump-qemu-100-2026_12_19-18_00_00.tar 101 --unique 1")
         .example("qmrestore /var/lib/vz/dump/vzdump-qemu-100-2026_12_19-18_00_00.tar 100 --force 1")
+        .example(
+            "qmrestore /mnt/vzdump-qemu-100-2026_12_19-18_00_00.vma.zst 100 --storage local-lvm")
         .spec(session, arguments);
   }
 
   /** A relative path is resolved against the caller's working directory. */
   private static String archive(CommandSession session, String typed) {
+    if (typed.equals("-")) {
+      throw new InvalidInput(
+          "cannot restore from standard input: specify the archive's file or volume. A .vma.zst, .vma.gz or .vma.lzo file need not be decompressed first");
+    }
     return typed.contains(":") ? typed : session.cwd().resolve(typed).normalize().toString();
   }
 }

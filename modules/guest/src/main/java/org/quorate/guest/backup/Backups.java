@@ -27,9 +27,9 @@ import org.quorate.guest.GuestLocks;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.CompressedCopy;
 import org.quorate.guest.blocks.DurableWrites;
-import org.quorate.guest.blocks.LocalExports;
 import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.blocks.StorageDaemon;
+import org.quorate.guest.blocks.StreamedCopy;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.runtime.GuestFreeze;
@@ -368,7 +368,7 @@ public final class Backups {
         if (processes.find(vmid).isPresent()) {
           BlockLayer blocks = processes.blocks(vmid);
           CompressedCopy.release(blocks);
-          LocalExports.release(blocks);
+          StreamedCopy.release(blocks);
           PointInTimeView.release(blocks);
         }
         unlock(vmid);

@@ -4,19 +4,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.UUID;
-import java.util.function.IntConsumer;
 import org.quorate.guest.BackupOptions;
-import org.quorate.guest.blocks.LocalExports;
-import org.quorate.guest.blocks.NbdClient;
-import org.quorate.guest.blocks.SendRateLimiter;
+import org.quorate.guest.blocks.StreamedCopy;
 import org.quorate.guest.compression.Compression;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.Progress;
@@ -29,18 +24,13 @@ import org.quorate.storage.vma.VmaHeader;
 import org.quorate.storage.vma.VmaWriter;
 
 /**
- * Writes an archive that Proxmox VE restores. The disks are read from QEMU, one after the other.
+ * Writes an archive that Proxmox VE restores. QEMU sends the disks one after the other.
  *
  * @param firewall the guest's firewall rules, which are archived if the file exists
  */
 record VmaOutput(
     PartialFile file, long createdSeconds, Path firewall, BackupOptions options, Progress progress)
     implements BackupOutput {
-  /** Of one request to QEMU; a multiple of a cluster. */
-  private static final int READ_BYTES = 2 << 20;
-
-  private static final int PERCENT = 100;
-
   @Override
   public void write(String config, List<Source> disks) throws IOException, InterruptedException {
     VmaHeader header = header(config, disks);
@@ -79,9 +69,13 @@ record VmaOutput(
     VmaWriter writer = new VmaWriter(header, out);
     for (int index = 0; index < disks.size(); index++) {
       Source disk = disks.get(index);
-      try (LocalExports exports = LocalExports.start(disk.blocks());
-          NbdClient content = exports.open(disk.node(), false)) {
-        copy(content, header.devices().get(index), writer, DiskCopy.percent(disk.key(), progress));
+      try {
+        StreamedCopy.run(
+            disk.blocks(),
+            disk.node(),
+            options.bytesPerSecond(),
+            new DeviceSink(writer, header.devices().get(index)),
+            DiskCopy.percent(disk.key(), progress));
       } catch (IOException failed) {
         throw new IOException("cannot back up " + disk.key() + ": " + failed.getMessage(), failed);
       }
@@ -89,25 +83,16 @@ record VmaOutput(
     writer.finish();
   }
 
-  private void copy(NbdClient content, VmaDevice device, VmaWriter writer, IntConsumer percent)
-      throws IOException, InterruptedException {
-    SendRateLimiter rate = new SendRateLimiter(options.bytesPerSecond(), System.nanoTime());
-    byte[] buffer = new byte[READ_BYTES];
-    for (long offset = 0; offset < device.bytes(); offset += READ_BYTES) {
-      int length = (int) Math.min(READ_BYTES, device.bytes() - offset);
-      boolean data = content.read(offset, buffer, length);
-      Arrays.fill(buffer, length, READ_BYTES, (byte) 0);
-      for (int at = 0; at < length; at += VmaDevice.CLUSTER_BYTES) {
-        if (data) {
-          writer.cluster(device, buffer, at);
-        } else {
-          writer.zeroCluster(device);
-        }
-      }
-      if (data && options.bytesPerSecond() > 0) {
-        Thread.sleep(Duration.ofNanos(rate.pause(length, System.nanoTime())));
-      }
-      percent.accept((int) ((offset + length) * PERCENT / device.bytes()));
+  /** A backup job and the format have the same cluster size. */
+  private record DeviceSink(VmaWriter writer, VmaDevice device) implements StreamedCopy.Sink {
+    @Override
+    public void data(long cluster, byte[] bytes) throws IOException {
+      writer.cluster(device, cluster, bytes);
+    }
+
+    @Override
+    public void zeros(long cluster) throws IOException {
+      writer.zeroCluster(device, cluster);
     }
   }
 

@@ -42,9 +42,8 @@ public final class ImageWriters implements Closeable {
   /** The latest first. */
   private final Deque<Closeable> opened = new ArrayDeque<>();
 
-  // Both are set when the first image needs QEMU.
+  /** Started when the first image needs QEMU. */
   private @Nullable StorageDaemon daemon;
-  private @Nullable LocalExports exports;
 
   /**
    * @param run a directory for the runtime files of QEMU
@@ -84,16 +83,15 @@ public final class ImageWriters implements Closeable {
   }
 
   private Writer throughQemu(Image image) throws IOException, InterruptedException {
-    if (daemon == null || exports == null) {
-      daemon = StorageDaemon.start(run);
-      opened.push(daemon::close);
-      exports = LocalExports.start(daemon.blocks());
-    }
+    BlockLayer blocks = server();
     String name = "image-" + flushes.size();
     Map<String, Object> node = image.node();
     node.put("node-name", name);
-    daemon.blocks().add(node);
-    NbdClient client = exports.open(name, true);
+    blocks.add(node);
+    blocks.execute(
+        "block-export-add",
+        Map.of("type", "nbd", "id", "export-" + name, "node-name", name, "writable", true));
+    NbdClient client = NbdClient.connect(blocks.beside(StorageDaemon.NBD), name);
     opened.push(client);
     flushes.add(
         () -> {
@@ -103,17 +101,20 @@ public final class ImageWriters implements Closeable {
             throw DurableWrites.notDurable("'" + image.address() + "'", failed);
           }
         });
-    return new Writer() {
-      @Override
-      public void write(long offset, ByteBuffer data) throws IOException {
-        client.write(offset, data);
-      }
+    return client;
+  }
 
-      @Override
-      public void writeZeros(long offset, int length) throws IOException {
-        client.writeZeros(offset, length);
-      }
-    };
+  private BlockLayer server() throws IOException, InterruptedException {
+    if (daemon == null) {
+      daemon = StorageDaemon.start(run);
+      opened.push(daemon::close);
+      Map<String, String> path =
+          Map.of("path", daemon.blocks().beside(StorageDaemon.NBD).toString());
+      daemon
+          .blocks()
+          .execute("nbd-server-start", Map.of("addr", Map.of("type", "unix", "data", path)));
+    }
+    return daemon.blocks();
   }
 
   /** Returns when all writes to all images are durable. */

@@ -80,13 +80,22 @@ final class BackupNode {
 
   /** As {@code vzdump --archive-format vma --compress WORD}. */
   Path backUpAsVma(VmId vmid, String storage, String compress, Progress log) throws Exception {
+    return backUpAsVma(vmid, storage, compress, 0, log);
+  }
+
+  Path backUpAsVma(VmId vmid, String storage, String compress, long bytesPerSecond, Progress log)
+      throws Exception {
     now = now.plusSeconds(1);
     BackupRequest request =
         BackupRequest.of(
             Map.of("all", "1", "storage", storage, "archive-format", "vma", "compress", compress));
     BackupOptions options =
         new BackupOptions(
-            request.storage(), request.compression(), 0, request.files(), request.format());
+            request.storage(),
+            request.compression(),
+            bytesPerSecond,
+            request.files(),
+            request.format());
     return wiring.runtime.storages.path(guests.backups().take(vmid, options, now, log));
   }
 

@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +27,6 @@ import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.FailingTargets;
-import org.quorate.guest.blocks.LocalExports;
 import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.Drive;
@@ -298,7 +296,7 @@ class RunningBackupTest {
     node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     BlockLayer blocks = node.wiring.runtime.processes.blocks(VM);
     var nodes = blocks.nodes();
-    Path archive = node.backUpAsVma(VM, "store", "zstd", overwriting("-P 2 0 32M"));
+    Path archive = node.backUpAsVma(VM, "store", "zstd", 16 * MIB, overwriting("-P 2 0 32M"));
     assertThat(blocks.nodes()).isEqualTo(nodes);
     node.restore(archive, COPY);
     node.io(COPY, "scsi0", "read -P 1 0 24M");
@@ -312,9 +310,12 @@ class RunningBackupTest {
   /** The guest writes to scsi0 when the first part of that disk has been archived. */
   private Progress overwriting(String range) {
     return new BackupLog() {
+      private boolean written;
+
       @Override
       public void line(String text) {
-        if (text.matches("scsi0: 1[0-9] %")) {
+        if (text.matches("scsi0: [0-9]+ %") && !written) {
+          written = true;
           assertThatCode(() -> node.guestWrites(VM, "scsi0", range)).doesNotThrowAnyException();
         }
       }
@@ -324,33 +325,45 @@ class RunningBackupTest {
   @Test
   void aVmaArchiveWhosePointInTimeIsLostIsNotKept() throws Exception {
     targets.tmpfs(dir.resolve("other"), 40);
-    create(Map.of("scsi0", "store:0.0625"));
-    node.io(VM, "scsi0", "write -P 1 0 64M");
+    create(Map.of("scsi0", "store:0.125"));
+    node.io(VM, "scsi0", "write -P 1 0 128M");
     node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
-    assertThatThrownBy(() -> node.backUpAsVma(VM, "other", "zstd", overwriting("-P 2 0 64M")))
+    assertThatThrownBy(
+            () -> node.backUpAsVma(VM, "other", "zstd", 16 * MIB, overwriting("-P 2 64M 64M")))
         .hasMessageContaining("no space for the fleecing data");
     assertThat(dir.resolve("other/dump")).isEmptyDirectory();
     assertThat(node.wiring.runtime.processes.blocks(VM).nodes())
         .noneMatch(name -> name.startsWith("moment"));
   }
 
-  @Test
-  void theExportOfAnInterruptedVmaBackupIsRemoved() throws Exception {
-    create(Map.of("scsi0", "store:0.004"));
+  @ParameterizedTest
+  @ValueSource(strings = {"", ",iothread=1"})
+  void theGuestOutlivesAVmaBackupThatIsCancelledOrFillsItsStorage(String options) throws Exception {
+    targets.tmpfs(dir.resolve("other"), 16);
+    create(Map.of("scsi0", "store:0.0625" + options));
+    node.io(VM, "scsi0", "write -P 1 0 64M");
     node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     BlockLayer blocks = node.wiring.runtime.processes.blocks(VM);
     var nodes = blocks.nodes();
-    node.wiring.runtime.store.write(VM, node.guests.config(VM).with("lock", "backup"));
-    var drive =
-        new PointInTimeView.Drive(
-            blocks.size("drive-scsi0"), Files.createFile(dir.resolve("aside")));
-    PointInTimeView view = PointInTimeView.prepare(blocks, new TreeMap<>(Map.of("scsi0", drive)));
-    view.take(() -> {});
-    LocalExports.start(blocks).open(view.node("scsi0"), false).close();
-    view.abandon();
-    node.guests.backups().recover(Backups.KIND.of(VM.toString()), Progress.SILENT);
+    assertThatThrownBy(() -> node.backUpAsVma(VM, "other", "0", Progress.SILENT))
+        .hasMessageContaining("No space left on device");
+    Progress cancelling =
+        new BackupLog() {
+          @Override
+          public void line(String text) {
+            if (text.matches("scsi0: [0-9]+ %")) {
+              Thread.currentThread().interrupt();
+            }
+          }
+        };
+    assertThatThrownBy(() -> node.backUpAsVma(VM, "other", "zstd", 8 * MIB, cancelling))
+        .isInstanceOfAny(InterruptedException.class, IOException.class);
+    var cleared = Thread.interrupted();
+    assertThat(dir.resolve("other/dump")).isEmptyDirectory();
     assertThat(blocks.nodes()).isEqualTo(nodes);
-    assertThat(node.backUpAsVma(VM, "store", "0", Progress.SILENT)).exists();
+    assertThat(blocks.jobs()).isEmpty();
+    node.guestWrites(VM, "scsi0", "-P 2 0 1M");
+    assertThat(node.backUpAsVma(VM, "other", "zstd", Progress.SILENT)).exists();
   }
 
   @ParameterizedTest

@@ -5,7 +5,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Writes an uncompressed archive. Each device's clusters are given in order, zeros included. */
+/** Writes an uncompressed archive. It takes each cluster once, zeros included, in any order. */
 public final class VmaWriter {
   /** Proxmox VE's own archives leave the last entry unused, so its reader is known to take this. */
   private static final int USED_ENTRIES = VmaExtent.ENTRIES - 1;
@@ -15,8 +15,7 @@ public final class VmaWriter {
   private final VmaHeader header;
   private final OutputStream out;
 
-  /** The next cluster, by device number. */
-  private final long[] next = new long[VmaHeader.SLOTS];
+  private final SeenClusters seen = new SeenClusters();
 
   // The extent that is being collected; reset when it is written.
   private final ByteBuffer fields = ByteBuffer.allocate(VmaExtent.HEADER_BYTES);
@@ -34,30 +33,35 @@ public final class VmaWriter {
     out.write(header.bytes());
   }
 
-  /** Adds a device's next cluster: 64 KiB from that position, zeros beyond the device's end. */
-  public void cluster(VmaDevice device, byte[] bytes, int from) throws IOException {
+  /** Adds a cluster: 64 KiB, with zeros beyond the device's end. */
+  public void cluster(VmaDevice device, long cluster, byte[] bytes) throws IOException {
     int mask = 0;
     for (int block = 0; block < VmaExtent.BLOCKS_PER_CLUSTER; block++) {
-      int at = from + block * ZERO_BLOCK.length;
+      int at = block * ZERO_BLOCK.length;
       if (!Arrays.equals(bytes, at, at + ZERO_BLOCK.length, ZERO_BLOCK, 0, ZERO_BLOCK.length)) {
         mask |= 1 << block;
         data.put(bytes, at, ZERO_BLOCK.length);
       }
     }
-    list(device, mask);
+    list(device, cluster, mask);
   }
 
-  /** Adds a device's next cluster, which is known to be zeros. */
-  public void zeroCluster(VmaDevice device) throws IOException {
-    list(device, 0);
+  /** Adds a cluster that is known to be zeros. */
+  public void zeroCluster(VmaDevice device, long cluster) throws IOException {
+    list(device, cluster, 0);
   }
 
-  private void list(VmaDevice device, int mask) throws IOException {
+  private void list(VmaDevice device, long cluster, int mask) throws IOException {
+    try {
+      seen.add(device, cluster);
+    } catch (Malformed fault) {
+      throw new IOException("the archive would be invalid: " + fault.getMessage(), fault);
+    }
     int entry = VmaExtent.ENTRIES_AT + entries * VmaExtent.ENTRY_BYTES;
     fields
         .putShort(entry, (short) mask)
         .put(entry + VmaExtent.ENTRY_DEVICE_AT, (byte) device.number())
-        .putInt(entry + VmaExtent.ENTRY_CLUSTER_AT, (int) next[device.number()]++);
+        .putInt(entry + VmaExtent.ENTRY_CLUSTER_AT, (int) cluster);
     entries++;
     if (entries == USED_ENTRIES) {
       writeExtent();
@@ -81,8 +85,8 @@ public final class VmaWriter {
   /** Writes the last extent, after all clusters of all devices. */
   public void finish() throws IOException {
     for (VmaDevice device : header.devices()) {
-      if (next[device.number()] != device.clusters()) {
-        throw new IllegalStateException(device + " got " + next[device.number()] + " clusters");
+      if (seen.count(device) != device.clusters()) {
+        throw new IOException("the archive would lack clusters of '" + device.name() + "'");
       }
     }
     if (entries > 0) {

@@ -222,7 +222,7 @@ class VmaReaderTest {
         new VmaWriter(
             new VmaHeader(new UUID(1, 2), 3, new LinkedHashMap<>(), List.of(device)), out);
     for (long cluster = 0; cluster < device.clusters(); cluster++) {
-      writer.zeroCluster(device);
+      writer.zeroCluster(device, cluster);
     }
     writer.finish();
     assertThat(drain(out.toByteArray())).isEqualTo(bytes);
@@ -269,8 +269,11 @@ class VmaReaderTest {
                 new UUID(id.getLong(), id.getLong()), 1_600_000_000, files, List.of(device)),
             out);
     for (int cluster = 0; cluster < 3; cluster++) {
-      writer.cluster(device, Arrays.copyOf(disk, 3 * CLUSTER), cluster * CLUSTER);
+      assertThatThrownBy(writer::finish).hasMessageContaining("would lack clusters");
+      writer.cluster(
+          device, cluster, Arrays.copyOfRange(disk, cluster * CLUSTER, (cluster + 1) * CLUSTER));
     }
+    assertThatThrownBy(() -> writer.zeroCluster(device, 1)).hasMessageContaining("twice");
     writer.finish();
     // Like Proxmox VE, it states the bytes of the blob buffer that are in use.
     byte[] header = ByteBuffer.wrap(small.header()).putInt(52, 1 + 19 + 13 + 14).array();

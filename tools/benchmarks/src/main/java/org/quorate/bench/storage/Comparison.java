@@ -48,14 +48,35 @@ record Comparison(String what, Work quorate, Work bare) {
         theirs[round] = time(bare, round);
       }
     }
-    double most = median(theirs) * FACTOR + ALLOWANCE_MS;
-    boolean reached = median(ours) <= most;
-    out.printf(
-        "%-34s %10.0f %10.0f %10.0f   %s%n",
-        what, median(ours), median(theirs), most, reached ? "met" : "missed");
+    boolean reached = report(out, ours, theirs, median(theirs) * FACTOR + ALLOWANCE_MS);
     if (!later.isEmpty()) {
       out.printf("%-34s %10.0f%n", "  " + later, median(after));
     }
+    return reached;
+  }
+
+  /**
+   * The same for a target that is a share of the bare speed, without an allowance.
+   *
+   * @param cleanUp runs after each measurement, and is not timed
+   */
+  boolean measureSpeed(int rounds, PrintStream out, double share, Work cleanUp) throws Exception {
+    double[] ours = new double[rounds];
+    double[] theirs = new double[rounds];
+    for (int round = 0; round < rounds; round++) {
+      theirs[round] = time(bare, round);
+      cleanUp.run(round);
+      ours[round] = time(quorate, round);
+      cleanUp.run(round);
+    }
+    return report(out, ours, theirs, median(theirs) / share);
+  }
+
+  private boolean report(PrintStream out, double[] ours, double[] theirs, double mostMs) {
+    boolean reached = median(ours) <= mostMs;
+    out.printf(
+        "%-34s %10.0f %10.0f %10.0f   %s%n",
+        what, median(ours), median(theirs), mostMs, reached ? "met" : "missed");
     return reached;
   }
 
