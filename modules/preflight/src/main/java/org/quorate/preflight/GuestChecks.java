@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.config.CpuModels;
+import org.quorate.guest.config.HostUsb;
 import org.quorate.guest.config.Mappings;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.OsType;
@@ -20,6 +21,7 @@ import org.quorate.guest.forecast.StartForecast;
 import org.quorate.guest.lifecycle.StartCheck;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.IdMap;
+import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.qemu.DebianRelease;
 import org.quorate.guest.qemu.Host;
 import org.quorate.guest.qemu.HostRequirement;
@@ -39,6 +41,9 @@ final class GuestChecks {
   /** Files that the package's recommendations and every Debian kernel provide. */
   private static final Pattern PROVIDED =
       Pattern.compile("/usr/share/OVMF/.*|/usr/bin/swtpm.*|/dev/(fuse|net/tun|u?random)");
+
+  private static final Pattern PCI_DEVICE =
+      Pattern.compile("/sys/bus/pci/devices/([^/]+)(/iommu_group)?");
 
   private final SiteCopy site;
   private final SiteNetwork network;
@@ -153,6 +158,12 @@ final class GuestChecks {
         .ifPresent(arch -> draft.unchecked.add("arch: the host needs an emulator for " + arch));
     unlocked(file, config, draft);
     skippedLines(config.problems(), draft);
+    draft.check(
+        Topic.OPTION,
+        () ->
+            config.mountPoints().stream()
+                .filter(MountPoint::quota)
+                .forEach(mount -> draft.notes.add(mount.key() + ": 'quota' has no effect")));
     return start;
   }
 
@@ -190,6 +201,9 @@ final class GuestChecks {
   private void device(GuestFile file, String key, String value, Item.Draft draft)
       throws IOException {
     if (!StartForecast.isMapped(key, value)) {
+      if (key.matches("usb[0-9]+") && !HostUsb.parse(key, value).spice()) {
+        draft.unchecked.add(key + ": the USB device must be plugged into the host");
+      }
       return;
     }
     if (file.node().isPresent()) {
@@ -199,10 +213,15 @@ final class GuestChecks {
   }
 
   private static void hostPath(HostRequirement need, Item.Draft draft) {
-    if (!PROVIDED.matcher(need.path()).matches()) {
+    Matcher pci = PCI_DEVICE.matcher(need.path());
+    String option = option(need.otherwise());
+    if (pci.matches()) {
       draft.unchecked.add(
-          "%s: the host must have '%s'"
-              .formatted(option(need.otherwise()), need.path().replace("|", "' or '")));
+          "%s: the host must have PCI device %s, in an IOMMU group"
+              .formatted(option, pci.group(1)));
+    } else if (!PROVIDED.matcher(need.path()).matches()) {
+      draft.unchecked.add(
+          "%s: the host must have '%s'".formatted(option, need.path().replace("|", "' or '")));
     }
   }
 
@@ -210,9 +229,9 @@ final class GuestChecks {
     draft.check(Topic.STATE, () -> ConfigLock.requireUnlocked(file.vmid(), config, false));
   }
 
-  /** A start goes on after them, with a warning. */
+  /** A start goes on without these lines, and its task ends with warnings. */
   private static void skippedLines(List<LineNotice> problems, Item.Draft draft) {
-    problems.forEach(problem -> draft.notes.add(problem.toString()));
+    problems.forEach(problem -> draft.reasons.add(Reason.change(Topic.FILE, problem.toString())));
   }
 
   /** A start's message speaks of the node that it runs on. */

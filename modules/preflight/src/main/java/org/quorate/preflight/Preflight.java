@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.quorate.access.realm.RealmFile;
 import org.quorate.access.tfa.UnusableFactors;
@@ -16,6 +18,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.LineNotice;
+import org.quorate.model.config.SectionConfig;
 import org.quorate.model.replication.ReplicationJob;
 import org.quorate.preflight.Reason.Topic;
 import org.quorate.storage.StorageConfig;
@@ -79,7 +82,8 @@ public final class Preflight {
   }
 
   private Report report() throws IOException {
-    List<Item> guests = guests();
+    List<GuestFile> files = GuestFile.in(site.root(), site::list);
+    List<Item> guests = files.stream().map(new GuestChecks(site, network, release)::of).toList();
     boolean wholeSite = site.has("nodes") || site.has(StorageConfig.PATH);
     JobChecks jobs = new JobChecks(site);
     site.nodes().forEach(node -> items.add(node(node)));
@@ -92,7 +96,9 @@ public final class Preflight {
       add(new RealmChecks(site)::all);
     }
     SECTION_FILES.forEach(path -> add(() -> skippedLines(path)));
-    site.failures().forEach(this::unreadable);
+    SortedMap<String, String> failures = new TreeMap<>(site.failures());
+    files.forEach(file -> failures.remove(site.relative(file.path()))); // its guest says so
+    failures.forEach(this::unreadable);
     if (items.isEmpty()) {
       throw new InvalidInput(
           "'"
@@ -109,11 +115,6 @@ public final class Preflight {
     } catch (IOException unreadable) {
       // The site has recorded the file, which gets a verdict of its own.
     }
-  }
-
-  private List<Item> guests() throws IOException {
-    GuestChecks checks = new GuestChecks(site, network, release);
-    return GuestFile.in(site.root(), site::list).stream().map(checks::of).toList();
   }
 
   private Item node(NodeName node) {
@@ -143,9 +144,13 @@ public final class Preflight {
   /** The reasons are not quoted: a line may hold a password. */
   private List<Item> skippedLines(String path) throws IOException {
     Item.Draft draft = new Item.Draft();
-    for (LineNotice problem : site.sections(path).problems()) {
+    SectionConfig file = site.sections(path);
+    Verdict verdict = file.sections().isEmpty() ? Verdict.UNREADABLE : Verdict.NEEDS_CHANGE;
+    for (LineNotice problem : file.problems()) {
       draft.reasons.add(
-          Reason.unreadable(
+          new Reason(
+              verdict,
+              Topic.FILE,
               "line %d is skipped, because it is malformed, repeats a name or is outside a section: correct it"
                   .formatted(problem.line())));
     }

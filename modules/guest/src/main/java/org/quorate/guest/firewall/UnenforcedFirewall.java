@@ -15,8 +15,7 @@ import org.quorate.model.config.FileText;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.io.ReadFailure;
-import org.quorate.model.io.ReadLimit;
-import org.quorate.model.tree.Mount;
+import org.quorate.model.tree.TextFiles;
 
 /**
  * Which traffic Proxmox VE would filter, and Quorate does not. A guest's network device is filtered
@@ -139,10 +138,7 @@ public record UnenforcedFirewall(Path root) {
 
   private FirewallFile read(String path) throws IOException {
     try {
-      return FirewallFile.parse(
-          Mount.read(root.resolve(path), ReadLimit.DEFAULT::readBytes)
-              .map(bytes -> FileText.of(bytes).text())
-              .orElse(""));
+      return FirewallFile.parse(TextFiles.read(root.resolve(path)).map(FileText::text).orElse(""));
     } catch (IOException unreadable) {
       throw new IOException(
           "cannot read " + path + ": " + ReadFailure.reason(unreadable), unreadable);

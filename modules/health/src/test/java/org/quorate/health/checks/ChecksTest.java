@@ -722,4 +722,50 @@ class ChecksTest {
     pending.clear();
     assertThat(checks.notifications().status()).isEqualTo(OK);
   }
+
+  private void datacenterFirewallWithoutHosts() throws IOException {
+    cluster.write("firewall/cluster.fw", "[OPTIONS]\nenable: 1\n[RULES]\nIN SSH(ACCEPT)\n");
+    for (int id = 1; id <= 3; id++) {
+      cluster.write("nodes/node" + id + "/host.fw", "[OPTIONS]\nenable: 0\n");
+    }
+  }
+
+  @Test
+  void firewallRulesAreNotEnforced() throws Throwable {
+    datacenterFirewallWithoutHosts();
+    cluster.guest("net0: virtio=02:00:00:00:00:01,firewall=1\n");
+    cluster.write("nodes/node3/lxc/200.conf", "net0: name=eth0,firewall=1\n");
+    for (String guest : List.of("VM 100", "CT 200")) {
+      String file = "firewall/" + guest.substring(3) + ".fw";
+      comesAndGoes(
+          "firewall/" + guest.substring(3),
+          CRITICAL,
+          "the firewall of " + guest + " is not enforced",
+          () -> cluster.write(file, "[OPTIONS]\nenable: 1\n"),
+          () -> cluster.write(file, "[OPTIONS]\nenable: 0\n"));
+    }
+    comesAndGoes(
+        "firewall/node:node2",
+        WARNING,
+        "1 rule and the default policies of firewall/cluster.fw",
+        () -> cluster.write("nodes/node2/host.fw", ""),
+        this::datacenterFirewallWithoutHosts);
+    comesAndGoes(
+        "firewall/100",
+        WARNING,
+        "cannot read firewall/100.fw",
+        () -> cluster.write("firewall/100.fw", "\1\0\0\0\2\3\4\5\6\7\0"),
+        () -> cluster.guest("template: 1\nnet0: virtio=02:00:00:00:00:01,firewall=1\n"));
+  }
+
+  @Test
+  void aProxmoxVeNodeEnforcesTheFirewallOfItsGuests() throws Exception {
+    datacenterFirewallWithoutHosts();
+    cluster.guest("net0: virtio=02:00:00:00:00:01,firewall=1\n");
+    cluster.write("firewall/100.fw", "[OPTIONS]\nenable: 1\n");
+    is("firewall", CRITICAL);
+    cluster.host(2).reports = false;
+    cluster.unpublish(2, NodeReport.KEY);
+    is("firewall", OK);
+  }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.StartOptions;
+import org.quorate.guest.firewall.UnenforcedFirewall;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
@@ -118,6 +119,8 @@ final class OutgoingContainer {
     }
     progress.line("migrated CT " + vmid + " to node '" + there + "'");
     if (restarts()) {
+      new UnenforcedFirewall(node.store().root())
+          .warn(config.type(), vmid, config.values(), progress);
       startThere();
     }
   }

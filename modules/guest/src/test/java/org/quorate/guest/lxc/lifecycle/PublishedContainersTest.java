@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
+import org.quorate.guest.forecast.StartForecast;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.testing.BusyboxTemplate;
@@ -95,6 +96,16 @@ class PublishedContainersTest {
       ContainerConfig config = onThisHost(file.getValue());
       host.wiring.store.write(CT, config);
       List<StartObstacle> obstacles = host.driver.startObstacles(CT);
+      StartForecast forecast = StartForecast.of(CT, config);
+      assertThat(forecast.obstacles()).as(file.getKey()).isEmpty();
+      assertThat(obstacles)
+          .as("quorate preflight names what %s needs of a host", file.getKey())
+          .allMatch(
+              obstacle ->
+                  obstacle.name().equals("lxc.idmap")
+                      || obstacle.kind() == StartObstacle.Kind.BRIDGE
+                      || forecast.needs().stream()
+                          .anyMatch(need -> obstacle.text().contains("'" + need.path() + "'")));
       if (obstacles.isEmpty()) {
         host.driver.start(CT, StartOptions.DEFAULT, host);
         assertThat(host.inside("hostname")).as(file.getKey()).isEqualTo(config.hostname(CT));

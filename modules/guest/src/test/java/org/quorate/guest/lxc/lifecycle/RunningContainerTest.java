@@ -11,6 +11,7 @@ import static org.quorate.guest.lxc.lifecycle.ContainerHost.run;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -239,5 +240,16 @@ class RunningContainerTest {
     host.assertStopped();
     assertThatThrownBy(() -> host.driver.start(CT, StartOptions.DEFAULT, host))
         .isInstanceOf(Refused.class);
+  }
+
+  @Test
+  void firewallRulesAreLoggedAtTheStart() throws Exception {
+    Files.createDirectories(dir.resolve("pve/firewall"));
+    for (String file : List.of("cluster.fw", "100.fw")) {
+      Files.writeString(dir.resolve("pve/firewall/" + file), "[OPTIONS]\nenable: 1\n");
+    }
+    host.start(ContainerHost.NET + ",firewall=1");
+    assertThat(host.log)
+        .anyMatch(line -> line.startsWith("WARN: the firewall of CT 100 is not enforced: net0"));
   }
 }
