@@ -1,19 +1,42 @@
 package org.quorate.guest;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
 import org.quorate.model.StorageId;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.storage.directory.DirectoryFiles;
+import org.quorate.storage.node.Storages;
 
 /**
  * The options of a backup.
  *
  * @param compression {@code zstd} or {@code zlib}; empty for none
  * @param bytesPerSecond the bandwidth limit; 0 for none
+ * @param dumpDirectory where the archive goes instead of the storage
  */
 public record BackupOptions(
     StorageId storage,
     String compression,
     long bytesPerSecond,
     FileBackupOptions files,
+    Optional<Path> dumpDirectory,
+    PointInTime pointInTime,
     ArchiveFormat format) {
+  /** Surrounds the step that fixes the state of a running guest that its backup contains. */
+  @FunctionalInterface
+  public interface PointInTime {
+    PointInTime PLAIN = Uninterruptible.Action::run;
+
+    void take(Uninterruptible.Action step) throws IOException, InterruptedException;
+  }
+
+  /** For a backup to a storage, without a hook script. */
+  public BackupOptions(
+      StorageId storage, String compression, long bytesPerSecond, FileBackupOptions files, ArchiveFormat format) {
+    this(storage, compression, bytesPerSecond, files, Optional.empty(), PointInTime.PLAIN, format);
+  }
+
   /** For the default format. */
   public BackupOptions(
       StorageId storage, String compression, long bytesPerSecond, FileBackupOptions files) {
@@ -23,5 +46,12 @@ public record BackupOptions(
   /** For a backup of disks. */
   public BackupOptions(StorageId storage, String compression, long bytesPerSecond) {
     this(storage, compression, bytesPerSecond, FileBackupOptions.DEFAULT);
+  }
+
+  /** Where the archive goes; only the result knows the path of an archive in a dump directory. */
+  public DirectoryFiles target(Storages storages) throws IOException {
+    return dumpDirectory.isPresent()
+        ? storages.dumpDirectory(dumpDirectory.get())
+        : storages.files(storage);
   }
 }

@@ -35,6 +35,9 @@ public final class DirectoryLayout {
   private static final Pattern DIRECTORY = Pattern.compile(PART + "(?:/" + PART + ")*");
   private static final DirectoryLayout USUAL = new DirectoryLayout(Map.of());
 
+  /** Backups lie in the directory itself. */
+  public static final DirectoryLayout DUMP = new DirectoryLayout(Map.of(Content.BACKUP, "."));
+
   private final Map<Content, String> directories;
 
   private DirectoryLayout(Map<Content, String> directories) {

@@ -76,7 +76,7 @@ public final class BackupMethods implements MethodSet {
   private Object save(Call call) throws IOException {
     BackupRequest request = BackupRequest.of(call.all(), backups.defaults());
 
-    var usable = backups.target(request);
+    backups.requireTarget(request);
     List<VmId> chosen = new ArrayList<>();
     if (call.optional("node").map(node.value()::equals).orElse(true)) {
       for (VmId vmid : backups.here(request)) {

@@ -77,16 +77,23 @@ final class BackupParameters {
           "fleecing",
           "ionice",
           "lockwait",
+          "notification-policy",
+          "notification-target",
           "pbs-change-detection-mode",
           "performance",
           "pigz",
           "quiet",
-          "script",
           "zstd"
         }) {
       to.optional(name, Type.text(1024), "No effect: " + IgnoredOption.of(name).reason());
     }
     to.notHere("stop the backup task with DELETE /nodes/{node}/tasks/{upid}", "stop");
-    return to.optional("dumpdir", Type.text(1024), "Not supported: specify a storage");
+    return to.optional(
+            "dumpdir", Type.text(1024), "Existing directory for the archives, instead of a storage")
+        .optional("script", Type.text(1024), "Absolute path of a hook script, which runs as root in each phase")
+        .optional(
+            "maxfiles",
+            Type.integer(0, Integer.MAX_VALUE),
+            "Number of backups to keep for each guest (legacy; use prune-backups)");
   }
 }

@@ -1,5 +1,6 @@
 package org.quorate.api.backup;
 
+import org.quorate.api.ApiException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +41,9 @@ record BackupRights(BackupRunner backups) {
 
   private void requireRun(Call call) throws IOException {
     BackupRequest request = BackupRequest.of(call.all(), backups.defaults());
+    if (request.dumpDirectory().isPresent() && !call.isRoot()) { // also from vzdump.conf
+      throw ApiException.denied("only root@pam can back up to a 'dumpdir': specify a storage");
+    }
     VolumeRights.requireSpace(call, request.storage());
     request.guests().forEach(vmid -> call.require("/vms/" + vmid, "VM.Backup"));
     if (BackupRequest.RETENTION.stream().anyMatch(call.all()::containsKey)) {

@@ -179,8 +179,8 @@ class BackupMethodsTest {
   @Test
   void whatCannotBeDoneIsRefused() {
     assertThatThrownBy(() -> call(Verb.POST, VZDUMP, Map.of())).hasMessageContaining("--all 1");
-    assertThatThrownBy(() -> call(Verb.POST, VZDUMP, Map.of("vmid", "100", "dumpdir", "/tmp")))
-        .hasMessageContaining("specify --storage");
+    assertThatThrownBy(() -> call(Verb.POST, VZDUMP, Map.of("vmid", "100", "dumpdir", "tmp")))
+        .hasMessageContaining("is not an absolute path");
     assertThatThrownBy(() -> call(Verb.POST, VZDUMP, Map.of("vmid", "999")))
         .hasMessage("VM 999 does not exist");
   }
@@ -272,10 +272,10 @@ class BackupMethodsTest {
   @Test
   void optionsWithoutEffectSaySoAndStopNoBackup() {
     call(
-        Verb.POST, VZDUMP, Map.of("vmid", "101", "mailto", "root", "script", "/x", "tmpdir", "/y"));
+        Verb.POST, VZDUMP, Map.of("vmid", "101", "mailto", "root", "notification-target", "x", "tmpdir", "/y"));
     assertThat(log)
         .noneMatch(line -> line.contains("'mailto'"))
-        .anyMatch(line -> line.startsWith("WARN: option 'script' has no effect: hook scripts"))
+        .anyMatch(line -> line.startsWith("WARN: option 'notification-target' has no effect"))
         .anyMatch(line -> line.startsWith("INFO: option 'tmpdir' has no effect"))
         .contains("INFO: Finished Backup of VM 101 (00:00:00)");
     assertThat(recipients)
@@ -320,18 +320,109 @@ class BackupMethodsTest {
     now = START.plusMinutes(1);
     assertThat(jobs.look(START, tasks)).isEqualTo(now);
     assertThat(log).contains("INFO: Finished Backup of VM 101 (00:00:00)");
-    assertThatThrownBy(() -> call(Verb.DELETE, "/cluster/backup/vzdump-cron-1", Map.of()))
-        .hasMessageContaining("line 1 of /etc/pve/vzdump.cron");
+  }
+
+  @Test
+  void aJobOfTheCrontabMovesToJobsCfgWhenItIsChanged() throws Exception {
+    Path cron = dir.resolve("pve/vzdump.cron");
+    String first = "1 18 * * * root vzdump 100 --exclude-path /a --exclude-path /b\n";
+    String second = "1 18 * * * root vzdump 101\n";
+    Files.writeString(cron, first + second);
+    String job = "/cluster/backup/vzdump-cron-1";
+    assertThatThrownBy(() -> call(Verb.PUT, job, Map.of("schedule", "never")))
+        .hasMessageContaining("not a valid schedule");
+    assertThat(cron).hasContent(first + second);
+
+    call(Verb.PUT, job, Map.of("enabled", "0"));
+    assertThat(cron).hasContent("# moved to jobs.cfg: " + first + second);
+    assertThat(due(START, START.plusMinutes(1))).containsExactly("vzdump-cron-2");
+    call(Verb.PUT, job, Map.of("enabled", "1"));
+    assertThat(due(START, START.plusMinutes(1))).containsExactly("vzdump-cron-1", "vzdump-cron-2");
+    assertThat(dir.resolve("pve/jobs.cfg")).content().contains("path /a\n", "path /b\n");
+
+    Files.writeString(cron, second); // the other line now has the moved job's number
+    assertThat(due(START, START.plusMinutes(1)))
+        .containsExactly("vzdump-cron-1", "vzdump-cron-1-2");
+    call(Verb.DELETE, job + "-2", Map.of());
+    assertThat(cron).hasContent("# deleted: " + second);
+    assertThat(due(START, START.plusMinutes(1))).containsExactly("vzdump-cron-1");
+  }
+
+  @Test
+  void aJobWithAnyOptionOfVzdumpIsListedChangedAndDisabled() throws Exception {
+    String options =
+        """
+        bwlimit 100;compress zstd;dumpdir /backup;exclude 101;exclude-path /tmp;fleecing enabled=1;\
+        ionice 7;lockwait 5;mailnotification failure;mailto root;maxfiles 2;mode stop;node node1;\
+        notes-template x;notification-mode auto;notification-policy always;notification-target t;\
+        pbs-change-detection-mode data;performance max-workers=2;pigz 2;pool p;protected 1;\
+        prune-backups keep-last=1;quiet 1;remove 0;script /hook;stdexcludes 0;stdout 1;stop 1;\
+        stopwait 3;storage local;tmpdir /tmp;zstd 2\
+        """;
+    for (String option : options.split(";")) {
+      Path file = dir.resolve("pve/jobs.cfg");
+      Files.writeString(file, "vzdump: a\n\tschedule 2:00\n\tall 1\n\t" + option + "\n");
+      assertThat(call(Verb.GET, "/cluster/backup", Map.of()))
+          .asString()
+          .contains(option.replace(' ', '='));
+      call(Verb.PUT, "/cluster/backup/a", Map.of("schedule", "3:00"));
+      call(Verb.PUT, "/cluster/backup/a", Map.of("enabled", "0"));
+      assertThat(file)
+          .hasContent("vzdump: a\n\tschedule 3:00\n\tall 1\n\t" + option + "\n\tenabled 0\n");
+    }
+  }
+
+  @Test
+  void aDumpDirectoryGetsTheArchivesAndOnlyItsOwnRetention() throws Exception {
+    Path target = dir.resolve("my backups");
+    Map<String, String> options = Map.of("vmid", "100", "dumpdir", target.toString());
+    assertThatThrownBy(() -> call(Verb.POST, VZDUMP, options))
+        .hasMessageContaining("does not exist on node 'node1'");
+    assertThatThrownBy(() -> call(Verb.POST, VZDUMP, Map.of("all", "1", "dumpdir", dir + "/pve")))
+        .hasMessageContaining("cluster file system");
+    Files.writeString(Files.createDirectory(target).resolve("other.tar"), "kept");
+    Files.writeString(dir.resolve("vzdump.conf"), "storage: local\nnotes-template:\n");
+    for (int day = 0; day < 3; day++) {
+      now = START.plusDays(day);
+      call(Verb.POST, VZDUMP, options);
+    }
+    assertThat(target.toFile().list()).hasSize(4);
+
+    Files.writeString(
+        dir.resolve("vzdump.conf"), "dumpdir: " + target + "\nmaxfiles: 1\nnotes-template:\n");
+    now = START.plusDays(3);
+    call(Verb.POST, VZDUMP, Map.of("vmid", "100"));
+    String name = "vzdump-qemu-100-2026_12_22-18_00_07.tar";
+    assertThat(target.toFile().list()).containsExactlyInAnyOrder("other.tar", name);
+    assertThat(log).contains("INFO: creating archive '" + target.resolve(name) + "'");
+    assertThat(dir.resolve("store/dump")).doesNotExist();
+    call(Verb.POST, VZDUMP, Map.of("vmid", "100", "storage", "local"));
+    assertThat(files()).hasSize(1);
+  }
+
+  @Test
+  void aJobsScriptMayEnableItsStorage() throws Exception {
+    Path storages = dir.resolve("pve/storage.cfg");
+    Files.writeString(storages, Files.readString(storages) + "\tdisable\n");
+    Path script = dir.resolve("hook.sh");
+    Files.writeString(script, "[ $1 != job-init ] || sed -i /disable/d " + storages + "\n");
+    Files.writeString(
+        dir.resolve("pve/jobs.cfg"),
+        "vzdump: a\n\tschedule 18:01\n\tall 1\n\tstorage local\n\tscript /bin/sh " + script + "\n");
+    assertThat(BackupJobList.notices(new Tree(dir.resolve("pve"), Tree.LIMIT))).isEmpty();
+    now = START.plusMinutes(1);
+    assertThat(jobs.look(START, tasks)).isEqualTo(now);
+    assertThat(log).contains("INFO: Finished Backup of VM 100 (00:00:00)").endsWith("TASK OK");
   }
 
   @Test
   void aJobThatCannotRunIsNoticedAndCanBeDisabled() throws Exception {
     Files.writeString(
-        dir.resolve("pve/jobs.cfg"), "vzdump: old\n\tall yes\n\tdumpdir /x\n\tscript /y\n");
+        dir.resolve("pve/jobs.cfg"), "vzdump: old\n\tall yes\n\tdumpdir x\n\tionice 7\n");
     Tree tree = new Tree(dir.resolve("pve"), Tree.LIMIT);
     assertThat(BackupJobList.notices(tree))
         .asString()
-        .contains("'old' cannot run: dumpdir", "'old': option 'script' has no effect");
+        .contains("'old' cannot run: dumpdir", "'old': option 'ionice' has no effect");
     call(Verb.PUT, "/cluster/backup/old", Map.of("enabled", "0"));
     assertThat(BackupJobList.notices(tree)).isEmpty();
     assertThat(call(Verb.GET, "/cluster/backup/old", Map.of())).asString().contains("all=1");

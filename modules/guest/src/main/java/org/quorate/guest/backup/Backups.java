@@ -113,7 +113,7 @@ public final class Backups {
    */
   public VolumeId take(VmId vmid, BackupOptions request, LocalDateTime now, Progress progress)
       throws IOException, InterruptedException {
-    DirectoryFiles files = storages.files(request.storage());
+    DirectoryFiles files = request.target(storages);
     Running backup = lock(vmid);
     VmConfig config = backup.config;
     try {
@@ -121,13 +121,13 @@ public final class Backups {
       try (PartialFile archive = files.receive(Content.BACKUP, name);
           FileChannel channel =
               FileChannel.open(archive.path(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-        progress.line("creating archive '" + archive.id() + "'");
+        progress.line("creating archive '" + files.label(archive.id()) + "'");
         BackupOutput output = output(vmid, archive, channel, request, now, progress);
-        save(vmid, config, new Target(output, files, name), progress);
+        save(vmid, config, request.pointInTime(), new Target(output, files, name), progress);
         output.finish();
         archive.keep();
         // Older backups may be pruned next, so the new name has to be durable too.
-        try (DurableWrites named = DurableWrites.toNew(storages.path(archive.id()).toString())) {
+        try (DurableWrites named = DurableWrites.toNew(files.path(archive.id()).toString())) {
           named.confirm();
         }
         progress.line("archive file size: " + ByteSize.text(channel.size()));
@@ -250,7 +250,7 @@ public final class Backups {
     return disks;
   }
 
-  private void save(VmId vmid, VmConfig config, Target target, Progress progress)
+  private void save(VmId vmid, VmConfig config, BackupOptions.PointInTime pointInTime, Target target, Progress progress)
       throws IOException, InterruptedException {
     List<Disk> disks = disks(config, progress);
     Map<String, PartialFile> aside = new HashMap<>();
@@ -268,7 +268,7 @@ public final class Backups {
       }
       BlockLayer blocks = processes.blocks(vmid);
       try (PointInTimeView moment = PointInTimeView.prepare(blocks, drives(disks, aside))) {
-        take(moment, vmid, config, disks, aside, progress);
+        pointInTime.take(() -> take(moment, vmid, config, disks, aside, progress));
         for (Disk disk : disks) {
           if (disk.seen()) {
             sources.add(

@@ -1,5 +1,7 @@
 package org.quorate.model.process;
 
+import java.util.function.Consumer;
+import java.util.Optional;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,6 +31,9 @@ public final class Program {
   /** Standard error is only shown to people, so more than this is cut, with a note. */
   private static final int MAX_ERROR_BYTES = 1 << 20;
 
+  /** A longer line is passed to {@link #lines} in parts. */
+  private static final int MAX_LINE_BYTES = 4096;
+
   /** The range of the poll interval; a pipe holds 64 KiB. */
   private static final long PAUSE_MIN_MS = 2;
 
@@ -53,6 +58,8 @@ public final class Program {
   private ReadLimit outputLimit = new ReadLimit(MAX_OUTPUT_BYTES);
   private boolean inheritOomScore;
   private boolean endWithDaemon;
+  private boolean killDescendants;
+  private Optional<Consumer<String>> lines = Optional.empty();
 
   private Program(List<String> argv) {
     builder = new ProcessBuilder(argv);
@@ -102,6 +109,21 @@ public final class Program {
     return this;
   }
 
+  /** When the program has to be killed, kills its descendants too; for scripts. */
+  public Program killDescendants() {
+    killDescendants = true;
+    return this;
+  }
+
+  /**
+   * Passes each non-empty line of the standard output on as it comes, without a limit on their
+   * number. {@link Result#output} is then empty.
+   */
+  public Program lines(Consumer<String> reader) {
+    lines = Optional.of(reader);
+    return this;
+  }
+
   /** Runs {@code argv} with an empty standard input; see {@link #run(Duration)}. */
   public static Result run(List<String> argv, Duration limit)
       throws IOException, InterruptedException {
@@ -139,6 +161,9 @@ public final class Program {
         ended = process.waitFor(pause, TimeUnit.MILLISECONDS);
         // Does not wait for end of file, because a background child may hold the pipe open.
         boolean said = output.take() | errors.take();
+        if (lines.isPresent()) {
+          output.passLines(lines.get(), ended);
+        }
         pause = said ? PAUSE_MIN_MS : Math.min(2 * pause, PAUSE_MAX_MS);
         if (!ended && System.nanoTime() - start > limit.toNanos()) {
           throw new TimedOut(name, limit);
@@ -151,7 +176,10 @@ public final class Program {
       String note = errors.truncated ? " [truncated]" : "";
       return new Result(process.exitValue(), output.text(), errors.text().strip() + note);
     } finally {
+      List<ProcessHandle> descendants =
+          killDescendants && process.isAlive() ? process.descendants().toList() : List.of();
       process.destroyForcibly();
+      descendants.forEach(ProcessHandle::destroyForcibly);
     }
   }
 
@@ -165,6 +193,12 @@ public final class Program {
 
   /** The output read from a pipe so far; complete once the program has exited. */
   private static final class Output {
+    /**
+     * A program that prints without a pause must not keep its time limit from being checked. A pipe
+     * holds no more than this, so one call takes all that an ended program left.
+     */
+    private static final int MAX_TAKEN_BYTES = 1 << 20;
+
     private final InputStream pipe;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final int maxBytes;
@@ -180,14 +214,36 @@ public final class Program {
     /** Reads the available bytes and returns whether there were any. */
     boolean take() throws IOException {
       boolean some = false;
+      int taken = 0;
       for (int waiting = pipe.available(); waiting > 0; waiting = pipe.available()) {
         byte[] read = pipe.readNBytes(waiting);
         int kept = Math.min(read.length, maxBytes - bytes.size());
         bytes.write(read, 0, kept);
         truncated |= kept < read.length;
         some = true;
+        taken += read.length;
+        if (taken >= MAX_TAKEN_BYTES) {
+          break;
+        }
       }
       return some;
+    }
+
+    /** Removes the complete lines, and at the end the rest too. */
+    void passLines(Consumer<String> reader, boolean ended) {
+      byte[] all = bytes.toByteArray();
+      int from = 0;
+      for (int at = 0; at <= all.length; at++) {
+        boolean separator = at < all.length && (all[at] == '\n' || all[at] == '\r');
+        if (separator || at - from == MAX_LINE_BYTES || (ended && at == all.length)) {
+          if (at > from) {
+            reader.accept(new String(all, from, at - from, StandardCharsets.UTF_8));
+          }
+          from = separator ? at + 1 : at;
+        }
+      }
+      bytes.reset();
+      bytes.write(all, from, all.length - from);
     }
 
     String text() {

@@ -25,6 +25,11 @@ public final class SectionFile {
     return tree;
   }
 
+  /** The lock of the tree's files. */
+  public FileLock lock() {
+    return lock;
+  }
+
   private String text() throws IOException {
     return tree.read(path).orElse("");
   }

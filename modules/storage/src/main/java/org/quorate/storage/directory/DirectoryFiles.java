@@ -1,5 +1,8 @@
 package org.quorate.storage.directory;
 
+import org.quorate.model.StorageId;
+import java.util.Set;
+import java.util.Map;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,6 +31,7 @@ public final class DirectoryFiles {
   private static final String NOTES = ".notes";
 
   private static final String KEPT = ".protected";
+  private static final String LOG = ".log";
   private static final int MAX_NOTES = 64 << 10;
   private static final int MAX_NAME = 200;
 
@@ -44,11 +48,51 @@ public final class DirectoryFiles {
   }
 
   public DirectoryFiles(StorageDefinition definition, NodeName node, Guard guard) {
+    this(definition, node, guard, DirectoryLayout.with(definition.option("content-dirs").orElse("")));
+  }
+
+  private DirectoryFiles(
+      StorageDefinition definition, NodeName node, Guard guard, DirectoryLayout layout) {
     this.node = node;
     this.guard = guard;
     this.definition = definition;
     this.root = definition.directory().normalize();
-    this.layout = DirectoryLayout.with(definition.option("content-dirs").orElse(""));
+    this.layout = layout;
+  }
+
+  /**
+   * The backups in a directory that is no storage. Their IDs mean nothing outside the result.
+   * Like the directory of a shared storage, it is never created.
+   */
+  public static DirectoryFiles ofDumpDirectory(Path directory, NodeName node) {
+    StorageDefinition definition =
+        new StorageDefinition(
+            new StorageId("dumpdir"),
+            "dir",
+            directory.toString(),
+            Set.of(Content.BACKUP.word()),
+            Set.of(),
+            true,
+            false,
+            Map.of());
+    return new DirectoryFiles(definition, node, _ -> {}, DirectoryLayout.DUMP);
+  }
+
+  /** How messages name a file: by its volume ID, or by its path if it is on no storage. */
+  public String label(VolumeId id) {
+    return layout.equals(DirectoryLayout.DUMP) ? path(id).toString() : id.toString();
+  }
+
+  /** The directory of a content type; it need not exist. */
+  public Path directory(Content content) {
+    return root.resolve(layout.directory(content)).normalize();
+  }
+
+  /** Stores the log of a backup, which is removed with it, and returns the log's path. */
+  public Path log(VolumeId id, String text) throws IOException {
+    Path file = beside(backup(id), LOG);
+    replace(file, text.getBytes(StandardCharsets.UTF_8));
+    return file;
   }
 
   /** The files of one content type, ordered by name. */
@@ -171,7 +215,7 @@ public final class DirectoryFiles {
     Files.deleteIfExists(path);
     if (content(id) == Content.BACKUP) {
       Files.deleteIfExists(beside(path, NOTES));
-      Files.deleteIfExists(beside(path, ".log"));
+      Files.deleteIfExists(beside(path, LOG));
     }
   }
 
@@ -228,7 +272,8 @@ public final class DirectoryFiles {
         .orElseThrow(() -> new InvalidInput("'" + id + "' is not a file on a storage"));
   }
 
-  private Path path(VolumeId id) {
+  /** The file's path; it need not exist. */
+  public Path path(VolumeId id) {
     return root.resolve(layout.path(id)).normalize();
   }
 

@@ -559,6 +559,26 @@ public final class Storages {
   }
 
   /**
+   * The backups in the directory of vzdump's option {@code dumpdir}.
+   *
+   * @throws InvalidInput if it does not exist, or cannot hold archives
+   */
+  public DirectoryFiles dumpDirectory(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      throw new InvalidInput(
+          "dumpdir: directory '%s' does not exist on node '%s': create or mount it"
+              .formatted(directory, node));
+    }
+    Path real = directory.toRealPath();
+    if (Files.exists(etcPve) && real.startsWith(etcPve.toRealPath())) {
+      throw new InvalidInput(
+          "dumpdir: '%s' is in the cluster file system, which cannot hold backups: use another directory"
+              .formatted(directory));
+    }
+    return DirectoryFiles.ofDumpDirectory(real, node);
+  }
+
+  /**
    * Prepares a storage on this node before it is added to storage.cfg.
    *
    * @throws IOException when it is unavailable

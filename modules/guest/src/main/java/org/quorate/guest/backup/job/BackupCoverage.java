@@ -44,7 +44,9 @@ public final class BackupCoverage {
 
   private boolean canRun(Section job, NodeName node, BackupDefaults defaults) {
     try {
-      return jobs.target(BackupJobList.runnable(job, defaults)).refusal(node).isEmpty();
+      return jobs.target(BackupJobList.runnable(job, defaults))
+          .map(storage -> storage.nodes().isEmpty() || storage.nodes().contains(node))
+          .orElse(true);
     } catch (InvalidInput cannot) {
       return false;
     }

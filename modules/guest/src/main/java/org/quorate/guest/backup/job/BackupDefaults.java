@@ -1,5 +1,7 @@
 package org.quorate.guest.backup.job;
 
+import org.quorate.model.config.FileNotice;
+import java.util.Comparator;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,13 +21,28 @@ import org.quorate.model.io.ReadLimit;
  * A line that cannot be used is skipped with a warning, so that it stops no backup.
  *
  * @param warnings one for each such line
+ * @param notices one for each line without effect, with the file's absolute path
  */
-public record BackupDefaults(Map<String, String> options, List<String> warnings) {
-  public static final BackupDefaults NONE = new BackupDefaults(Map.of(), List.of());
+public record BackupDefaults(
+    Map<String, String> options, List<String> warnings, List<FileNotice> notices) {
+  public static final BackupDefaults NONE = new BackupDefaults(Map.of(), List.of(), List.of());
 
-  /** The guest selection and the target directory are never taken from the defaults. */
+  /** The guest selection and the settings of a job are never taken from the defaults. */
   private static final Set<String> NOT_DEFAULTS =
-      Set.of("all", "dumpdir", "exclude", "node", "pool", "stdout", "vmid");
+      Set.of(
+          "all",
+          "comment",
+          "dow",
+          "enabled",
+          "exclude",
+          "node",
+          "pool",
+          "schedule",
+          "starttime",
+          "stdout",
+          "vmid");
+
+  private static final Set<String> TARGET = Set.of("dumpdir", "storage");
 
   private static final Pattern WORD = Pattern.compile("\"[^\"]*+\"|'[^']*+'|\\S++");
 
@@ -46,31 +63,61 @@ public record BackupDefaults(Map<String, String> options, List<String> warnings)
     };
   }
 
-  private static BackupDefaults parse(String file, String text) {
+  /**
+   * Reads any text.
+   *
+   * @param file its name in warnings and notices
+   */
+  public static BackupDefaults parse(String file, String text) {
     Map<String, String> options = new HashMap<>();
-    List<String> warnings = new ArrayList<>();
+    Map<String, Integer> origins = new HashMap<>();
+    List<FileNotice> skipped = new ArrayList<>();
     List<String> lines = text.lines().map(String::strip).toList();
-    for (int i = 0; i < lines.size(); i++) {
-      if (lines.get(i).isEmpty() || lines.get(i).startsWith("#")) {
+    for (int number = 1; number <= lines.size(); number++) {
+      String line = lines.get(number - 1);
+      if (line.isEmpty() || line.startsWith("#")) {
         continue;
       }
-      String[] parts = lines.get(i).split("\\s*:\\s*", 2);
+      String[] parts = line.split("\\s*:\\s*", 2);
       try {
         requireUsable(parts);
         if (parts[0].equals(BackupRequest.EXCLUDE_PATH)) {
           options.merge(parts[0], patterns(parts[1]), (earlier, more) -> earlier + "\0" + more);
-        } else {
-          options.put(parts[0], parts[1]);
+          continue;
+        }
+        options.put(parts[0], parts[1]);
+        Integer earlier = origins.put(parts[0], number);
+        if (earlier != null) {
+          skipped.add(new FileNotice(file, earlier, "line " + number + " sets the option again"));
         }
       } catch (InvalidInput unusable) {
-        warnings.add(file + " line " + (i + 1) + " has no effect: " + unusable.getMessage());
+        skipped.add(new FileNotice(file, number, String.valueOf(unusable.getMessage())));
         if (BackupRequest.RETENTION.contains(parts[0])) {
           // The storage's rules could remove backups that this line was meant to keep.
           options.put("prune-backups", "keep-all=1");
         }
       }
     }
-    return new BackupDefaults(Map.copyOf(options), List.copyOf(warnings));
+    Map.of("dumpdir", "storage", "maxfiles", "prune-backups")
+        .forEach(
+            (weaker, stronger) -> {
+              if (options.containsKey(stronger) && options.remove(weaker) != null) {
+                int line = origins.getOrDefault(weaker, 0);
+                skipped.add(new FileNotice(file, line, "'" + stronger + "' takes precedence"));
+              }
+            });
+    skipped.sort(Comparator.comparingInt(FileNotice::line));
+
+    List<String> warnings = new ArrayList<>();
+    List<FileNotice> notices = new ArrayList<>();
+    for (FileNotice one : skipped) {
+      warnings.add(file + " line " + one.line() + " has no effect: " + one.reason());
+      notices.add(new FileNotice(file, one.line(), "this line has no effect: " + one.reason()));
+    }
+    for (IgnoredOption option : IgnoredOption.noticed(options)) {
+      notices.add(new FileNotice(file, origins.getOrDefault(option.name(), 0), option.text()));
+    }
+    return new BackupDefaults(Map.copyOf(options), List.copyOf(warnings), List.copyOf(notices));
   }
 
   /** One line can have several patterns, separated by blanks and optionally quoted. */
@@ -96,6 +143,9 @@ public record BackupDefaults(Map<String, String> options, List<String> warnings)
     Map<String, String> all = new HashMap<>(options);
     if (BackupRequest.RETENTION.stream().anyMatch(given::containsKey)) {
       all.keySet().removeAll(BackupRequest.RETENTION);
+    }
+    if (TARGET.stream().anyMatch(key -> !given.getOrDefault(key, "").isBlank())) {
+      all.keySet().removeAll(TARGET);
     }
     all.putAll(given);
     return all;

@@ -1,5 +1,6 @@
 package org.quorate.guest.backup.job;
 
+import org.quorate.model.InvalidInput;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,10 @@ import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.tree.SectionFile;
 
-/** Creates, changes and deletes the backup jobs of {@code jobs.cfg}. */
+/**
+ * Creates, changes and deletes backup jobs. A job of {@code vzdump.cron} moves to {@code jobs.cfg}
+ * when it is changed, because a crontab cannot express every schedule and setting.
+ */
 public final class BackupJobEditor {
   private final SectionFile file;
 
@@ -30,12 +34,15 @@ public final class BackupJobEditor {
     if (!options.containsKey("schedule") && !options.containsKey("starttime")) {
       throw Refused.parameter("schedule", "A job requires a schedule, such as 'mon..fri 02:00'.");
     }
-    Section job = changed(Section.of(BackupJobs.TYPE, id), options, List.of());
+    add(changed(Section.of(BackupJobs.TYPE, id), false, options, List.of()));
+  }
+
+  private void add(Section job) {
     file.edit(
         Optional.empty(),
         config -> {
-          if (config.section(id).isPresent()) {
-            throw new Refused("Job '" + id + "' already exists");
+          if (config.section(job.id()).isPresent()) {
+            throw new Refused("Job '" + job.id() + "' already exists");
           }
           return config.with(job);
         });
@@ -44,24 +51,56 @@ public final class BackupJobEditor {
   /** Sets and removes options of a job; an empty value also removes its option. */
   public void update(String name, Map<String, String> options, List<String> removed)
       throws IOException {
-    String id = BackupJobList.read(file).editable(name).id();
+    BackupJobList jobs = BackupJobList.read(file);
+    Section job = jobs.job(name);
+    String id = job.id();
+    if (jobs.isCronLine(job)) {
+      // In this order a crash leaves the job in both files, and never in neither.
+      add(changed(job, true, options, removed));
+      try {
+        retire(job, "moved to jobs.cfg");
+      } catch (Refused failed) {
+        // The write may have taken effect although it reported a failure.
+        if (CronJobs.has(file.tree().read(CronJobs.FILE).orElse(""), job)) {
+          file.edit(Optional.empty(), config -> config.without(id));
+        }
+        throw failed;
+      }
+      return;
+    }
     file.edit(
         Optional.empty(),
         config ->
             config.with(
                 changed(
                     config.section(id).orElseThrow(() -> ObjectKind.JOB.missing(id)),
+ true,
                     options,
                     removed)));
   }
 
   public void delete(String name) throws IOException {
-    String id = BackupJobList.read(file).editable(name).id();
-    file.edit(Optional.empty(), config -> config.without(id));
+    BackupJobList jobs = BackupJobList.read(file);
+    Section job = jobs.job(name);
+    if (jobs.isCronLine(job)) {
+      retire(job, "deleted");
+    } else {
+      file.edit(Optional.empty(), config -> config.without(job.id()));
+    }
+  }
+
+  private void retire(Section job, String remark) {
+    file.lock()
+        .edit(
+            CronJobs.FILE,
+            () -> {
+              String text = file.tree().read(CronJobs.FILE).orElse("");
+              file.tree().write(CronJobs.FILE, CronJobs.without(text, job, remark));
+            });
   }
 
   private static Section changed(
-      Section before, Map<String, String> options, List<String> removed) {
+      Section before, boolean exists, Map<String, String> options, List<String> removed) {
     Section job = before;
     for (Map.Entry<String, String> given : options.entrySet()) {
       if (given.getKey().equals(BackupRequest.EXCLUDE_PATH) && given.getValue().contains("\0")) {
@@ -77,13 +116,26 @@ public final class BackupJobEditor {
     for (String key : removed) {
       job = job.without(key);
     }
-    if (before.line() > 0 && Flag.isOff(options.getOrDefault("enabled", ""))) {
+    String enabled = options.getOrDefault("enabled", "");
+    if (exists && Flag.isOff(enabled)) {
       return job; // an existing job can be disabled whatever is wrong with it
     }
     if (job.get("schedule").isPresent()) {
       var readable = CalendarEvent.parse(job.get("schedule").get());
     }
-    var readable = BackupRequest.of(job.properties());
+    Optional<String> fault = fault(job);
+    // A fault that the job already had stays a notice, so that it can be mended step by step.
+    if (fault.isPresent() && (!exists || Flag.isOn(enabled) || !fault.equals(fault(before)))) {
+      throw new InvalidInput(fault.get());
+    }
     return job;
+  }
+
+  private static Optional<String> fault(Section job) {
+    try {
+      return BackupHook.refusal(BackupRequest.of(job.properties()).script());
+    } catch (InvalidInput invalid) {
+      return Optional.of(String.valueOf(invalid.getMessage()));
+    }
   }
 }

@@ -1,5 +1,6 @@
 package org.quorate.guest.backup.job;
 
+import java.util.Optional;
 import java.io.IOException;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -31,7 +32,7 @@ public final class BackupJobList {
         SectionConfig.parse(jobs).sections().stream()
             .filter(job -> job.type().equals(BackupJobs.TYPE))
             .toList();
-    cron = CronJobs.parse(crontab);
+    cron = CronJobs.parse(crontab).apartFrom(configured);
     this.storages = storages;
   }
 
@@ -56,7 +57,7 @@ public final class BackupJobList {
     return cron.notices();
   }
 
-  /** The jobs that cannot run, and the options without effect that somebody may rely on. */
+  /** The jobs that cannot run, and the options without effect. */
   public static List<FileNotice> notices(Tree tree) throws IOException {
     BackupJobList list = of(tree);
     List<FileNotice> notices = new ArrayList<>(list.cron.notices());
@@ -70,7 +71,7 @@ public final class BackupJobList {
     return notices;
   }
 
-  /** Why one of its jobs cannot run, and its options without effect that somebody may rely on. */
+  /** Why one of its jobs cannot run, and its options without effect. */
   public List<String> problems(Section job) {
     if (Flag.isOff(job.get("enabled").orElse(""))) {
       return List.of();
@@ -84,8 +85,7 @@ public final class BackupJobList {
     } catch (InvalidInput cannot) {
       problems.add("backup job '" + job.id() + "' cannot run: " + cannot.getMessage());
     }
-    IgnoredOption.among(job.properties()).stream()
-        .filter(IgnoredOption::important)
+    IgnoredOption.noticed(job.properties())
         .forEach(option -> problems.add("backup job '" + job.id() + "': " + option.text()));
     return problems;
   }
@@ -103,18 +103,9 @@ public final class BackupJobList {
         .orElseThrow(() -> ObjectKind.JOB.missing(id));
   }
 
-  /** As {@link #job}, for a job that is to be changed or removed. */
-  Section editable(String id) {
-    Section job = job(id);
-    if (!configured.contains(job)) {
-      throw new Refused(
-          "cannot change job '"
-              + id
-              + "': it is line "
-              + CronJobs.line(job)
-              + " of /etc/pve/vzdump.cron. Edit that file");
-    }
-    return job;
+  /** Whether one of {@link #all} is a line of {@code vzdump.cron}. */
+  boolean isCronLine(Section job) {
+    return cron.jobs().contains(job);
   }
 
   /**
@@ -129,11 +120,16 @@ public final class BackupJobList {
     if (JobSchedule.next(job, LocalDateTime.now(ZoneId.systemDefault())).isEmpty()) {
       throw new InvalidInput("its schedule is invalid or has no future run");
     }
-    return BackupRequest.of(job.properties(), defaults);
+    BackupRequest request = BackupRequest.of(job.properties(), defaults);
+    Optional<String> refusal = BackupHook.refusal(request.script());
+    if (refusal.isPresent()) {
+      throw new InvalidInput(refusal.get());
+    }
+    return request;
   }
 
-  /** As {@link BackupRequest#target}, with the cluster's storages. */
-  StorageDefinition target(BackupRequest request) {
-    return request.target(storages);
+  /** As {@link BackupRequest#plannedTarget}, with the cluster's storages. */
+  Optional<StorageDefinition> target(BackupRequest request) {
+    return request.plannedTarget(storages);
   }
 }

@@ -12,7 +12,7 @@ import org.quorate.model.VmId;
 /**
  * The result of one run of vzdump.
  *
- * @param error why the run could not begin; empty text if it began
+ * @param error why the run as a whole failed; empty text if it came to its end
  * @param log the last lines of its log
  */
 public record BackupReport(
@@ -55,6 +55,9 @@ public record BackupReport(
     /** When the current guest's backup began. */
     private long beganMs;
 
+    /** Set by {@link #aborted}. */
+    private String error = "";
+
     Recorder(Progress task, InstantSource clock) {
       this.task = task;
       this.clock = clock;
@@ -93,6 +96,18 @@ public record BackupReport(
           new GuestResult(vmid, name, error.isEmpty() ? "unknown error" : error, seconds(), "", 0));
     }
 
+    /** The run ends early; the guests that it did not reach have failed for this reason. */
+    void aborted(String reason, List<VmId> chosen) {
+      error = reason;
+      begin();
+      for (VmId vmid : chosen) {
+        if (!results.containsKey(vmid)) {
+          VzdumpLines.failed(vmid, reason, clock.instant()).forEach(this::line);
+          failed(vmid, "", reason);
+        }
+      }
+    }
+
     long seconds() {
       return Math.max(0, clock.millis() - beganMs) / 1000;
     }
@@ -111,7 +126,7 @@ public record BackupReport(
                       results.getOrDefault(
                           vmid, new GuestResult(vmid, "", "the backup was interrupted", 0, "", 0)))
               .toList(),
-          "",
+          error,
           List.copyOf(lines));
     }
   }

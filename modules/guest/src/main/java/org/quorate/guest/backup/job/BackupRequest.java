@@ -1,5 +1,9 @@
 package org.quorate.guest.backup.job;
 
+import org.quorate.storage.node.Storages;
+import org.quorate.storage.directory.DirectoryFiles;
+import java.nio.file.Path;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,6 +30,8 @@ import org.quorate.storage.StorageDefinition;
  *
  * @param guests empty for {@code all}, or for those of the pool
  * @param pool the pool to back up; empty for none
+ * @param dumpDirectory where the archives go instead of the storage
+ * @param script the hook script; empty for none
  * @param retention empty for the storage's retention rules
  * @param notes a template with {@code {{vmid}}} and other variables
  * @param warnings about ignored settings that a user may rely on
@@ -37,6 +43,8 @@ public record BackupRequest(
     String pool,
     List<VmId> exclude,
     StorageId storage,
+    Optional<Path> dumpDirectory,
+    String script,
     boolean stopped,
     String compression,
     long bytesPerSecond,
@@ -80,10 +88,9 @@ public record BackupRequest(
    */
   public static BackupRequest of(Map<String, String> given, BackupDefaults defaults) {
     Map<String, String> options = defaults.under(given);
-    if (options.containsKey("dumpdir") || isSet(options, "stdout", false)) {
+    if (isSet(options, "stdout", false)) {
       throw new InvalidInput(
-          (options.containsKey("dumpdir") ? "dumpdir" : "stdout")
-              + ": backups require a storage: specify --storage, see 'pvesm status'");
+          "stdout: backups require a storage: specify --storage, see 'pvesm status'");
     }
     List<VmId> guests = ids(options.getOrDefault("vmid", ""));
     List<VmId> exclude = ids(options.getOrDefault("exclude", ""));
@@ -107,6 +114,8 @@ public record BackupRequest(
         pool,
         exclude,
         new StorageId(options.getOrDefault("storage", DEFAULT_STORAGE)),
+        dumpDirectory(options),
+        options.getOrDefault("script", "").strip(),
         options.getOrDefault("mode", "snapshot").equals("stop"),
         compression(options.getOrDefault("compress", "0")),
         number("bwlimit", options.getOrDefault("bwlimit", "0"), "KiB/s") * KIB,
@@ -139,6 +148,25 @@ public record BackupRequest(
     return Arrays.stream(joined.split("[\\x00\n]")).filter(one -> !one.isBlank()).toList();
   }
 
+  private static Optional<Path> dumpDirectory(Map<String, String> options) {
+    String path = options.getOrDefault("dumpdir", "");
+    if (path.isBlank()) {
+      return Optional.empty();
+    }
+    if (options.containsKey("storage")) {
+      throw new InvalidInput("dumpdir: it cannot be combined with 'storage': remove one of them");
+    }
+    if (!path.matches("/\\P{Cntrl}*")) {
+      throw new InvalidInput("dumpdir: '" + Quoted.of(path) + "' is not an absolute path");
+    }
+    return Optional.of(Path.of(path));
+  }
+
+  /** The requested mode, as in vzdump(1). */
+  String mode() {
+    return stopped ? "stop" : files.suspend() ? "suspend" : "snapshot";
+  }
+
   /** Nothing is refused here: these options must not prevent the backups of other guests. */
   private static FileBackupOptions files(Map<String, String> options) {
     return new FileBackupOptions(
@@ -163,17 +191,42 @@ public record BackupRequest(
   }
 
   /**
-   * The target storage.
+   * The target, activated on this node.
+   *
+   * @throws InvalidInput if it cannot store backups
+   */
+  DirectoryFiles open(Storages storages) throws IOException {
+    return dumpDirectory.isPresent()
+        ? storages.dumpDirectory(dumpDirectory.get())
+        : storages.files(target(storages.config(), false).id());
+  }
+
+  /** The directory of the archives; a hook script may still have to mount it. */
+  Path directory(Storages storages) throws IOException {
+    return dumpDirectory.isPresent()
+        ? dumpDirectory.get()
+        : open(storages).directory(Content.BACKUP);
+  }
+
+  /**
+   * The target storage before a run, in which a hook script may enable it; empty for a dump
+   * directory.
    *
    * @throws InvalidInput if no node can write backups to it
    */
-  StorageDefinition target(StorageConfig storages) {
+  Optional<StorageDefinition> plannedTarget(StorageConfig storages) {
+    return dumpDirectory.isPresent()
+        ? Optional.empty()
+        : Optional.of(target(storages, !script.isEmpty()));
+  }
+
+  private StorageDefinition target(StorageConfig storages, boolean mayBeDisabled) {
     StorageDefinition target =
         storages.storage(storage).orElseThrow(() -> new InvalidInput(storages.absence(storage)));
     String why = "";
     if (!target.isDirectory()) {
       why = "storage type '" + target.type() + "' does not support backups";
-    } else if (target.disabled()) {
+    } else if (target.disabled() && !mayBeDisabled) {
       why = "it is disabled";
     } else if (!target.content().contains(Content.BACKUP.word())) {
       why = "it does not have content type 'backup'";

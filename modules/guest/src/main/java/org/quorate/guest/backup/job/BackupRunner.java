@@ -1,5 +1,6 @@
 package org.quorate.guest.backup.job;
 
+import org.quorate.guest.backup.job.BackupHook.Phase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.InstantSource;
@@ -115,12 +116,14 @@ public final class BackupRunner {
   }
 
   /**
-   * The target storage, activated on this node.
+   * Checks the target before a task is started, unless a hook script may still provide it.
    *
    * @throws InvalidInput if it cannot store backups
    */
-  public DirectoryFiles target(BackupRequest request) throws IOException {
-    return storages.files(request.target(storages.config()).id());
+  public void requireTarget(BackupRequest request) throws IOException {
+    if (request.script().isEmpty()) {
+      var usable = request.open(storages);
+    }
   }
 
   /** Those guests that are on this node now. */
@@ -182,13 +185,37 @@ public final class BackupRunner {
     BackupReport.Recorder report = new BackupReport.Recorder(log, clock);
     request.warnings().forEach(report::warn);
     remarks(request, chosen).forEach(remark -> report.line("INFO: " + remark));
+    // A node that has none of the guests that a job names has no part in the job.
+    boolean idle = chosen.isEmpty() && !request.guests().isEmpty();
+    BackupHook hook = BackupHook.of(idle ? "" : request.script(), report);
+    if (request.dumpDirectory().isEmpty()) {
+      hook = hook.with("STOREID", request.storage().value());
+    }
+    GuestBackup.Run run =
+        new GuestBackup.Run(request, storages, node, cluster, ha, prunable, clock, report);
+    boolean ended = false;
     try {
-      for (VmId vmid : chosen) {
-        backUp(request, vmid, prunable, report);
+      hook.run(Phase.JOB_INIT);
+      if (hook.isSet()) {
+        hook = hook.with("DUMPDIR", request.directory(storages).toString());
       }
+      hook.run(Phase.JOB_START);
+      for (VmId vmid : chosen) {
+        new GuestBackup(run, source(vmid), vmid, hook).run();
+      }
+      hook.run(Phase.JOB_END);
+      ended = true;
+    } catch (IOException | InvalidInput | Refused reason) {
+      report.aborted(String.valueOf(reason.getMessage()), chosen);
+      throw reason;
     } finally {
-      if (!chosen.isEmpty()) {
-        listener.finished(report.end(request.recipients(), chosen), log);
+      // A script that cannot be started has nothing to undo.
+      if (!ended && hook.isRunnable()) {
+        hook.runOrWarn(Phase.JOB_ABORT);
+      }
+      BackupReport result = report.end(request.recipients(), chosen);
+      if (!chosen.isEmpty() || result.failed()) {
+        listener.finished(result, log);
       }
     }
     if (report.failures() > 0) {
@@ -218,147 +245,8 @@ public final class BackupRunner {
     return both;
   }
 
-  private void backUp(
-      BackupRequest request, VmId vmid, Prunable prunable, BackupReport.Recorder report)
-      throws InterruptedException {
-    report.begin();
-    Source source = source(vmid);
-    GuestDriver driver = source.driver();
-    VzdumpLines.started(vmid, driver.type(), clock.instant()).forEach(report::line);
-    String name = "";
-    try {
-      name = name(driver, vmid).orElse("");
-      VolumeId made = save(source, request, vmid, prunable, report);
-      long bytes = size(made);
-      VzdumpLines.finished(vmid, bytes, report.seconds(), clock.instant()).forEach(report::line);
-      report.succeeded(vmid, name, made.toString(), bytes);
-    } catch (IOException | InvalidInput | Refused reason) {
-      VzdumpLines.failed(vmid, String.valueOf(reason.getMessage()), clock.instant())
-          .forEach(report::line);
-      report.failed(vmid, name, String.valueOf(reason.getMessage()));
-    }
-  }
-
-  /** Only for the report: 0 if it cannot be read. */
-  private long size(VolumeId archive) {
-    try {
-      return Files.size(storages.path(archive));
-    } catch (IOException | InvalidInput unknown) {
-      return 0;
-    }
-  }
-
   /** Reports a job that failed before its first guest. */
   void reportFailure(BackupRecipients recipients, String reason, Progress log) {
     listener.finished(new BackupReport(recipients, List.of(), reason, List.of()), log);
-  }
-
-  private VolumeId save(
-      Source source, BackupRequest request, VmId vmid, Prunable prunable, Progress log)
-      throws IOException, InterruptedException {
-    GuestDriver driver = source.driver();
-    Progress progress = new VzdumpProgress(log);
-    DirectoryFiles files = target(request); // checked before a guest is shut down
-    boolean down = request.stopped() && driver.running(vmid);
-    if (down && ha.isSteered(vmid)) {
-      log.warn(driver.type().label(vmid) + " is managed by HA and is backed up without a shutdown");
-      down = false;
-    }
-    if (down) {
-      driver.shutdown(vmid, request.stopWait(), false, false, progress);
-    }
-    try {
-      LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());
-      BackupOptions how =
-          new BackupOptions(
-              request.storage(),
-              request.compression(),
-              request.bytesPerSecond(),
-              request.files(),
-              request.format());
-      VolumeId made = source.archiver().take(vmid, how, now.withNano(0), progress);
-      files.note(made, request.notes(names(driver, vmid)));
-      if (request.kept()) {
-        files.keep(made, true);
-      }
-      if (request.prune()) {
-        prune(
-            request,
-            backups(driver, files, vmid, prunable),
-            files,
-            BackupName.parse(made.name()).orElseThrow().time(),
-            log);
-      }
-      return made;
-    } finally {
-      if (down) {
-        driver.start(vmid, StartOptions.DEFAULT, progress);
-      }
-    }
-  }
-
-  /** A guest has one of the two options. */
-  private static Optional<String> name(GuestDriver driver, VmId vmid) throws IOException {
-    Optional<String> name = driver.option(vmid, "name");
-    return name.isPresent() ? name : driver.option(vmid, "hostname");
-  }
-
-  private Map<String, String> names(GuestDriver driver, VmId vmid) throws IOException {
-    return Map.of(
-        "vmid",
-        vmid.toString(),
-        "guestname",
-        name(driver, vmid).orElse(driver.type().label(vmid)),
-        "node",
-        node.value(),
-        "cluster",
-        cluster.get());
-  }
-
-  private List<StoredFile> backups(
-      GuestDriver driver, DirectoryFiles files, VmId vmid, Prunable prunable) throws IOException {
-    List<StoredFile> own = new ArrayList<>();
-    for (StoredFile file : files.list(Content.BACKUP)) {
-      boolean named =
-          BackupName.parse(file.id().name())
-              .filter(
-                  name -> name.type().equals(driver.type().apiName()) && name.vmid().equals(vmid))
-              .isPresent();
-      if (named && prunable.test(file)) {
-        own.add(file);
-      }
-    }
-    return own;
-  }
-
-  private void prune(
-      BackupRequest request,
-      List<StoredFile> own,
-      DirectoryFiles files,
-      LocalDateTime made,
-      Progress log)
-      throws IOException {
-    Retention retention =
-        request
-            .retention()
-            .or(() -> rules(request).map(Retention::parse))
-            .orElseGet(() -> new Retention(Map.of()));
-
-    for (Map.Entry<StoredFile, String> mark : retention.marks(own, made).entrySet()) {
-      if (mark.getValue().equals("remove")) {
-        files.delete(mark.getKey().id());
-        log.line("INFO: removed backup '" + mark.getKey().id() + "'");
-      } else if (BackupName.parse(mark.getKey().id().name()).orElseThrow().time().isAfter(made)) {
-        log.line("INFO: '" + mark.getKey().id() + "' is dated in the future and is not pruned");
-      }
-    }
-  }
-
-  private Optional<String> rules(BackupRequest request) {
-    try {
-      return storages.definition(request.storage()).option("prune-backups");
-    } catch (IOException unreadable) {
-      return Optional.empty();
-    }
   }
 }

@@ -1,5 +1,8 @@
 package org.quorate.guest.backup.job;
 
+import org.quorate.model.config.Flag;
+import org.quorate.model.Refused;
+import java.util.Map;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -31,7 +34,22 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
   /** Five for the time, the user, and the command. */
   private static final int FIELDS = 7;
 
-  private static final Pattern SKIPPED = Pattern.compile("|#.*|\\w+\\s*=.*");
+  private static final Pattern SKIPPED = Pattern.compile("|#.*|(PATH|SHELL)\\s*=.*");
+  private static final Pattern VARIABLE = Pattern.compile("(\\w+)\\s*=.*");
+  private static final Map<String, String> NICKNAMES =
+      Map.of(
+          "@hourly", "0 * * * *",
+          "@daily", "0 0 * * *",
+          "@midnight", "0 0 * * *",
+          "@weekly", "0 0 * * 0",
+          "@monthly", "0 0 1 * *",
+          "@yearly", "0 0 1 1 *",
+          "@annually", "0 0 1 1 *");
+
+  /** The options whose value may be left out, also before a guest's ID. */
+  private static final Set<String> SWITCHES =
+      Set.of("all", "protected", "quiet", "remove", "stdexcludes");
+
   private static final Pattern DISCARDED_OUTPUT =
       Pattern.compile("(\\s+([12&]?> ?/dev/null|2>&1)){1,3}$");
 
@@ -46,8 +64,19 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
     for (int number = 1; number <= lines.size(); number++) {
       String line = lines.get(number - 1);
       try {
-        if (!SKIPPED.matcher(line).matches()) {
-          jobs.add(job(ID + number, line));
+        if (SKIPPED.matcher(line).matches()) {
+          continue;
+        }
+        Matcher variable = VARIABLE.matcher(line);
+        if (variable.matches()) {
+          String name = Quoted.of(variable.group(1));
+          notices.add(
+              new FileNotice(
+                  FILE, number, "variable '" + name + "' has no effect: cron does not run these jobs"));
+        } else {
+          String[] first = line.split("\\s", 2);
+          first[0] = NICKNAMES.getOrDefault(first[0], first[0]);
+          jobs.add(job(ID + number, String.join(" ", first)));
         }
       } catch (InvalidInput unusable) {
         notices.add(
@@ -62,9 +91,49 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
     return new CronJobs(jobs, notices);
   }
 
+  /** A job that was moved to {@code jobs.cfg} keeps its ID, and a later line may get its number. */
+  CronJobs apartFrom(List<Section> configured) {
+    Set<String> taken = configured.stream().map(Section::id).collect(Collectors.toSet());
+    List<Section> renamed = new ArrayList<>();
+    for (Section job : jobs) {
+      String id = job.id();
+      for (int count = 2; taken.contains(id); count++) {
+        id = job.id() + "-" + count;
+      }
+      Section copy = Section.of(job.type(), id);
+      for (String key : job.properties().keySet()) {
+        copy = copy.withAll(key, job.all(key));
+      }
+      renamed.add(copy);
+    }
+    return new CronJobs(renamed, notices);
+  }
+
   /** The line of one of {@link #jobs}. */
   static int line(Section job) {
-    return Integer.parseInt(job.id().substring(ID.length()));
+    return Integer.parseInt(job.id().substring(ID.length()).replaceFirst("-.*", ""));
+  }
+
+  /** Whether the job's line in this text still is that job. */
+  static boolean has(String text, Section job) {
+    return parse(text).jobs().stream()
+        .anyMatch(now -> line(now) == line(job) && now.properties().equals(job.properties()));
+  }
+
+  /**
+   * The text with the line of a job turned into a comment, so that the other jobs keep their IDs.
+   *
+   * @throws Refused if the line is no longer that job
+   */
+  static String without(String text, Section job, String remark) {
+    int number = line(job);
+    if (!has(text, job)) {
+      throw new Refused(
+          "cannot change job '" + job.id() + "': " + FILE + " was changed meanwhile. Try again");
+    }
+    List<String> lines = new ArrayList<>(text.lines().toList());
+    lines.set(number - 1, "# " + remark + ": " + lines.get(number - 1));
+    return String.join("\n", lines) + "\n";
   }
 
   private static Section job(String id, String line) {
@@ -89,9 +158,12 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
         String[] option = word.replaceFirst("^--?", "").split("=", 2);
         boolean valueFollows = i + 1 < arguments.size() && !arguments.get(i + 1).startsWith("-");
         key = option[0];
+        if (valueFollows && SWITCHES.contains(key)) {
+          valueFollows = Flag.parse(arguments.get(i + 1)).isPresent();
+        }
         value = option.length == 2 ? option[1] : valueFollows ? arguments.get(++i) : "1";
       }
-      if (List.of("vmid", "exclude").contains(key) && job.get(key).isPresent()) {
+      if (List.of("vmid", "exclude", "mailto").contains(key) && job.get(key).isPresent()) {
         value = job.get(key).orElseThrow() + "," + value;
       }
       if (key.equals(BackupRequest.EXCLUDE_PATH) && !value.isBlank()) {

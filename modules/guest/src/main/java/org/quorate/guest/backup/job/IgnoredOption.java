@@ -1,5 +1,7 @@
 package org.quorate.guest.backup.job;
 
+import org.quorate.model.config.Flag;
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,7 @@ public record IgnoredOption(String name, String reason, boolean important) {
           "prune-backups",
           "remove",
           "schedule",
+          "script",
           "starttime",
           "stdout",
           "stopwait",
@@ -49,6 +52,7 @@ public record IgnoredOption(String name, String reason, boolean important) {
   private static final Map<String, List<String>> CHOICES =
       Map.of(
           "mailnotification", List.of("always", "failure"),
+          "mode", List.of("snapshot", "suspend", "stop"),
           "notification-mode", List.of("auto", "legacy-sendmail", "notification-system"));
 
   /** Those among the given options, sorted by name. */
@@ -69,13 +73,32 @@ public record IgnoredOption(String name, String reason, boolean important) {
     return ignored;
   }
 
+  /**
+   * Those among the options of a file that have no effect on any guest. An option that is switched
+   * off asks for nothing, and a job is always quiet.
+   */
+  static List<IgnoredOption> noticed(Map<String, String> options) {
+    return among(options).stream()
+        .filter(
+            option ->
+                option.important()
+                    || (option.forFiles().isPresent()
+                        && !option.name().equals("quiet")
+                        && !isOff(options.getOrDefault(option.name(), ""))))
+        .map(option -> option.name().startsWith("pbs-") ? option.forFiles().orElse(option) : option)
+        .toList();
+  }
+
+  /** Also a property string such as {@code enabled=0,storage=local}. */
+  private static boolean isOff(String value) {
+    return Stream.of(value.split(","))
+        .anyMatch(part -> Flag.isOff(part.replaceFirst("^enabled=", "")));
+  }
+
   public static IgnoredOption of(String name) {
     return switch (name) {
       case "notification-policy", "notification-target" ->
           new IgnoredOption(name, "use the matchers in notifications.cfg instead", true);
-      case "script" ->
-          new IgnoredOption(
-              name, "hook scripts are not run. Call vzdump from your own script instead", true);
       case "tmpdir", "fleecing" ->
           new IgnoredOption(name, "temporary data is always kept on the backup's storage", false);
       case "exclude-path", "stdexcludes", "pbs-change-detection-mode" ->

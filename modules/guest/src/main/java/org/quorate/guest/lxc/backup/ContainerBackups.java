@@ -73,9 +73,9 @@ public record ContainerBackups(
   @Override
   public VolumeId take(VmId vmid, BackupOptions options, LocalDateTime now, Progress progress)
       throws IOException, InterruptedException {
-    DirectoryFiles files = storages.files(options.storage());
+    DirectoryFiles files = options.target(storages);
     try (PartialFile file = files.receive(Content.BACKUP, freeName(files, options, vmid, now))) {
-      progress.line("creating archive '" + file.id() + "'");
+      progress.line("creating archive '" + files.label(file.id()) + "'");
       Locked locked = lock(vmid);
       try (RunningOperation running = locked.running()) {
         try {
@@ -91,11 +91,11 @@ public record ContainerBackups(
       }
       if (ContainerArchive.verify(file.path(), progress) != BackupArchive.Verification.VERIFIED) {
         throw new IOException(
-            "the archive differs from what was written: check storage '" + options.storage() + "'");
+            "the archive differs from what was written: check the storage of '" + files.label(file.id()) + "'");
       }
       file.keep();
       // Older backups may be pruned next, so the new name has to be durable too.
-      Path archive = storages.path(file.id());
+      Path archive = files.path(file.id());
       try (DurableWrites named = DurableWrites.toNew(archive.toString())) {
         named.confirm();
       }
@@ -189,7 +189,7 @@ public record ContainerBackups(
       Optional<String> obstacle = snapshots.obstacle(volumes);
       if (obstacle.isEmpty()) {
         progress.line("backup mode: snapshot");
-        snapshot(vmid, volumes);
+        archive.options().pointInTime().take(() -> snapshot(vmid, volumes));
         pack(vmid, archive, Access.snapshot(SnapshotSections.BACKUP), progress);
         return;
       }
@@ -271,13 +271,18 @@ public record ContainerBackups(
           };
       mounts.flush(vmid);
       copy.approximate(archive.options().bytesPerSecond(), goOn);
-      long start = System.nanoTime();
-      snapshots.freeze().whileProcessesFrozen(vmid, () -> copy.complete(goOn));
-      progress.line(
-          "the container was frozen for "
-              + Duration.ofNanos(System.nanoTime() - start).toMillis()
-              + " ms");
+      archive.options().pointInTime().take(() -> complete(vmid, copy, goOn, progress));
     }
     return root;
+  }
+
+  private void complete(VmId vmid, RootCopy copy, Uninterruptible.Action goOn, Progress progress)
+      throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    snapshots.freeze().whileProcessesFrozen(vmid, () -> copy.complete(goOn));
+    progress.line(
+        "the container was frozen for "
+            + Duration.ofNanos(System.nanoTime() - start).toMillis()
+            + " ms");
   }
 }

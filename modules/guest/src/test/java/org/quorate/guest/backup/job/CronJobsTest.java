@@ -1,5 +1,8 @@
 package org.quorate.guest.backup.job;
 
+import org.quorate.testing.property.Property;
+import org.quorate.testing.property.ForAll;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
@@ -34,6 +37,20 @@ class CronJobsTest {
                 "notes-template", "it's {{vmid}}"));
   }
 
+  @Test
+  void aSwitchDoesNotTakeAGuestForItsValue() {
+    String line = "0 2 * * * root vzdump --quiet 100 --remove 0 --mailto a --mailto b";
+    assertThat(CronJobs.parse(line).jobs().getFirst().properties())
+        .isEqualTo(
+            Map.of("schedule", "2:0", "quiet", "1", "vmid", "100", "remove", "0", "mailto", "a,b"));
+  }
+
+  @Property(tries = 300)
+  void anyCommandIsAJobOrANotice(@ForAll String arguments) {
+    CronJobs cron = CronJobs.parse("0 2 * * * root vzdump " + arguments.replaceAll("\\R", " "));
+    assertThat(cron.apartFrom(List.of()).jobs().size() + cron.notices().size()).isOne();
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -43,6 +60,7 @@ class CronJobsTest {
           0 0 * * 6,7     | sun,sat 0:0
           0 0 * * fri-sun | sun,fri,sat 0:0
           */15 8-17 * * * | 8..17:*/15
+          @weekly         | sun 0:0
           5 4 1,15 1-6 *  | *-1..6-1,15 4:5
           """)
   void timesBecomeSchedules(String time, String schedule) {
@@ -61,7 +79,8 @@ class CronJobsTest {
         "0 2 1 * 1 root vzdump 100",
         "0 25 * * * root vzdump 100",
         "0 2 * * 8 root vzdump 100",
-        "@daily root vzdump 100"
+        "@reboot root vzdump 100",
+        "MAILTO=root"
       })
   void whatIsNotUnderstoodIsReportedAndNotRun(String line) {
     CronJobs cron = CronJobs.parse("\n" + line);
