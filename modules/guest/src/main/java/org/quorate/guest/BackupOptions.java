@@ -33,7 +33,11 @@ public record BackupOptions(
 
   /** For a backup to a storage, without a hook script. */
   public BackupOptions(
-      StorageId storage, String compression, long bytesPerSecond, FileBackupOptions files, ArchiveFormat format) {
+      StorageId storage,
+      String compression,
+      long bytesPerSecond,
+      FileBackupOptions files,
+      ArchiveFormat format) {
     this(storage, compression, bytesPerSecond, files, Optional.empty(), PointInTime.PLAIN, format);
   }
 

@@ -90,7 +90,10 @@ final class BackupParameters {
     to.notHere("stop the backup task with DELETE /nodes/{node}/tasks/{upid}", "stop");
     return to.optional(
             "dumpdir", Type.text(1024), "Existing directory for the archives, instead of a storage")
-        .optional("script", Type.text(1024), "Absolute path of a hook script, which runs as root in each phase")
+        .optional(
+            "script",
+            Type.text(1024),
+            "Absolute path of a hook script, which runs as root in each phase")
         .optional(
             "maxfiles",
             Type.integer(0, Integer.MAX_VALUE),

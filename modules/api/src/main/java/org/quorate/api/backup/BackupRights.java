@@ -1,9 +1,9 @@
 package org.quorate.api.backup;
 
-import org.quorate.api.ApiException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.rights.VolumeRights;

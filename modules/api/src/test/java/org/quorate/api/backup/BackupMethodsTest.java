@@ -272,7 +272,9 @@ class BackupMethodsTest {
   @Test
   void optionsWithoutEffectSaySoAndStopNoBackup() {
     call(
-        Verb.POST, VZDUMP, Map.of("vmid", "101", "mailto", "root", "notification-target", "x", "tmpdir", "/y"));
+        Verb.POST,
+        VZDUMP,
+        Map.of("vmid", "101", "mailto", "root", "notification-target", "x", "tmpdir", "/y"));
     assertThat(log)
         .noneMatch(line -> line.contains("'mailto'"))
         .anyMatch(line -> line.startsWith("WARN: option 'notification-target' has no effect"))

@@ -250,7 +250,12 @@ public final class Backups {
     return disks;
   }
 
-  private void save(VmId vmid, VmConfig config, BackupOptions.PointInTime pointInTime, Target target, Progress progress)
+  private void save(
+      VmId vmid,
+      VmConfig config,
+      BackupOptions.PointInTime pointInTime,
+      Target target,
+      Progress progress)
       throws IOException, InterruptedException {
     List<Disk> disks = disks(config, progress);
     Map<String, PartialFile> aside = new HashMap<>();

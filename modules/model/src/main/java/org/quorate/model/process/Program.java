@@ -1,7 +1,5 @@
 package org.quorate.model.process;
 
-import java.util.function.Consumer;
-import java.util.Optional;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,7 +7,9 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ReadLimit;
 

@@ -1,8 +1,5 @@
 package org.quorate.storage.directory;
 
-import org.quorate.model.StorageId;
-import java.util.Set;
-import java.util.Map;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,10 +8,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
+import org.quorate.model.StorageId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.Content;
@@ -48,7 +48,11 @@ public final class DirectoryFiles {
   }
 
   public DirectoryFiles(StorageDefinition definition, NodeName node, Guard guard) {
-    this(definition, node, guard, DirectoryLayout.with(definition.option("content-dirs").orElse("")));
+    this(
+        definition,
+        node,
+        guard,
+        DirectoryLayout.with(definition.option("content-dirs").orElse("")));
   }
 
   private DirectoryFiles(
@@ -61,8 +65,8 @@ public final class DirectoryFiles {
   }
 
   /**
-   * The backups in a directory that is no storage. Their IDs mean nothing outside the result.
-   * Like the directory of a shared storage, it is never created.
+   * The backups in a directory that is no storage. Their IDs mean nothing outside the result. Like
+   * the directory of a shared storage, it is never created.
    */
   public static DirectoryFiles ofDumpDirectory(Path directory, NodeName node) {
     StorageDefinition definition =

@@ -1,11 +1,10 @@
 package org.quorate.guest.backup.job;
 
-import org.quorate.model.config.FileNotice;
-import java.util.Comparator;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +12,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ReadLimit;
 

@@ -1,12 +1,12 @@
 package org.quorate.guest.backup.job;
 
-import org.quorate.model.InvalidInput;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.quorate.model.CalendarEvent;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.config.Flag;
@@ -74,7 +74,7 @@ public final class BackupJobEditor {
             config.with(
                 changed(
                     config.section(id).orElseThrow(() -> ObjectKind.JOB.missing(id)),
- true,
+                    true,
                     options,
                     removed)));
   }

@@ -1,14 +1,13 @@
 package org.quorate.guest.backup.job;
 
-import java.util.Optional;
 import java.io.IOException;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.ObjectKind;
-import org.quorate.model.Refused;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;

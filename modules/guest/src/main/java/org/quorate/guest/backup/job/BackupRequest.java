@@ -1,9 +1,7 @@
 package org.quorate.guest.backup.job;
 
-import org.quorate.storage.node.Storages;
-import org.quorate.storage.directory.DirectoryFiles;
-import java.nio.file.Path;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,6 +22,8 @@ import org.quorate.storage.Content;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.directory.DirectoryFiles;
+import org.quorate.storage.node.Storages;
 
 /**
  * The vzdump options of a call or of a job in {@code jobs.cfg} (vzdump(1)).

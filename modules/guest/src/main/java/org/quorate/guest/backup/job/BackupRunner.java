@@ -1,32 +1,24 @@
 package org.quorate.guest.backup.job;
 
-import org.quorate.guest.backup.job.BackupHook.Phase;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.GuestDriver;
-import org.quorate.guest.StartOptions;
+import org.quorate.guest.backup.job.BackupHook.Phase;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
-import org.quorate.storage.BackupName;
-import org.quorate.storage.Content;
-import org.quorate.storage.Retention;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.directory.DirectoryFiles;
 import org.quorate.storage.node.Storages;
 
 /** Backs up guests of this node sequentially, and prunes old backups. */

@@ -1,11 +1,9 @@
 package org.quorate.guest.backup.job;
 
-import org.quorate.model.config.Flag;
-import org.quorate.model.Refused;
-import java.util.Map;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -15,7 +13,9 @@ import java.util.stream.Stream;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
 import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 
 /**
@@ -72,7 +72,9 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
           String name = Quoted.of(variable.group(1));
           notices.add(
               new FileNotice(
-                  FILE, number, "variable '" + name + "' has no effect: cron does not run these jobs"));
+                  FILE,
+                  number,
+                  "variable '" + name + "' has no effect: cron does not run these jobs"));
         } else {
           String[] first = line.split("\\s", 2);
           first[0] = NICKNAMES.getOrDefault(first[0], first[0]);

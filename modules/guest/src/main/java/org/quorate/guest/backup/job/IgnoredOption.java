@@ -1,14 +1,14 @@
 package org.quorate.guest.backup.job;
 
-import org.quorate.model.config.Flag;
-import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.Flag;
 
 /**
  * An option of vzdump(1) that is accepted but has no effect.

@@ -91,7 +91,9 @@ public record ContainerBackups(
       }
       if (ContainerArchive.verify(file.path(), progress) != BackupArchive.Verification.VERIFIED) {
         throw new IOException(
-            "the archive differs from what was written: check the storage of '" + files.label(file.id()) + "'");
+            "the archive differs from what was written: check the storage of '"
+                + files.label(file.id())
+                + "'");
       }
       file.keep();
       // Older backups may be pruned next, so the new name has to be durable too.

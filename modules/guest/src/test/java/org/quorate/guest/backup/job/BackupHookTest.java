@@ -54,7 +54,9 @@ class BackupHookTest {
     Files.writeString(
         Files.createDirectory(dir.resolve("pve")).resolve("storage.cfg"),
         "dir: store\n\tpath " + dir + "\n\tcontent backup\n\tprune-backups keep-last=1\n");
-    old = Files.createDirectory(dir.resolve("dump")).resolve("vzdump-qemu-100-2020_01_01-00_00_00.tar");
+    old =
+        Files.createDirectory(dir.resolve("dump"))
+            .resolve("vzdump-qemu-100-2020_01_01-00_00_00.tar");
     Files.createFile(old);
     script = dir.resolve("my hook");
     script("");
@@ -208,7 +210,8 @@ class BackupHookTest {
   @Test
   void aScriptThatCannotBeStartedFailsTheJob() throws Exception {
     script = dir.resolve("missing");
-    assertThatThrownBy(() -> backUp("snapshot")).hasMessageContaining("does not exist on this node");
+    assertThatThrownBy(() -> backUp("snapshot"))
+        .hasMessageContaining("does not exist on this node");
     Files.createFile(script);
     assertThatThrownBy(() -> backUp("snapshot")).hasMessageContaining("chmod +x");
     assertThat(reports).hasSize(2).allMatch(BackupReport::failed);

@@ -1,15 +1,15 @@
 package org.quorate.guest.backup.job;
 
-import org.quorate.testing.property.Property;
-import org.quorate.testing.property.ForAll;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** A line of vzdump.cron either becomes the job that it describes, or a notice. */
 class CronJobsTest {
