@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.access.realm.RealmFile;
 import org.quorate.guest.backup.job.BackupJobList;
+import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -73,8 +74,13 @@ record JobChecks(SiteCopy site) {
       draft.reasons.add(unsupported.get());
       return;
     }
-    jobs.problems(job).forEach(text -> draft.reasons.add(Reason.change(Topic.OPTION, text)));
-    if (job.get("storage").isEmpty()) {
+    BackupRequest request = jobs.planned(job);
+    request.warnings().forEach(text -> draft.reasons.add(Reason.change(Topic.OPTION, text)));
+    // Those that apply to one type of guest are left out: the job may include the other.
+    request.remarks().stream().filter(request.fileRemarks()::contains).forEach(draft.notes::add);
+    if (request.dumpDirectory().isPresent()) {
+      draft.unchecked.add("dumpdir: the hosts must have '" + request.dumpDirectory().get() + "'");
+    } else if (job.get("storage").isEmpty()) {
       draft.unchecked.add("its storage, which each host's /etc/vzdump.conf selects");
     }
     job.get("script")

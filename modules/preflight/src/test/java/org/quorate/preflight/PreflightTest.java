@@ -224,6 +224,17 @@ class PreflightTest {
   }
 
   @Test
+  void aJobsScriptAndDirectoryAreNotLookedForOnThisMachine() throws IOException {
+    file(
+        "jobs.cfg",
+        "vzdump: daily\n\tschedule 02:00\n\tall 1\n\tscript /absent/hook\n\tdumpdir /absent/dump\n\tionice 5\n\tlockwait 1\n");
+    works("daily");
+    Item job = item(report("13"), "daily");
+    assertThat(String.join(" ", job.unchecked())).contains("/absent/hook", "/absent/dump");
+    assertThat(job.notes()).anyMatch(note -> note.contains("'lockwait' has no effect"));
+  }
+
+  @Test
   void jobsThatCannotRunAreNamed() throws IOException {
     file(
         "jobs.cfg",

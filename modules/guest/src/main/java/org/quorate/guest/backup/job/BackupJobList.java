@@ -71,7 +71,7 @@ public final class BackupJobList {
   }
 
   /** Why one of its jobs cannot run, and its options without effect. */
-  public List<String> problems(Section job) {
+  private List<String> problems(Section job) {
     if (Flag.isOff(job.get("enabled").orElse(""))) {
       return List.of();
     }
@@ -87,6 +87,19 @@ public final class BackupJobList {
     IgnoredOption.noticed(job.properties())
         .forEach(option -> problems.add("backup job '" + job.id() + "': " + option.text()));
     return problems;
+  }
+
+  /**
+   * What one of its jobs would do on a node with its script and without defaults.
+   *
+   * @throws InvalidInput if it can run on no node
+   */
+  public BackupRequest planned(Section job) {
+    BackupRequest request = scheduled(job, BackupDefaults.NONE);
+    if (job.get("storage").isPresent()) {
+      var usable = target(request);
+    }
+    return request;
   }
 
   public List<Section> all() {
@@ -113,18 +126,22 @@ public final class BackupJobList {
    * @throws InvalidInput when it is disabled, never comes due, or has an invalid option
    */
   static BackupRequest runnable(Section job, BackupDefaults defaults) {
+    BackupRequest request = scheduled(job, defaults);
+    Optional<String> refusal = BackupHook.refusal(request.script());
+    if (refusal.isPresent()) {
+      throw new InvalidInput(refusal.get());
+    }
+    return request;
+  }
+
+  private static BackupRequest scheduled(Section job, BackupDefaults defaults) {
     if (!JobSchedule.isEnabled(job)) {
       throw new InvalidInput("'enabled' is not 1");
     }
     if (JobSchedule.next(job, LocalDateTime.now(ZoneId.systemDefault())).isEmpty()) {
       throw new InvalidInput("its schedule is invalid or has no future run");
     }
-    BackupRequest request = BackupRequest.of(job.properties(), defaults);
-    Optional<String> refusal = BackupHook.refusal(request.script());
-    if (refusal.isPresent()) {
-      throw new InvalidInput(refusal.get());
-    }
-    return request;
+    return BackupRequest.of(job.properties(), defaults);
   }
 
   /** As {@link BackupRequest#plannedTarget}, with the cluster's storages. */
