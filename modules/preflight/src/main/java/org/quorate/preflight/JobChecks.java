@@ -76,8 +76,7 @@ record JobChecks(SiteCopy site) {
     }
     BackupRequest request = jobs.planned(job);
     request.warnings().forEach(text -> draft.reasons.add(Reason.change(Topic.OPTION, text)));
-    // Those that apply to one type of guest are left out: the job may include the other.
-    request.remarks().stream().filter(request.fileRemarks()::contains).forEach(draft.notes::add);
+    draft.notes.addAll(BackupJobList.remarks(job));
     if (request.dumpDirectory().isPresent()) {
       draft.unchecked.add("dumpdir: the hosts must have '" + request.dumpDirectory().get() + "'");
     } else if (job.get("storage").isEmpty()) {

@@ -231,7 +231,9 @@ class PreflightTest {
     works("daily");
     Item job = item(report("13"), "daily");
     assertThat(String.join(" ", job.unchecked())).contains("/absent/hook", "/absent/dump");
-    assertThat(job.notes()).anyMatch(note -> note.contains("'lockwait' has no effect"));
+    assertThat(job.notes()).anyMatch(note -> note.contains("'ionice' has no effect"));
+    file("jobs.cfg", "vzdump: daily\n\tschedule 02:00\n\tall 1\n\tscript hook.sh\n");
+    is("daily", NEEDS_CHANGE, Topic.OPTION, "not an absolute path");
   }
 
   @Test

@@ -77,10 +77,7 @@ public final class BackupJobList {
     }
     List<String> problems = new ArrayList<>();
     try {
-      BackupRequest request = runnable(job, BackupDefaults.NONE);
-      if (job.get("storage").isPresent()) { // otherwise each node's vzdump.conf decides
-        var usable = target(request);
-      }
+      var usable = planned(job);
     } catch (InvalidInput cannot) {
       problems.add("backup job '" + job.id() + "' cannot run: " + cannot.getMessage());
     }
@@ -90,16 +87,24 @@ public final class BackupJobList {
   }
 
   /**
-   * What one of its jobs would do on a node with its script and without defaults.
+   * What one of its jobs would do on a node without defaults.
    *
    * @throws InvalidInput if it can run on no node
    */
   public BackupRequest planned(Section job) {
-    BackupRequest request = scheduled(job, BackupDefaults.NONE);
-    if (job.get("storage").isPresent()) {
+    BackupRequest request = runnable(job, BackupDefaults.NONE);
+    if (job.get("storage").isPresent()) { // otherwise each node's vzdump.conf decides
       var usable = target(request);
     }
     return request;
+  }
+
+  /** A job's options without effect that do not change what is backed up, a sentence each. */
+  public static List<String> remarks(Section job) {
+    return IgnoredOption.noticed(job.properties()).stream()
+        .filter(option -> !option.important())
+        .map(IgnoredOption::text)
+        .toList();
   }
 
   public List<Section> all() {
@@ -126,22 +131,18 @@ public final class BackupJobList {
    * @throws InvalidInput when it is disabled, never comes due, or has an invalid option
    */
   static BackupRequest runnable(Section job, BackupDefaults defaults) {
-    BackupRequest request = scheduled(job, defaults);
-    Optional<String> refusal = BackupHook.refusal(request.script());
-    if (refusal.isPresent()) {
-      throw new InvalidInput(refusal.get());
-    }
-    return request;
-  }
-
-  private static BackupRequest scheduled(Section job, BackupDefaults defaults) {
     if (!JobSchedule.isEnabled(job)) {
       throw new InvalidInput("'enabled' is not 1");
     }
     if (JobSchedule.next(job, LocalDateTime.now(ZoneId.systemDefault())).isEmpty()) {
       throw new InvalidInput("its schedule is invalid or has no future run");
     }
-    return BackupRequest.of(job.properties(), defaults);
+    BackupRequest request = BackupRequest.of(job.properties(), defaults);
+    Optional<String> refusal = BackupHook.refusal(request.script());
+    if (refusal.isPresent()) {
+      throw new InvalidInput(refusal.get());
+    }
+    return request;
   }
 
   /** As {@link BackupRequest#plannedTarget}, with the cluster's storages. */
