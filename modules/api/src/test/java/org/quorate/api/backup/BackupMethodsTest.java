@@ -132,6 +132,32 @@ class BackupMethodsTest {
   }
 
   @Test
+  void aCallAJobAndTheDefaultsChooseTheFormatAndRetentionCountsBoth() throws Exception {
+    call(Verb.POST, VZDUMP, Map.of("vmid", "100"));
+    call(Verb.POST, VZDUMP, Map.of("vmid", "100", "archive-format", "vma", "compress", "zstd"));
+    String name = "vzdump-qemu-100-2026_12_19-18_00_08.vma.zst";
+    assertThat(files()).contains("vzdump-qemu-100-2026_12_19-18_00_07.tar", name, name + ".notes");
+    assertThat(call(Verb.GET, VZDUMP + "/extractconfig", Map.of("volume", "local:backup/" + name)))
+        .asString()
+        .contains("name: web", "#qmdump#map:scsi0:drive-scsi0:local:raw:");
+    call(
+        Verb.POST,
+        "/cluster/backup",
+        Map.of("id", "a", "vmid", "100", "schedule", "18:01", "archive-format", "vma"));
+    now = START.plusMinutes(1);
+    assertThat(jobs.look(START, tasks)).isEqualTo(now);
+    Files.writeString(dir.resolve("vzdump.conf"), "archive-format: vma\ncompress: gzip\n");
+    now = START.plusMinutes(2);
+    call(Verb.POST, VZDUMP, Map.of("vmid", "100"));
+    assertThat(files())
+        .filteredOn(file -> !file.matches(".*\\.(notes|log)"))
+        .containsExactly(
+            "vzdump-qemu-100-2026_12_19-18_01_07.vma",
+            "vzdump-qemu-100-2026_12_19-18_02_07.vma.gz");
+    assertThat(log).noneMatch(line -> line.contains("archive-format"));
+  }
+
+  @Test
   void aSecondBackupInTheSameSecondDoesNotReplaceTheFirst() throws Exception {
     call(Verb.POST, VZDUMP, Map.of("vmid", "101", "protected", "1", "notes-template", "first"));
     call(Verb.POST, VZDUMP, Map.of("vmid", "101", "notes-template", "second"));

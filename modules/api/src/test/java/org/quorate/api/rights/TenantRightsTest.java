@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,7 @@ import org.quorate.model.UserId;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.node.Storages;
+import org.quorate.testing.VmaSample;
 
 /** Two tenants, each with a pool and a VLAN, share a storage. Real handlers, files and images. */
 class TenantRightsTest {
@@ -161,6 +163,38 @@ class TenantRightsTest {
     assertThat((List<?>) call(BERT, "GET /qemu")).isEmpty();
     denied(ANNA, "POST /qemu/110/clone newid=113", "/vms/113, VM.Allocate");
     denied(ANNA, "POST /qemu/110/clone newid=113 pool=bert", "VM.Allocate");
+  }
+
+  /** An archive of Proxmox VE for Anna's guest, with one disk. */
+  private String vma(String config) throws IOException {
+    String name = "vzdump-qemu-110-2026_01_01-00_00_00.vma";
+    VmaSample sample =
+        new VmaSample()
+            .file("qemu-server.conf", "scsi0: local:110/vm-110-disk-0.raw\n" + config)
+            .device(1, "drive-scsi0", new byte[4096]);
+    Files.write(
+        Files.createDirectories(dir.resolve("store/dump")).resolve(name),
+        sample.bytes(new Random(1)));
+    return "local:backup/" + name;
+  }
+
+  @Test
+  void aVmaArchiveIsRestoredWithTheSameRights() throws IOException {
+    String restore = "POST /qemu vmid=111 pool=anna archive=";
+    denied(BERT, "POST /qemu vmid=120 pool=bert archive=" + vma(""), "/vms/110, VM.Backup");
+    denied(ANNA, restore + vma("args: -S\n"), "only root@pam");
+    denied(ANNA, restore + vma("scsi1: /dev/sda\n"), "only root@pam");
+    denied(ANNA, restore + vma("net0: virtio,bridge=vmbr0,tag=20\n"), "vmbr0/20, SDN.Use");
+    denied(ANNA, restore + vma("#qmdump#map:scsi0:drive-scsi0:fast:raw:\n"), "/storage/fast");
+    String secret = vma("cipassword: hunter2\n");
+    assertThat(call(ANNA, "GET /vzdump/extractconfig volume=" + secret))
+        .asString()
+        .contains("scsi0: local:110")
+        .doesNotContain("hunter2");
+    call(ANNA, restore + secret);
+    assertThat(call(ANNA, "GET /qemu/111/config"))
+        .asString()
+        .contains("local:111/vm-111-disk-0.raw");
   }
 
   @Test

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SequencedMap;
-import org.quorate.guest.compression.Decompression;
+import org.quorate.guest.compression.DecompressedFile;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.Progress;
@@ -36,7 +36,8 @@ record VmaBackup(Path archive, VmaHeader header) implements VmBackup {
 
   /** By its name or its first bytes. Quorate's own format is never compressed as a whole. */
   static boolean isOne(Path archive) throws IOException {
-    if (archive.toString().matches(".*\\.vma(\\.[a-z]+)?") || Decompression.isCompressed(archive)) {
+    if (archive.toString().matches(".*\\.vma(\\.[a-z]+)?")
+        || DecompressedFile.isCompressed(archive)) {
       return true;
     }
     try (InputStream in = Files.newInputStream(archive)) {
@@ -84,7 +85,9 @@ record VmaBackup(Path archive, VmaHeader header) implements VmBackup {
   /** A few bytes must not make a restore allocate the terabytes that a header claims. */
   private void requirePlausibleLength() throws IOException {
     int extentBytes =
-        Decompression.isCompressed(archive) ? MIN_COMPRESSED_EXTENT_BYTES : VmaExtent.HEADER_BYTES;
+        DecompressedFile.isCompressed(archive)
+            ? MIN_COMPRESSED_EXTENT_BYTES
+            : VmaExtent.HEADER_BYTES;
     long bytes = Files.size(archive);
     if (bytes < header.minExtents() * extentBytes) {
       throw VmaReader.damaged(

@@ -2,18 +2,15 @@ package org.quorate.guest.backup;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.lang.foreign.Arena;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Path;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
-import org.quorate.guest.compression.Decompression;
+import org.quorate.guest.compression.DecompressedFile;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.vma.VmaExtent;
 import org.quorate.storage.vma.VmaHeader;
@@ -26,9 +23,6 @@ import org.quorate.storage.vma.VmaReader;
 final class VmaInput implements Closeable {
   /** One is being filled and one written; the third evens out their speeds. 11 MiB in all. */
   private static final int BUFFERS = 3;
-
-  /** The capacity of a pipe. */
-  private static final int PIPE_BYTES = 64 << 10;
 
   /** From the parser to the caller. */
   private sealed interface Step {}
@@ -49,10 +43,7 @@ final class VmaInput implements Closeable {
 
   /** Reads the header. */
   static VmaInput open(Path archive) throws IOException {
-    ReadableByteChannel source =
-        Decompression.isCompressed(archive)
-            ? channel(Decompression.of(archive))
-            : FileChannel.open(archive);
+    ReadableByteChannel source = DecompressedFile.open(archive);
     boolean opened = false;
     try {
       VmaInput input = new VmaInput(archive, source);
@@ -92,7 +83,6 @@ final class VmaInput implements Closeable {
         rethrow(((End) step).failure());
       } finally {
         parser.interrupt();
-        source.close(); // an interrupt does not end a read from a pipe
         Uninterruptible.run(parser::join);
       }
     }
@@ -122,32 +112,6 @@ final class VmaInput implements Closeable {
     return failed instanceof InterruptedIOException
         ? failed
         : new IOException("cannot read backup '" + archive + "': " + failed.getMessage(), failed);
-  }
-
-  /** The JDK's own adapter reads only 8 KiB at a time. */
-  private static ReadableByteChannel channel(InputStream in) {
-    return new ReadableByteChannel() {
-      private final byte[] chunk = new byte[PIPE_BYTES];
-      private volatile boolean open = true;
-
-      @Override
-      public int read(ByteBuffer into) throws IOException {
-        int count = in.read(chunk, 0, Math.min(chunk.length, into.remaining()));
-        into.put(chunk, 0, Math.max(0, count));
-        return count;
-      }
-
-      @Override
-      public boolean isOpen() {
-        return open;
-      }
-
-      @Override
-      public void close() throws IOException {
-        open = false;
-        in.close();
-      }
-    };
   }
 
   @Override

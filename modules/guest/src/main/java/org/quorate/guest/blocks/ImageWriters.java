@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.kernel.WriteBack;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.image.Image;
 
@@ -59,7 +60,44 @@ public final class ImageWriters implements Closeable {
     Writer writer =
         image.isLocal() && image.format() == DiskFormat.RAW ? direct(image) : throughQemu(image);
     flushes.add(proof::confirm);
-    return writer;
+    return image.isLocal() ? new EarlyWriteBack(writer, Path.of(image.address())) : writer;
+  }
+
+  /** Otherwise the disk would be idle until the page cache is full or the image is confirmed. */
+  private static final class EarlyWriteBack implements Writer {
+    private static final int STEP_BYTES = 32 << 20;
+
+    private final Writer writer;
+    private final Path file;
+
+    /** Since the last write-back was started. */
+    private long dirtyBytes;
+
+    EarlyWriteBack(Writer writer, Path file) {
+      this.writer = writer;
+      this.file = file;
+    }
+
+    @Override
+    public void write(long offset, ByteBuffer data) throws IOException {
+      int length = data.remaining();
+      writer.write(offset, data);
+      written(length);
+    }
+
+    @Override
+    public void writeZeros(long offset, int length) throws IOException {
+      writer.writeZeros(offset, length);
+      written(length);
+    }
+
+    private void written(int bytes) {
+      dirtyBytes += bytes;
+      if (dirtyBytes >= STEP_BYTES) {
+        dirtyBytes = 0;
+        WriteBack.start(file);
+      }
+    }
   }
 
   private Writer direct(Image image) throws IOException {

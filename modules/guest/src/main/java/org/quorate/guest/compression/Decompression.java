@@ -34,9 +34,7 @@ public final class Decompression extends BlockInput {
 
   private final String program;
   private final StreamProcess process;
-
-  /** Null if the program reads a file itself. */
-  private final @Nullable Thread feeder;
+  private final Thread feeder;
 
   /** Set by {@link #feeder} if the archive cannot be read. */
   private volatile @Nullable IOException readFailure;
@@ -47,14 +45,8 @@ public final class Decompression extends BlockInput {
     feeder = Thread.ofPlatform().daemon().name("archive-input").start(() -> feed(source));
   }
 
-  private Decompression(List<String> argv, Path file) throws IOException {
-    program = argv.getFirst();
-    process = new StreamProcess(withoutPrivileges(argv), file);
-    feeder = null;
-  }
-
   /** The program parses what a user has uploaded, and needs only its pipes. */
-  private static List<String> withoutPrivileges(List<String> argv) throws IOException {
+  static List<String> withoutPrivileges(List<String> argv) throws IOException {
     // A change of the user ID clears the signal that ends the program with the daemon.
     List<String> command =
         new ArrayList<>(List.of("setpriv", "--no-new-privs", "--pdeathsig", "KILL"));
@@ -76,25 +68,8 @@ public final class Decompression extends BlockInput {
     return program.isPresent() ? new Decompression(program.get(), in) : in;
   }
 
-  /** The same for a file, whose compressed bytes then do not pass through this process. */
-  public static InputStream of(Path file) throws IOException {
-    Optional<List<String>> program = program(file);
-    return program.isPresent()
-        ? new Decompression(program.get(), file)
-        : Files.newInputStream(file);
-  }
-
-  public static boolean isCompressed(Path file) throws IOException {
-    return program(file).isPresent();
-  }
-
-  private static Optional<List<String>> program(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      return program(in);
-    }
-  }
-
-  private static Optional<List<String>> program(InputStream in) throws IOException {
+  /** The command that expands a stream, by its first bytes, which this consumes. */
+  static Optional<List<String>> program(InputStream in) throws IOException {
     String magic = HexFormat.of().formatHex(in.readNBytes(MAGIC_BYTES));
     return PROGRAMS.entrySet().stream()
         .filter(format -> magic.matches(format.getKey() + ".*"))
@@ -133,14 +108,23 @@ public final class Decompression extends BlockInput {
 
   private void requireSuccess() throws IOException {
     try {
+      process.await();
+      feeder.join();
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted");
+    }
+    IOException failure = readFailure;
+    if (failure != null) {
+      throw new IOException(String.valueOf(failure.getMessage()), failure);
+    }
+    requireSuccess(program, process);
+  }
+
+  /** Waits for a decompressor whose output has ended. */
+  static void requireSuccess(String program, StreamProcess process) throws IOException {
+    try {
       int code = process.await();
-      if (feeder != null) {
-        feeder.join();
-      }
-      IOException failure = readFailure;
-      if (failure != null) {
-        throw new IOException(String.valueOf(failure.getMessage()), failure);
-      }
       if (code == 127) {
         throw new IOException(
             "cannot decompress the archive: '%s' is not installed. Install the package %s."
@@ -158,8 +142,6 @@ public final class Decompression extends BlockInput {
   @Override
   public void close() {
     process.close();
-    if (feeder != null) {
-      feeder.interrupt();
-    }
+    feeder.interrupt();
   }
 }

@@ -38,16 +38,15 @@ public final class StreamProcess implements AutoCloseable {
   private volatile boolean volumeFull;
 
   public StreamProcess(List<String> argv) throws IOException {
-    this(argv, ProcessBuilder.Redirect.PIPE);
+    this(new ProcessBuilder(argv));
   }
 
-  /** The program reads the file as its standard input, and needs no permission to open it. */
-  StreamProcess(List<String> argv, Path input) throws IOException {
-    this(argv, ProcessBuilder.Redirect.from(input.toFile()));
+  /** With files as its standard input and output, which it needs no permission to open. */
+  StreamProcess(List<String> argv, Path input, Path output) throws IOException {
+    this(new ProcessBuilder(argv).redirectInput(input.toFile()).redirectOutput(output.toFile()));
   }
 
-  private StreamProcess(List<String> argv, ProcessBuilder.Redirect input) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(argv).redirectInput(input);
+  private StreamProcess(ProcessBuilder builder) throws IOException {
     // tar and the decompressors take options from the environment.
     builder.environment().clear();
     builder.environment().put("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");

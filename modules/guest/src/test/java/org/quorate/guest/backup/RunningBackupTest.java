@@ -366,6 +366,30 @@ class RunningBackupTest {
     assertThat(node.backUpAsVma(VM, "other", "zstd", Progress.SILENT)).exists();
   }
 
+  @Test
+  void theJobOfAnInterruptedVmaBackupIsRemoved() throws Exception {
+    create(Map.of("scsi0", "store:0.004"));
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    BlockLayer blocks = node.wiring.runtime.processes.blocks(VM);
+    var nodes = blocks.nodes();
+    node.wiring.runtime.store.write(VM, node.guests.config(VM).with("lock", "backup"));
+    blocks.add(
+        Map.of(
+            "driver",
+            "null-co",
+            "node-name",
+            "backup-receiver",
+            "size",
+            blocks.size("drive-scsi0")));
+    blocks.start(
+        "backup-stream",
+        "blockdev-backup",
+        Map.of("device", "drive-scsi0", "target", "backup-receiver", "sync", "full", "speed", 1));
+    node.guests.backups().recover(Backups.KIND.of(VM.toString()), Progress.SILENT);
+    assertThat(blocks.nodes()).isEqualTo(nodes);
+    assertThat(node.backUpAsVma(VM, "store", "0", Progress.SILENT)).exists();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"raw", "qcow2"})
   void aStorageThatLosesWritesGetsNeitherAVmaArchiveNorItsDisks(String format) throws Exception {
