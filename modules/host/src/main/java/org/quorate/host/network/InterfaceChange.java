@@ -1,147 +1,144 @@
 package org.quorate.host.network;
 
+import static java.util.Objects.requireNonNullElse;
+import static java.util.stream.Collectors.joining;
+
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.quorate.host.network.Stanza.Option;
 import org.quorate.model.Refused;
 import org.quorate.model.config.Flag;
 
 /**
- * A requested change of an interface, as options of interfaces(5); null removes an option.
+ * A requested change of an interface. Only the settings that differ from the file are written, so a
+ * form that is sent back unchanged changes no line.
  *
- * @param four of the stanza {@code inet}
- * @param six of the stanza {@code inet6}
- * @param given the settings by their names in the API
+ * @param given the settings by their names in the API; an empty value removes the setting
  */
-public record InterfaceChange(
-    String name,
-    Map<String, @Nullable String> four,
-    Map<String, @Nullable String> six,
-    Map<String, String> given) {
-  private static final String ADDRESS = "address";
-  private static final String GATEWAY = "gateway";
+record InterfaceChange(String name, Map<String, String> given) {
+  private static final Set<String> SWITCHES = Set.of("autostart", "bridge_vlan_aware");
 
-  /** The API's option names that differ from the file's. */
-  private static final Map<String, String> OPTIONS =
-      Map.of(
-          "bridge_ports", "bridge-ports",
-          "bridge_vids", "bridge-vids",
-          "bridge_vlan_aware", "bridge-vlan-aware",
-          "slaves", "bond-slaves",
-          "bond_mode", "bond-mode",
-          "bond_xmit_hash_policy", "bond-xmit-hash-policy");
-
-  private static final Set<String> PLAIN =
-      Set.of("mtu", "vlan-id", "vlan-raw-device", "bond-primary");
-
+  /** A setting that is both given and deleted is set. */
   static InterfaceChange of(String name, Map<String, String> given, List<String> deleted) {
-    Map<String, @Nullable String> four = new LinkedHashMap<>();
-    Map<String, @Nullable String> six = new LinkedHashMap<>();
-    deleted.forEach(key -> option(key, null, four, six));
-    cidr(given, "", 32).ifPresent(address -> four.put(ADDRESS, address));
-    cidr(given, "6", 128).ifPresent(address -> six.put(ADDRESS, address));
-    given.forEach(
-        (key, value) -> {
-          if (!Set.of("cidr", "cidr6", ADDRESS, "address6").contains(key)) {
-            option(key, value, four, six);
-          }
-        });
-    return new InterfaceChange(name, four, six, given);
-  }
-
-  private static void option(
-      String key,
-      @Nullable String value,
-      Map<String, @Nullable String> four,
-      Map<String, @Nullable String> six) {
-    switch (key) {
-      case "cidr", ADDRESS -> four.put(ADDRESS, value);
-      case "cidr6", "address6" -> six.put(ADDRESS, value);
-      case GATEWAY -> four.put(GATEWAY, value);
-      case "gateway6" -> six.put(GATEWAY, value);
-      case "bridge_vlan_aware" ->
-          four.put("bridge-vlan-aware", value != null && Flag.isOn(value) ? "yes" : null);
-      case "bridge_ports" ->
-          four.put("bridge-ports", value == null || value.isBlank() ? "none" : spaced(value));
-      case "slaves", "bridge_vids" ->
-          four.put(OPTIONS.getOrDefault(key, key), value == null ? null : spaced(value));
-      default -> {
-        if (PLAIN.contains(key) || OPTIONS.containsKey(key)) {
-          four.put(OPTIONS.getOrDefault(key, key), value);
-        }
-      }
-    }
-  }
-
-  private static @Nullable String spaced(String list) {
-    String text = String.join(" ", list.strip().split("[ ,;]+"));
-    return text.isEmpty() ? null : text;
-  }
-
-  private static Optional<String> cidr(Map<String, String> given, String end, int bits) {
-    if (given.containsKey("cidr" + end) || !given.containsKey("address" + end)) {
-      return Optional.ofNullable(given.get("cidr" + end));
-    }
-    String mask = given.getOrDefault("netmask" + end, Integer.toString(bits));
-    return Optional.of(given.get("address" + end) + "/" + NetworkInterfaces.prefix(mask, false));
+    Map<String, String> all = new LinkedHashMap<>();
+    deleted.forEach(key -> all.put(key, ""));
+    all.putAll(given);
+    return new InterfaceChange(name, all);
   }
 
   /**
    * The text with this change applied.
    *
+   * @param included the text of the files that it includes
    * @throws Refused if the resulting network could not work
    */
-  InterfacesText applied(InterfacesText text) {
-    Map<String, Map<String, Object>> all = NetworkInterfaces.read(text.text());
-    all.remove(name);
-    if (four.get(GATEWAY) != null) {
-      refuseSecond(all, GATEWAY);
+  InterfacesText applied(InterfacesText text, String included) {
+    Map<String, Map<String, Object>> others = NetworkInterfaces.read(text.text() + "\n" + included);
+    Map<String, String> changes = changes(requireNonNullElse(others.remove(name), Map.of()));
+    for (String gateway : List.of("gateway", "gateway6")) {
+      if (!changes.getOrDefault(gateway, "").isEmpty()) {
+        refuseSecond(others, gateway);
+      }
     }
-    if (six.get(GATEWAY) != null) {
-      refuseSecond(all, "gateway6");
-    }
-    Map<String, @Nullable String> options = new LinkedHashMap<>();
+    refuseShared(others, changes);
+
+    InterfacesText out = text;
     if (!text.has(name)) {
-      options.putAll(usual());
+      out = out.withStanza(name, "inet");
+      for (Map.Entry<String, String> option : usual().entrySet()) {
+        out = option(out, option.getKey(), option.getValue());
+      }
     }
-    options.putAll(four);
-    refuseShared(all, options);
-    InterfacesText out =
-        text.with(name, "inet", method(options), options.isEmpty() ? Map.of() : masked(options));
-    if (six.containsKey(ADDRESS) && six.get(ADDRESS) == null) {
-      out = out.without(name, "inet6");
-    } else if (!six.isEmpty()) {
-      out = out.with(name, "inet6", method(six), masked(six));
+    out = new AddressChange(name, false, changes).applied(out);
+    for (Map.Entry<String, String> option : new TreeMap<>(NetworkInterfaces.NAMES).entrySet()) {
+      String value = changes.get(option.getValue());
+      if (value != null) {
+        out = option(out, option.getKey(), written(option.getKey(), value));
+      }
     }
-    if (given.containsKey("comments")) {
-      out = out.commented(name, "inet", value("comments"));
-    }
-    if (given.containsKey("comments6") && out.has(name, "inet6")) {
-      out = out.commented(name, "inet6", value("comments6"));
-    }
-    return given.containsKey("autostart")
-        ? out.automatic(name, Flag.isOn(value("autostart")))
-        : out;
+    out = new AddressChange(name, true, changes).applied(out);
+    out = commented(commented(out, false, changes), true, changes);
+    String autostart = changes.get("autostart");
+    return autostart == null ? out : out.automatic(name, !autostart.isEmpty());
   }
 
-  private static @Nullable String method(Map<String, @Nullable String> options) {
-    if (!options.containsKey(ADDRESS)) {
-      return null;
+  /** The settings that differ from the current ones, as {@link #normal} has them. */
+  private Map<String, String> changes(Map<String, Object> current) {
+    Map<String, String> changes = new LinkedHashMap<>();
+    given.forEach(
+        (key, value) -> {
+          String wanted = normal(key, value);
+          if (!wanted.equals(normal(key, current.getOrDefault(key, "").toString()))) {
+            changes.put(key, wanted);
+          }
+        });
+    for (String end : List.of("", "6")) {
+      // An address has two notations, and one may be set while the other is deleted.
+      List<String> keys = List.of("cidr" + end, "address" + end, "netmask" + end);
+      if (!value("cidr" + end).isEmpty()) {
+        keys.forEach(key -> changes.remove(key, ""));
+      } else if (!value("address" + end).isEmpty() && changes.containsKey("address" + end)) {
+        changes.remove("cidr" + end);
+      }
     }
-    return options.get(ADDRESS) == null ? "manual" : "static";
+    if (given.containsKey("bridge_ports")
+        && !current.containsKey("bridge_ports")
+        && value("type").equals("bridge")) {
+      changes.putIfAbsent("bridge_ports", ""); // the option is what makes it a bridge
+    }
+    return changes;
   }
 
-  /** The prefix length is written after the address, so a separate netmask line is removed. */
-  private static Map<String, @Nullable String> masked(Map<String, @Nullable String> options) {
-    Map<String, @Nullable String> out = new LinkedHashMap<>(options);
-    if (out.containsKey(ADDRESS)) {
-      out.put("netmask", null);
+  /** One spelling for each value; empty for a setting that is absent or off. */
+  private static String normal(String key, String value) {
+    if (SWITCHES.contains(key)) {
+      return Flag.isOn(value) ? "yes" : "";
     }
-    return out;
+    return switch (key) {
+      case "bridge_ports", "bridge_vids", "slaves" -> NetworkInterfaces.list(value);
+      case "netmask" -> InterfaceAddress.prefix(value);
+      case "comments", "comments6" ->
+          value.stripTrailing().lines().map(String::stripTrailing).collect(joining("\n"));
+      default -> value;
+    };
+  }
+
+  private static String written(String key, String value) {
+    return key.equals("bridge-ports") && value.isEmpty() ? "none" : value;
+  }
+
+  /** Sets an option where it stands, or else in the first stanza; an empty value removes it. */
+  private InterfacesText option(InterfacesText text, String key, String value) {
+    List<Stanza> stanzas = text.stanzas(name);
+    List<Option> old = stanzas.stream().flatMap(stanza -> stanza.all(key).stream()).toList();
+    if (value.isEmpty()) {
+      return text.without(old);
+    }
+    return old.isEmpty()
+        ? text.added(NetworkInterfaces.main(stanzas, false).orElse(stanzas.getFirst()), key, value)
+        : text.replaced(old.getFirst(), value).without(old.subList(1, old.size()));
+  }
+
+  private InterfacesText commented(InterfacesText text, boolean six, Map<String, String> changes) {
+    String comment = changes.get(six ? "comments6" : "comments");
+    Optional<Stanza> stanza = NetworkInterfaces.main(text.stanzas(name), six);
+    if (comment == null || (comment.isEmpty() && stanza.isEmpty())) {
+      return text;
+    }
+    if (comment.lines().anyMatch(line -> line.endsWith("\\"))) {
+      throw Refused.parameter(
+          six ? "comments6" : "comments",
+          "a backslash at the end of a line would continue the comment in the next line");
+    }
+    // Each of the two comments needs a stanza of its family.
+    InterfacesText out = stanza.isPresent() ? text : text.withStanza(name, six ? "inet6" : "inet");
+    return out.commented(NetworkInterfaces.main(out.stanzas(name), six).orElseThrow(), comment);
   }
 
   /** The default options of a new interface of its type. */
@@ -155,13 +152,13 @@ public record InterfaceChange(
         yield bridge;
       }
       case "bond" -> {
-        if (!given.containsKey("slaves")) {
+        if (value("slaves").isEmpty()) {
           throw Refused.parameter("slaves", "a bond requires member interfaces");
         }
-        yield Map.of("bond-miimon", "100", "bond-mode", "balance-rr");
+        yield new TreeMap<>(Map.of("bond-miimon", "100", "bond-mode", "balance-rr"));
       }
       case "vlan" -> {
-        if (!name.matches(".+\\.[0-9]{1,4}") && !given.containsKey("vlan-raw-device")) {
+        if (!name.matches(".+\\.[0-9]{1,4}") && value("vlan-raw-device").isEmpty()) {
           throw Refused.parameter(
               "vlan-raw-device", "a VLAN requires a parent interface, or a name such as eno1.5");
         }
@@ -182,10 +179,9 @@ public record InterfaceChange(
   }
 
   /** A NIC can belong to only one bridge or bond. */
-  private void refuseShared(
-      Map<String, Map<String, Object>> others, Map<String, @Nullable String> options) {
-    for (String key : List.of("bridge-ports", "bond-slaves")) {
-      Set<String> wanted = new HashSet<>(ports(options.get(key)));
+  private void refuseShared(Map<String, Map<String, Object>> others, Map<String, String> changes) {
+    for (String key : List.of("bridge_ports", "slaves")) {
+      Set<String> wanted = new HashSet<>(ports(changes.get(key)));
       if (wanted.contains(name)) {
         throw Refused.parameter("type", "'" + name + "' cannot be its own port or member");
       }
@@ -196,9 +192,7 @@ public record InterfaceChange(
                   new HashSet<>(ports(settings.get(kind) instanceof String text ? text : null));
               both.retainAll(wanted);
               if (!both.isEmpty()) {
-                throw Refused.parameter(
-                    key.equals("bond-slaves") ? "slaves" : "bridge_ports",
-                    both + " already used by '" + other + "'");
+                throw Refused.parameter(key, both + " already used by '" + other + "'");
               }
             }
           });

@@ -2,15 +2,17 @@ package org.quorate.host.network;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import org.quorate.host.network.Stanza.Option;
 
 /**
- * The text of {@code /etc/network/interfaces} (interfaces(5)), changed one stanza at a time. All
+ * The text of {@code /etc/network/interfaces} (interfaces(5)), changed one line at a time. All
  * other lines are preserved, including unknown ones. Immutable.
  */
 public final class InterfacesText {
@@ -24,22 +26,24 @@ public final class InterfacesText {
 
   /** The keywords that end a stanza by starting something else. */
   private static final Set<String> HEADS =
-      Set.of("iface", "auto", "mapping", "source", "source-directory", "rename", "template");
+      Set.of(
+          "iface",
+          "auto",
+          "mapping",
+          "no-auto-down",
+          "no-scripts",
+          "source",
+          "source-directory",
+          "rename",
+          "template");
 
-  /** One option has several spellings; ifupdown2 reads all of them, and writes the first. */
-  private static final List<List<String>> SPELLINGS =
-      List.of(
-          List.of("bridge-ports", "bridge_ports"),
-          List.of("bridge-stp", "bridge_stp"),
-          List.of("bridge-fd", "bridge_fd"),
-          List.of("bridge-vlan-aware", "bridge_vlan_aware"),
-          List.of("bridge-vids", "bridge_vids"),
-          List.of("bond-slaves", "bond_slaves", "slaves"),
-          List.of("bond-mode", "bond_mode"),
-          List.of("bond-miimon", "bond_miimon"),
-          List.of("bond-xmit-hash-policy", "bond_xmit_hash_policy"),
-          List.of("bond-primary", "bond_primary"),
-          List.of("vlan-raw-device", "vlan_raw_device"));
+  /** The keywords of the lists of interfaces that are brought up at boot. */
+  private static final Set<String> AUTOMATIC = Set.of("auto", "allow-auto", "allow-hotplug");
+
+  /** An option's indentation, its key, and the blanks before its value. */
+  private static final Pattern BEFORE_VALUE = Pattern.compile("(\\s*)\\S+[ \\t]*");
+
+  private static final Pattern BLANKS = Pattern.compile("\\s+");
 
   /** Each with its continuations: a line that ends in a backslash continues in the next one. */
   private final List<String> lines;
@@ -81,7 +85,7 @@ public final class InterfacesText {
   }
 
   private static List<String> words(String line) {
-    return List.of(join(line).split("\\s+"));
+    return List.of(BLANKS.split(join(line)));
   }
 
   private static boolean isHead(String line) {
@@ -89,97 +93,127 @@ public final class InterfacesText {
     return HEADS.contains(first) || first.startsWith("allow-");
   }
 
-  /** The line on which a stanza begins; -1 when there is none. */
-  private int head(String name, String family) {
-    for (int i = 0; i < lines.size(); i++) {
-      List<String> words = words(lines.get(i));
-      if (words.size() > 2
-          && words.getFirst().equals("iface")
-          && words.get(1).equals(name)
-          && words.get(2).equals(family)) {
-        return i;
+  /** All stanzas, in the order of the file. */
+  List<Stanza> stanzas() {
+    List<Stanza> stanzas = new ArrayList<>();
+    for (int line = 0; line < lines.size(); line++) {
+      List<String> words = words(lines.get(line));
+      if (words.size() > 1 && words.getFirst().equals("iface")) {
+        stanzas.add(stanza(line, words.stream().takeWhile(w -> !w.equals("inherits")).toList()));
       }
     }
-    return -1;
+    return stanzas;
   }
 
-  /**
-   * The line after a stanza's last one; blank lines and what follows them belong to the next
-   * stanza.
-   */
-  private int end(int head) {
-    int end = head + 1;
-    int last = end;
-    while (end < lines.size() && !isHead(lines.get(end))) {
-      String line = lines.get(end).strip();
-      if (!line.isEmpty() && (!line.startsWith("#") || last == end)) {
-        last = end + 1;
+  private Stanza stanza(int head, List<String> words) {
+    List<Option> options = new ArrayList<>();
+    int next = head + 1;
+    for (; next < lines.size() && !isHead(lines.get(next)); next++) {
+      if (!lines.get(next).isBlank() && !isComment(next)) {
+        options.add(Option.of(next, join(lines.get(next))));
       }
-      end++;
     }
-    return last;
+    List<String> comment = new ArrayList<>();
+    int end = (options.isEmpty() ? head : options.getLast().line()) + 1;
+    for (; end < next && isComment(end); end++) {
+      comment.add(lines.get(end).strip().substring(1));
+    }
+    String name = words.size() > 1 ? words.get(1) : "";
+    // A comment directly above another interface describes that one.
+    boolean own = end < next || next == lines.size() || !beginsOther(lines.get(next), name);
+    return new Stanza(
+        head,
+        name,
+        words.size() > 2 ? words.get(2) : "",
+        words.size() > 3 ? words.get(3) : "",
+        options,
+        own ? comment : List.of());
+  }
+
+  private static boolean beginsOther(String head, String name) {
+    List<String> words = words(head);
+    return !words.getFirst().startsWith("source") && !words.contains(name);
+  }
+
+  private boolean isComment(int line) {
+    return lines.get(line).stripLeading().startsWith("#");
+  }
+
+  /** The stanzas of one interface. */
+  List<Stanza> stanzas(String name) {
+    return stanzas().stream().filter(stanza -> stanza.name().equals(name)).toList();
+  }
+
+  /** An interface's first stanza of a family. */
+  Optional<Stanza> stanza(String name, String family) {
+    return stanzas(name).stream().filter(stanza -> stanza.family().equals(family)).findFirst();
   }
 
   /** Whether the interface has a stanza. */
   boolean has(String name) {
-    return has(name, "inet") || has(name, "inet6");
+    return !stanzas(name).isEmpty();
   }
 
-  boolean has(String name, String family) {
-    return head(name, family) >= 0;
+  /** The interfaces that are brought up at boot. */
+  Set<String> automatic() {
+    return lines.stream()
+        .map(InterfacesText::words)
+        .filter(words -> AUTOMATIC.contains(words.getFirst()))
+        .flatMap(words -> words.stream().skip(1))
+        .collect(Collectors.toSet());
   }
 
-  /**
-   * A copy with a stanza changed, or a new one appended.
-   *
-   * @param family {@code inet} or {@code inet6}
-   * @param method {@code static}, {@code manual}, …; null keeps the current one
-   * @param options null removes an option
-   */
-  InterfacesText with(
-      String name, String family, @Nullable String method, Map<String, @Nullable String> options) {
-    List<String> out = new ArrayList<>(lines);
-    int head = head(name, family);
-    if (head < 0) {
-      out.add("");
-      out.add("iface " + name + " " + family + " " + (method == null ? "manual" : method));
-      head = out.size() - 1;
-    } else if (method != null && !words(lines.get(head)).get(3).equals(method)) {
-      out.set(head, "iface " + name + " " + family + " " + method);
-    }
-    InterfacesText text = new InterfacesText(out);
-    for (Map.Entry<String, @Nullable String> option : options.entrySet()) {
-      text = text.option(text.head(name, family), option.getKey(), option.getValue());
-    }
-    return text;
-  }
-
-  private InterfacesText option(int head, String key, @Nullable String value) {
-    List<String> names =
-        SPELLINGS.stream()
-            .filter(all -> all.getFirst().equals(key))
-            .findFirst()
-            .orElse(List.of(key));
-    int end = end(head);
-    List<String> out = new ArrayList<>(lines.subList(0, head + 1));
-    boolean written = value == null;
-    for (String line : lines.subList(head + 1, end)) {
-      if (!names.contains(words(line).getFirst())) {
-        out.add(line);
-      } else if (!written) {
-        out.add("\t" + key + " " + value);
-        written = true;
-      }
-    }
-    if (!written) {
-      int place = out.size();
-      while (place > head + 1 && out.get(place - 1).strip().startsWith("#")) {
-        place--;
-      }
-      out.add(place, "\t" + key + " " + value);
-    }
-    out.addAll(lines.subList(end, lines.size()));
+  /** A copy with other lines in place of those from one index up to another. */
+  private InterfacesText spliced(int from, int to, List<String> replacement) {
+    List<String> out = new ArrayList<>(lines.subList(0, from));
+    out.addAll(replacement);
+    out.addAll(lines.subList(to, lines.size()));
     return new InterfacesText(out);
+  }
+
+  /** A copy with an empty stanza after the interface's last one, or at the end of the file. */
+  InterfacesText withStanza(String name, String family) {
+    List<Stanza> others = stanzas(name);
+    int at = others.isEmpty() ? lines.size() : others.getLast().end();
+    return spliced(at, at, List.of("", "iface " + name + " " + family + " manual"));
+  }
+
+  /** A copy with another method in the head of a stanza that has one. */
+  InterfacesText withMethod(Stanza stanza, String method) {
+    String head = lines.get(stanza.head()).replace("\\\n", " ");
+    String changed = head.replaceFirst("^(\\s*(?:\\S+\\s+){3})\\S+", "$1" + method);
+    return spliced(stanza.head(), stanza.head() + 1, List.of(changed));
+  }
+
+  /** A copy with one more option, indented like the stanza's others. */
+  InterfacesText added(Stanza stanza, String key, String value) {
+    String indent =
+        stanza.options().isEmpty() ? "\t" : beforeValue(stanza.options().getFirst()).group(1);
+    return spliced(stanza.optionsEnd(), stanza.optionsEnd(), List.of(indent + key + " " + value));
+  }
+
+  /** A copy with another value of an option, which keeps its spelling and indentation. */
+  InterfacesText replaced(Option option, String value) {
+    String start = beforeValue(option).group().replaceFirst("(?<=\\S)$", " ");
+    return spliced(option.line(), option.line() + 1, List.of(start + value));
+  }
+
+  private MatchResult beforeValue(Option option) {
+    return BEFORE_VALUE
+        .matcher(lines.get(option.line()).replace("\\\n", " "))
+        .results()
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Without these options. */
+  InterfacesText without(List<Option> options) {
+    Set<Integer> gone = options.stream().map(Option::line).collect(Collectors.toSet());
+    return new InterfacesText(
+        IntStream.range(0, lines.size())
+            .filter(line -> !gone.contains(line))
+            .mapToObj(lines::get)
+            .toList());
   }
 
   /**
@@ -188,12 +222,9 @@ public final class InterfacesText {
    */
   InterfacesText keepingTaps() {
     List<String> out = new ArrayList<>(lines);
-    for (int head = lines.size() - 1; head >= 0; head--) {
-      if (!words(lines.get(head)).getFirst().equals("iface")) {
-        continue;
-      }
-      int ports = find(head, "bridge-ports");
-      int condone = find(head, CONDONE);
+    for (Stanza stanza : stanzas().reversed()) {
+      int ports = find(stanza, "bridge-ports");
+      int condone = find(stanza, CONDONE);
       if (condone >= 0 && !lines.get(condone).contains(TAPS)) {
         out.set(condone, lines.get(condone).stripTrailing() + "|" + TAPS);
       } else if (condone < 0 && ports >= 0) {
@@ -203,67 +234,62 @@ public final class InterfacesText {
     return new InterfacesText(out);
   }
 
-  /** The first line of a stanza with this option, in either spelling; -1 when there is none. */
-  private int find(int head, String option) {
-    return IntStream.range(head + 1, end(head))
-        .filter(line -> words(lines.get(line)).getFirst().replace('_', '-').equals(option))
-        .findFirst()
-        .orElse(-1);
+  /** The first line of a stanza with this option; -1 when there is none. */
+  private static int find(Stanza stanza, String key) {
+    return stanza.all(key).stream().mapToInt(Option::line).findFirst().orElse(-1);
   }
 
-  /** A copy with these lines as the stanza's comment, replacing those after its options. */
-  InterfacesText commented(String name, String family, String comment) {
-    int head = head(name, family);
-    int end = end(head);
-    int from = end;
-    while (from > head + 1 && lines.get(from - 1).strip().startsWith("#")) {
-      from--;
+  /** A copy with another comment of a stanza. A blank line keeps it apart from what follows. */
+  InterfacesText commented(Stanza stanza, String comment) {
+    List<String> out = new ArrayList<>(comment.lines().map(line -> "#" + line).toList());
+    if (!out.isEmpty() && stanza.end() < lines.size() && !lines.get(stanza.end()).isBlank()) {
+      out.add("");
     }
-    List<String> out = new ArrayList<>(lines.subList(0, from));
-    comment.lines().forEach(line -> out.add("#" + line));
-    out.addAll(lines.subList(end, lines.size()));
-    return new InterfacesText(out);
+    return spliced(stanza.optionsEnd(), stanza.end(), out);
   }
 
-  /** A copy in which the interface is, or is not, brought up at boot. */
+  /** A copy in which an interface that has a stanza is, or is not, brought up at boot. */
   InterfacesText automatic(String name, boolean automatic) {
+    if (automatic) {
+      int head = stanzas(name).getFirst().head();
+      return automatic().contains(name) ? this : spliced(head, head, List.of("auto " + name));
+    }
     List<String> out = new ArrayList<>();
-    boolean there = false;
     for (String line : lines) {
       List<String> words = words(line);
-      if (!words.getFirst().equals("auto") || !words.contains(name)) {
-        out.add(line);
-      } else if (automatic) {
-        there = true;
+      if (!AUTOMATIC.contains(words.getFirst()) || !words.contains(name)) {
         out.add(line);
       } else if (words.size() > 2) {
         out.add(words.stream().filter(w -> !w.equals(name)).collect(Collectors.joining(" ")));
       }
     }
-    if (automatic && !there) {
-      int head = Math.max(head(name, "inet"), 0);
-      out.add(head, "auto " + name);
-    }
     return new InterfacesText(out);
   }
 
-  /** Without a stanza. */
-  InterfacesText without(String name, String family) {
-    int head = head(name, family);
-    if (head < 0) {
-      return this;
+  /** Without a stanza, and without the blank lines above it if others follow it. */
+  InterfacesText without(Stanza stanza) {
+    int from = stanza.head();
+    if (stanza.end() == lines.size() || lines.get(stanza.end()).isBlank()) {
+      while (from > 0 && lines.get(from - 1).isBlank()) {
+        from--;
+      }
     }
-    int end = end(head);
-    List<String> out = new ArrayList<>(lines.subList(0, head));
-    while (!out.isEmpty() && out.getLast().isBlank()) {
-      out.removeLast();
+    InterfacesText out = spliced(from, stanza.end(), List.of());
+    int above = stanza.head();
+    while (above > 0 && isComment(above - 1)) {
+      above--;
     }
-    out.addAll(lines.subList(end, lines.size()));
-    return new InterfacesText(out);
+    // A comment above it stays, and must not become that of the previous stanza.
+    boolean adjoins = above < stanza.head() && above > 0 && !lines.get(above - 1).isBlank();
+    return adjoins ? out.spliced(above, above, List.of("")) : out;
   }
 
   /** Without the interface. */
   InterfacesText without(String name) {
-    return automatic(name, false).without(name, "inet").without(name, "inet6");
+    InterfacesText out = automatic(name, false);
+    while (out.has(name)) {
+      out = out.without(out.stanzas(name).getLast());
+    }
+    return out;
   }
 }

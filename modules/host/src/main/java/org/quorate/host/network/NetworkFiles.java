@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.quorate.clusterfs.difference.UnifiedDiff;
@@ -20,6 +21,7 @@ import org.quorate.model.io.ReadLimit;
  * changes are being applied, {@code interfaces.before} holds the version to roll back to.
  */
 public final class NetworkFiles {
+  private final Path root;
   private final Path now;
   private final Path wanted;
   private final Path before;
@@ -28,6 +30,7 @@ public final class NetworkFiles {
    * @param root the host's {@code /}
    */
   public NetworkFiles(Path root) {
+    this.root = root;
     now = root.resolve("etc/network/interfaces");
     wanted = now.resolveSibling("interfaces.new");
     before = now.resolveSibling("interfaces.before");
@@ -52,6 +55,16 @@ public final class NetworkFiles {
     return changed.isPresent() ? changed.get() : applied();
   }
 
+  /** The texts of the files that a text of the main file includes, by their paths. */
+  Map<Path, String> included(String text) {
+    return IncludedFiles.of(root, text);
+  }
+
+  /** A text of the main file, followed by the files that it includes. */
+  String withIncluded(String text) {
+    return text + "\n\n" + String.join("\n\n", included(text).values());
+  }
+
   /** The changes that are not applied, as {@code diff -u} shows them; empty when there are none. */
   public String changes(UnaryOperator<String> view) throws IOException {
     Optional<String> changed = read(wanted);
@@ -74,7 +87,9 @@ public final class NetworkFiles {
       discard();
       return;
     }
-    DurableFile.write(wanted, text.getBytes(StandardCharsets.UTF_8));
+    // Unchanged lines keep their bytes, whatever their encoding.
+    byte[] old = Files.exists(pending()) ? ReadLimit.DEFAULT.readBytes(pending()) : new byte[0];
+    DurableFile.write(wanted, FileText.of(old).bytes(text));
   }
 
   void discard() throws IOException {

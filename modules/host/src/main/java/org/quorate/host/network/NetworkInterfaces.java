@@ -4,120 +4,133 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.quorate.host.network.Stanza.Option;
+import org.quorate.model.config.Flag;
 
 /** Parses {@code /etc/network/interfaces} (interfaces(5)) into the API's representation. */
 public final class NetworkInterfaces {
-  private static final Map<String, String> NAMES =
-      Map.of(
-          "bridge-ports", "bridge_ports",
-          "bridge-vlan-aware", "bridge_vlan_aware",
-          "bridge-vids", "bridge_vids",
-          "bond-slaves", "slaves",
-          "bond-mode", "bond_mode",
-          "bond-xmit-hash-policy", "bond_xmit_hash_policy",
-          "vlan_raw_device", "vlan-raw-device");
-  private static final List<String> KEPT =
+  /** The API's names of the options that apply to an interface as a whole. */
+  static final Map<String, String> NAMES =
+      Map.ofEntries(
+          Map.entry("mtu", "mtu"),
+          Map.entry("bridge-ports", "bridge_ports"),
+          Map.entry("bridge-vlan-aware", "bridge_vlan_aware"),
+          Map.entry("bridge-vids", "bridge_vids"),
+          Map.entry("bridge-stp", "bridge_stp"),
+          Map.entry("bridge-fd", "bridge_fd"),
+          Map.entry("bond-slaves", "slaves"),
+          Map.entry("bond-mode", "bond_mode"),
+          Map.entry("bond-xmit-hash-policy", "bond_xmit_hash_policy"),
+          Map.entry("bond-primary", "bond-primary"),
+          Map.entry("vlan-id", "vlan-id"),
+          Map.entry("vlan-raw-device", "vlan-raw-device"));
+
+  /** The options whose value is a list, which may continue in a repetition of the option. */
+  static final Set<String> LISTS = Set.of("bridge-ports", "bridge-vids", "bond-slaves");
+
+  /** By the kernel's numbers, which the file may have instead. */
+  private static final List<String> BOND_MODES =
       List.of(
-          "address",
-          "netmask",
-          "gateway",
-          "mtu",
-          "bridge_ports",
-          "bridge_vlan_aware",
-          "bridge_vids",
-          "bridge_stp",
-          "bridge_fd",
-          "slaves",
-          "bond_mode",
-          "bond_xmit_hash_policy",
-          "bond-primary",
-          "vlan-id",
-          "vlan-raw-device");
+          "balance-rr",
+          "active-backup",
+          "balance-xor",
+          "broadcast",
+          "802.3ad",
+          "balance-tlb",
+          "balance-alb");
 
   private NetworkInterfaces() {}
 
   /** The interfaces by name; unrelated lines are skipped. */
   static Map<String, Map<String, Object>> read(String text) {
+    InterfacesText parsed = InterfacesText.parse(text);
+    Set<String> automatic = parsed.automatic();
     Map<String, Map<String, Object>> all = new TreeMap<>();
-    List<String> automatic = new ArrayList<>();
-    Map<String, Object> at = new LinkedHashMap<>();
-    boolean six = false;
-    StringBuilder comments = new StringBuilder();
-    for (String line : InterfacesText.parse(text).joined().toList()) {
-      String[] words = line.split("\\s+", 2);
-      String rest = words.length > 1 ? words[1].strip() : "";
-      if (line.startsWith("#")) {
-        comments.append(line.substring(1)).append('\n');
-        at.put(six ? "comments6" : "comments", comments.toString());
-        continue;
-      }
-      switch (words[0]) {
-        case "" -> {}
-        case "auto", "allow-auto", "allow-hotplug" -> automatic.addAll(List.of(rest.split("\\s+")));
-        case "source", "source-directory", "mapping", "rename", "template" ->
-            at = new LinkedHashMap<>();
-        case "iface" -> {
-          String[] head = rest.split("\\s+");
-          comments.setLength(0);
-          six = head.length > 1 && head[1].equals("inet6");
-          at = all.computeIfAbsent(head[0], name -> new LinkedHashMap<>());
-          at.put(six ? "method6" : "method", head.length > 2 ? head[2] : "manual");
-        }
-        default -> option(at, words[0], rest, six);
-      }
-    }
-    automatic.forEach(name -> all.computeIfPresent(name, (n, one) -> with(one, "autostart", 1)));
+    parsed.stanzas().stream()
+        .collect(Collectors.groupingBy(Stanza::name))
+        .forEach(
+            (name, stanzas) -> {
+              Map<String, Object> settings = new LinkedHashMap<>();
+              family(stanzas, false, settings);
+              family(stanzas, true, settings);
+              options(stanzas, settings);
+              if (automatic.contains(name)) {
+                settings.put("autostart", 1);
+              }
+              all.put(name, settings);
+            });
     return all;
   }
 
-  private static Map<String, Object> with(Map<String, Object> one, String key, Object value) {
-    one.put(key, value);
-    return one;
+  /** The stanza that has the method and the comment of one family. */
+  static Optional<Stanza> main(List<Stanza> stanzas, boolean six) {
+    return stanzas.stream().filter(stanza -> stanza.isSix() == six).findFirst();
   }
 
-  private static void option(Map<String, Object> at, String word, String value, boolean six) {
-    String name = NAMES.getOrDefault(word, word);
-    if (!KEPT.contains(name) || at.isEmpty()) {
-      return;
-    }
-    if (name.equals("bridge_ports") || name.equals("slaves")) {
-      at.put(name, value.equals("none") ? "" : value);
-    } else if (name.equals("bridge_vlan_aware")) {
-      at.put(name, value.equals("yes") ? 1 : 0);
-    } else if (!name.equals("address") && !name.equals("netmask")) {
-      at.put(six && name.equals("gateway") ? "gateway6" : name, value);
-    } else {
-      address(at, name, value, six ? "6" : "", six);
-    }
+  private static void family(List<Stanza> stanzas, boolean six, Map<String, Object> settings) {
+    String end = six ? "6" : "";
+    Optional<Stanza> main = main(stanzas, six);
+    main.ifPresent(
+        one -> settings.put("method" + end, one.method().isEmpty() ? "manual" : one.method()));
+    InterfaceAddress.first(stanzas, six)
+        .ifPresent(
+            first -> {
+              if (settings.getOrDefault("method" + end, "manual").equals("manual")) {
+                settings.put("method" + end, "static");
+              }
+              settings.put("address" + end, first.address());
+              if (!first.prefix().isEmpty()) {
+                settings.put("netmask" + end, first.prefix());
+                settings.put("cidr" + end, first.address() + "/" + first.prefix());
+              }
+            });
+    stanzas.stream()
+        .flatMap(stanza -> stanza.all(Stanza.GATEWAY, six).stream())
+        .findFirst()
+        .ifPresent(gateway -> settings.put("gateway" + end, gateway.value()));
+    main.map(Stanza::comment)
+        .filter(lines -> !lines.isEmpty())
+        .ifPresent(lines -> settings.put("comments" + end, String.join("\n", lines) + "\n"));
   }
 
-  /** The address may carry its mask, or the mask has a line of its own. */
-  private static void address(
-      Map<String, Object> at, String name, String value, String end, boolean six) {
-    String[] parts = value.split("/", 2);
-    if (name.equals("netmask")) {
-      at.put("netmask" + end, prefix(value, six));
-    } else {
-      at.put("address" + end, parts[0]);
-      if (parts.length > 1) {
-        at.put("netmask" + end, parts[1]);
+  private static void options(List<Stanza> stanzas, Map<String, Object> settings) {
+    Map<String, List<String>> values = new LinkedHashMap<>();
+    for (Stanza stanza : stanzas) {
+      for (Option option : stanza.options()) {
+        values.computeIfAbsent(option.key(), _ -> new ArrayList<>()).add(option.value());
       }
     }
-    if (at.containsKey("address" + end) && at.containsKey("netmask" + end)) {
-      at.put("cidr" + end, at.get("address" + end) + "/" + at.get("netmask" + end));
-    }
+    values.forEach(
+        (key, all) -> {
+          String name = NAMES.get(key);
+          if (name != null) {
+            settings.put(name, value(key, all));
+          }
+        });
   }
 
-  /** {@code 255.255.255.0} is 24. */
-  static String prefix(String mask, boolean six) {
-    if (six || !mask.matches("([0-9]{1,3}\\.){3}[0-9]{1,3}")) {
-      return mask;
+  private static Object value(String key, List<String> all) {
+    String first = all.getFirst();
+    if (LISTS.contains(key)) {
+      return list(String.join(" ", all));
     }
-    int bits = 0;
-    for (String part : mask.split("\\.")) {
-      bits += Integer.bitCount(Integer.parseInt(part));
+    if (key.equals("bridge-vlan-aware")) {
+      return Flag.isOn(first) ? 1 : 0;
     }
-    return Integer.toString(bits);
+    return key.equals("bond-mode") && first.matches("[0-6]")
+        ? BOND_MODES.get(Integer.parseInt(first))
+        : first;
+  }
+
+  /** The items with one blank between them; {@code none} is the empty list. */
+  static String list(String text) {
+    return Stream.of(text.split("[\\s,;]+"))
+        .filter(item -> !item.isEmpty() && !item.equals("none"))
+        .collect(Collectors.joining(" "));
   }
 }

@@ -51,7 +51,8 @@ public final class NetworkStatus {
   }
 
   private Map<String, Map<String, Object>> all() throws IOException {
-    Map<String, Map<String, Object>> all = NetworkInterfaces.read(files());
+    Map<String, Map<String, Object>> all =
+        NetworkInterfaces.read(changes.withIncluded(changes.text()));
     Path devices = root.resolve("sys/class/net");
     for (String name : names(devices)) {
       // The interfaces of guests and containers are transient.
@@ -91,18 +92,6 @@ public final class NetworkStatus {
     }
     boolean physical = Files.exists(device.resolve("device")) || name.matches("(eth|en|wl).*");
     return physical ? "eth" : "unknown";
-  }
-
-  /** The file, and those that it includes with {@code source} (ifupdown's own default). */
-  private String files() throws IOException {
-    StringBuilder text = new StringBuilder(changes.text());
-    Path more = root.resolve("etc/network/interfaces.d");
-    for (String name : names(more)) {
-      if (name.matches("[A-Za-z0-9_.-]+")) {
-        text.append('\n').append(text(more.resolve(name)));
-      }
-    }
-    return text.toString();
   }
 
   private static List<String> names(Path directory) throws IOException {
