@@ -65,6 +65,7 @@ class ApiBoundaryTest {
           "daemon.NodeState",
           "guests.FirstStart",
           "guests.GuestRegistrations",
+          "overview.NoticeSources",
           "qemu.MigrationObstacles",
           "qemu.RestoreHandler",
           // The daemon, and its counterpart on a Proxmox VE host.

@@ -30,16 +30,24 @@ public record UserId(String name, String realm, String token) {
   private static final String UNSAFE_IN_HEADERS = "%\",;\\";
 
   private static final Pattern REALM = Pattern.compile("[A-Za-z][A-Za-z0-9._-]{1,31}");
-  private static final Pattern TOKEN = Pattern.compile("([A-Za-z][A-Za-z0-9._-]{0,31})?");
+
+  /** Monitoring programs name their tokens by address and time, so this is generous. */
+  public static final int TOKEN_MAX = 128;
+
+  private static final Pattern TOKEN = Pattern.compile("([A-Za-z][A-Za-z0-9._-]*)?");
 
   /** The administrator. Declared after the patterns, which its constructor needs. */
   public static final UserId ROOT = new UserId("root", "pam");
 
   public UserId {
-    if (!NAME.matcher(name).matches()
-        || !REALM.matcher(realm).matches()
-        || !TOKEN.matcher(token).matches()) {
+    if (!NAME.matcher(name).matches() || !REALM.matcher(realm).matches()) {
       throw refused(format(name, realm, token));
+    }
+    if (token.length() > TOKEN_MAX || !TOKEN.matcher(token).matches()) {
+      throw new InvalidInput(
+          ("'%s' is not a user id: a token's name begins with a letter and has at most %d letters,"
+                  + " digits and . _ -")
+              .formatted(Quoted.of(format(name, realm, token)), TOKEN_MAX));
     }
   }
 

@@ -49,8 +49,8 @@ public record StorageDefinition(
   /** The default parent directory of their mount points. */
   public static final Path MOUNTS = Path.of("/mnt/pve");
 
-  /** The content types of a storage without a {@code content} option. */
-  private static final List<String> DEFAULT_CONTENT =
+  /** The content types of the built-in storage {@code local}. */
+  private static final List<String> LOCAL_CONTENT =
       List.of("images", "rootdir", "vztmpl", "iso", "snippets", "backup");
 
   public StorageDefinition {
@@ -74,7 +74,7 @@ public record StorageDefinition(
         new StorageId("local"),
         DIR,
         "/var/lib/vz",
-        Set.copyOf(DEFAULT_CONTENT),
+        Set.copyOf(LOCAL_CONTENT),
         Set.of(),
         false,
         false,
@@ -94,7 +94,8 @@ public record StorageDefinition(
         new StorageId(section.id()),
         section.type(),
         section.get("path").orElse(""),
-        Set.copyOf(content.isEmpty() ? DEFAULT_CONTENT : content),
+        Set.copyOf(
+            content.isEmpty() ? StorageType.defined(section.type()).defaultContent() : content),
         nodes,
         section.flag("shared", SharedStorage.isType(section.type())),
         section.flag("disable", false),

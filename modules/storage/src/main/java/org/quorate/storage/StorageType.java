@@ -1,10 +1,12 @@
 package org.quorate.storage;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
@@ -117,6 +119,25 @@ public record StorageType(
   /** The type of a defined storage; a minimal one if only other nodes support that type. */
   public static StorageType defined(String name) {
     return TYPES.getOrDefault(name, new StorageType(name, List.of(), Set.of(), FILES));
+  }
+
+  public static boolean isSupported(String name) {
+    return TYPES.containsKey(name);
+  }
+
+  /** The content types of a storage whose section has no {@code content}. */
+  public List<String> defaultContent() {
+    return switch (name) {
+      case "dir", "btrfs", "lvmthin", "zfspool" -> List.of("images", "rootdir");
+      case "cephfs", "pbs" -> List.of("backup");
+      case "esxi" -> List.of("import");
+      default -> List.of("images");
+    };
+  }
+
+  /** All options of this type. */
+  public List<String> options() {
+    return Stream.of(COMMON, needed, possible).flatMap(Collection::stream).toList();
   }
 
   /** Why a value is invalid for a storage of this type; empty if it is valid. */

@@ -17,7 +17,14 @@ import org.quorate.model.VmId;
  */
 public record VolumeId(StorageId storage, String name) implements Comparable<VolumeId> {
   private static final String PART = "[A-Za-z0-9][A-Za-z0-9_.+-]*";
-  private static final Pattern NAME = Pattern.compile(PART + "(?:/" + PART + "){0,3}");
+
+  /**
+   * People copy these files by hand, under names such as {@code virtio-win (1).iso}. Commas and
+   * equals signs would end a drive's property.
+   */
+  private static final String COPIED = "(?:iso|vztmpl)/[\\w(\\[][\\w.+()\\[\\] ~-]*\\w";
+
+  private static final Pattern NAME = Pattern.compile(PART + "(?:/" + PART + "){0,3}|" + COPIED);
   private static final String GUEST = "[1-9][0-9]{2,8}";
 
   /** A disk on a file-based storage belongs to the guest whose directory contains it. */

@@ -11,9 +11,14 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.ObjectKind;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
+import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.KnownOptions;
 import org.quorate.model.config.Section;
+import org.quorate.model.config.SectionConfig;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.operations.schedule.JobSchedule;
 import org.quorate.operations.schedule.Scheduler;
@@ -24,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /** The realm sync jobs of {@code jobs.cfg}: their editing and their scheduled runs. */
 public final class SyncJobs {
   private static final Logger LOG = LoggerFactory.getLogger(SyncJobs.class);
-  private static final String TYPE = "realm-sync";
+  public static final String TYPE = "realm-sync";
 
   private final SectionFile file;
   private final RealmSynchronizer sync;
@@ -38,6 +43,24 @@ public final class SyncJobs {
 
   public List<Section> all() throws IOException {
     return file.read().sections().stream().filter(job -> job.type().equals(TYPE)).toList();
+  }
+
+  /** What has no effect in the sync jobs of this file. */
+  public static List<FileNotice> notices(String path, SectionConfig jobs) {
+    return KnownOptions.of("realm comment remove-vanished")
+        .flags("enabled enable-new full purge")
+        .choice("scope", "users", "groups", "both")
+        .checked("schedule", SyncJobs::scheduleProblem)
+        .notices(path, jobs, TYPE);
+  }
+
+  private static Optional<String> scheduleProblem(String schedule) {
+    try {
+      var valid = CalendarEvent.parse(schedule);
+      return Optional.empty();
+    } catch (InvalidInput invalid) {
+      return Optional.of("is invalid, so the job never runs: " + invalid.getMessage());
+    }
   }
 
   /** When the job runs next; empty when it is disabled or its schedule has no further time. */

@@ -124,7 +124,15 @@ public final class RealmEditor {
       if (!RealmOptions.has(section.type(), key)) {
         throw Refused.parameter(key, "not supported by realms of type " + section.type());
       }
-      out = one.getValue().isBlank() ? out.without(key) : out.with(key, one.getValue());
+      String value = one.getValue();
+      if (value.isBlank()) {
+        out = out.without(key);
+      } else {
+        out =
+            out.with(
+                key,
+                key.equals(RealmOptions.TFA) ? RealmOptions.tfaToStore(section, value) : value);
+      }
     }
     return RealmOptions.checked(out);
   }

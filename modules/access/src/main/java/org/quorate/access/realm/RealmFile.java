@@ -23,7 +23,7 @@ public final class RealmFile {
   public static final Map<String, String> BUILT_IN =
       Map.of("pam", "Linux PAM standard authentication", "pve", "Proxmox VE authentication server");
 
-  private static final String TFA = "tfa";
+  private static final String TFA = RealmOptions.TFA;
   private static final Pattern TFA_LINE = Pattern.compile("(?iU)\\s*tfa\\b");
 
   private final AccessStore files;
@@ -78,11 +78,16 @@ public final class RealmFile {
     SectionConfig config = SectionConfig.parse(text);
     List<FileNotice> notices = new ArrayList<>();
     for (LineNotice problem : config.problems()) {
-      notices.add(
-          new FileNotice(
-              PATH,
-              problem.line(),
-              "skipped: it is malformed, repeats a realm or option, or is outside a section"));
+      notices.add(problem.unquoted().in(PATH));
+    }
+    for (Section realm : config.sections()) {
+      if (isElsewhere(realm.type())
+          || (BUILT_IN.containsKey(realm.id()) && realm.type().equals(realm.id()))) {
+        notices.addAll(RealmOptions.known(realm.type()).discreetNotices(PATH, realm));
+      } else {
+        notices.add(
+            realm.notice(PATH, "nobody can log in to this realm: use the type ldap, ad or openid"));
+      }
     }
     if (hasStrayTfaLine(text, config)) {
       notices.add(

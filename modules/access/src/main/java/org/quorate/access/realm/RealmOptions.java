@@ -1,16 +1,26 @@
 package org.quorate.access.realm;
 
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.model.Refused;
+import org.quorate.model.config.KnownOptions;
 import org.quorate.model.config.Section;
 
 /** The options of each realm type. */
 public final class RealmOptions {
+
+  static final String TFA = "tfa";
+
+  /** Any second factor of a user satisfies the option, with the digits and period of its own. */
+  private static final Pattern SUPPORTED_TFA =
+      Pattern.compile("(type=)?oath(,(digits=6|step=30))*");
 
   private static final Set<String> ALL = Set.of("comment", "default");
   private static final Set<String> SERVERS =
@@ -66,7 +76,7 @@ public final class RealmOptions {
   public static Map<String, Object> shown(Section realm) {
     Map<String, Object> row = new LinkedHashMap<>(realm.properties());
     row.keySet().removeIf(key -> !has(realm.type(), key) || key.equals("client-key"));
-    realm.get("tfa").ifPresent(tfa -> row.put("tfa", withoutApiKey(tfa)));
+    realm.get(TFA).ifPresent(tfa -> row.put(TFA, withoutApiKey(tfa)));
     row.put("type", realm.type());
     return row;
   }
@@ -96,11 +106,60 @@ public final class RealmOptions {
   /** Whether a realm of this type has this setting. */
   public static boolean has(String type, String key) {
     return ALL.contains(key)
+        || (key.equals(TFA) && !type.equals("openid"))
         || switch (type) {
           case "ldap" -> SERVERS.contains(key);
           case "ad" -> SERVERS.contains(key) || key.equals("domain");
           case "openid" -> PROVIDER.contains(key);
           default -> false;
         };
+  }
+
+  /**
+   * The value of {@code tfa} to store when a client sends one. What it was shown keeps the stored
+   * value, which may have a key.
+   */
+  static String tfaToStore(Section realm, String sent) {
+    Optional<String> stored = realm.get(TFA).filter(tfa -> withoutApiKey(tfa).equals(sent));
+    if (stored.isPresent()) {
+      return stored.get();
+    }
+    List<String> parts = List.of(sent.split(",", -1));
+    if (!parts.contains("type=oath")
+        || !parts.stream()
+            .allMatch(part -> part.matches("type=oath|digits=[6-8]|step=[1-9][0-9]{1,3}"))) {
+      throw Refused.parameter(
+          TFA, "use type=oath[,digits=6..8][,step=SECONDS]; Yubico OTP is not supported");
+    }
+    return sent;
+  }
+
+  /** The options of a realm type, for notices. */
+  static KnownOptions known(String type) {
+    KnownOptions known =
+        KnownOptions.of(
+            Stream.of(ALL, SERVERS, PROVIDER, Set.of("domain"))
+                .flatMap(Set::stream)
+                .filter(key -> has(type, key))
+                .toList());
+    return known
+        .withoutEffect(
+            "sslversion", "the highest common TLS version is used, at least 1.2", "tlsv1_2")
+        .checked(TFA, tfa -> tfaProblem(type, tfa));
+  }
+
+  private static Optional<String> tfaProblem(String type, String tfa) {
+    if (type.equals("openid")) {
+      return Optional.of("prevents all logins: require the second factor at the OpenID provider");
+    }
+    String plain =
+        Stream.of(tfa.split(",", -1))
+            .sorted(Comparator.reverseOrder())
+            .collect(Collectors.joining(","));
+    return SUPPORTED_TFA.matcher(plain).matches()
+        ? Optional.empty()
+        : Optional.of(
+            "requires a second factor, but its type, digits and step have no effect: any TOTP,"
+                + " WebAuthn or recovery key of the user counts");
   }
 }

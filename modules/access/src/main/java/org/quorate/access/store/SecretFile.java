@@ -1,8 +1,10 @@
 package org.quorate.access.store;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.Secret;
@@ -78,12 +80,17 @@ public enum SecretFile {
   public List<FileNotice> notices(String text) {
     List<FileNotice> notices = new ArrayList<>();
     List<String> lines = text.lines().toList();
+    Set<String> names = new HashSet<>();
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i);
       String[] parts = line.split(separator, 2);
-      if (!line.isBlank() && !line.startsWith("#") && (parts.length < 2 || !isValue(parts[1]))) {
+      if (line.isBlank() || line.startsWith("#")) {
+        continue;
+      } else if (parts.length < 2 || !parts[0].matches("\\S+") || !isValue(parts[1])) {
         notices.add(
             new FileNotice(path, i + 1, "skipped: the line is corrupt or has an unknown format"));
+      } else if (!names.add(parts[0])) {
+        notices.add(new FileNotice(path, i + 1, "skipped: an earlier line has the same name"));
       }
     }
     return notices;

@@ -24,6 +24,7 @@ import org.quorate.access.store.AccessStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
+import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.tree.FileReserve;
 import org.slf4j.Logger;
@@ -225,12 +226,9 @@ public final class SecondFactors {
    * URL.
    */
   private Optional<String> domain() {
-    return files
-        .text("datacenter.cfg")
-        .lines()
-        .filter(line -> line.startsWith("webauthn:"))
-        .findFirst()
-        .map(line -> PropertyString.parse(line.substring("webauthn:".length()).strip(), "id"))
+    return GuestConfig.parse(files.text("datacenter.cfg"))
+        .get("webauthn")
+        .map(value -> PropertyString.parse(value, "id"))
         .flatMap(setting -> setting.get("id"))
         .filter(domain -> !domain.isEmpty());
   }

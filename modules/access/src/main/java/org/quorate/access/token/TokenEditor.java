@@ -79,9 +79,12 @@ public final class TokenEditor {
   }
 
   private static UserId id(UserId owner, String name) {
-    if (!name.matches("[A-Za-z][A-Za-z0-9._-]{1,31}")) {
+    if (name.length() > UserId.TOKEN_MAX || !name.matches("[A-Za-z][A-Za-z0-9._-]+")) {
       throw Refused.parameter(
-          "tokenid", "a token name must have 2 to 32 characters: letters, digits and . _ -");
+          "tokenid",
+          "a token name must have 2 to "
+              + UserId.TOKEN_MAX
+              + " characters: letters, digits and . _ -");
     }
     return owner.withToken(name);
   }

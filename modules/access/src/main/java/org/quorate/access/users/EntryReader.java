@@ -14,7 +14,8 @@ import org.quorate.model.UserId;
 /** Parses one line of {@code user.cfg}, and reports what it skips. */
 final class EntryReader {
   /** Names of groups, pools and roles. */
-  static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._/-]{0,127}");
+  static final Pattern NAME =
+      Pattern.compile("(?!\\.+(?:/|$))[A-Za-z0-9._-][A-Za-z0-9._/-]{0,127}");
 
   private static final int TIME_DIGITS = 12;
 
@@ -91,7 +92,10 @@ final class EntryReader {
   private String name(int index) {
     String name = field(index);
     if (!NAME.matcher(name).matches()) {
-      throw new InvalidInput("'" + Quoted.of(name) + "' is not a valid name");
+      throw new InvalidInput(
+          "'"
+              + Quoted.of(name)
+              + "' is not a valid name: use at most 128 letters, digits and . _ -");
     }
     return name;
   }

@@ -32,10 +32,10 @@ final class RealmParameters {
             "sslversion",
             Type.oneOf("tlsv1", "tlsv1_1", "tlsv1_2", "tlsv1_3"),
             "Stored but ignored: the highest common TLS version is used, at least 1.2")
-        .notHere(
-            "to require a second factor, enroll the realm's users and then add 'tfa type=oath'"
-                + " to the realm's section in /etc/pve/domains.cfg",
-            "tfa")
+        .optional(
+            "tfa",
+            LINE,
+            "Require a second factor of the realm's users: type=oath. Users without one cannot log in")
         .optional(
             "check-connection",
             Type.BOOLEAN,

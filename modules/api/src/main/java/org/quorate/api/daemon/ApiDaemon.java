@@ -81,7 +81,6 @@ public final class ApiDaemon implements AutoCloseable {
             new MigrationObstacles(
                 guests.migrationConditions(), guests.containers().migrationConditions()));
     ReplicationWiring replication = new ReplicationWiring(node, guests, configs);
-    NoticeMethods notices = new NoticeMethods(ha.files());
     HealthWiring health =
         new HealthWiring(
             node,
@@ -95,7 +94,8 @@ public final class ApiDaemon implements AutoCloseable {
                 CephCheck.of(storage.ceph()),
                 () -> BackupWiring.coverage(node, access.users()),
                 replication::rows,
-                notices::all,
+                new NoticeMethods(ha.files())::all,
+                () -> HealthWiring.ownFileNotices(node, storage.storages()),
                 HealthWiring.addresses(access.users())));
     BackupWiring backup =
         new BackupWiring(
@@ -128,7 +128,7 @@ public final class ApiDaemon implements AutoCloseable {
     methods.addAll(cluster.methods());
     methods.addAll(metrics.methods());
     methods.addAll(access.methods(cluster.resources(), consoles));
-    methods.add(notices);
+    methods.add(new NoticeMethods(ha.files(), health.module()::nodeNotices));
     methods.addAll(health.methods());
     methods.addAll(update.methods());
     methods.addAll(ha.methods(storage.cephSafety()::withoutNode, this::dispatch));

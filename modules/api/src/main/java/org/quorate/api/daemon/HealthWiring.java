@@ -10,16 +10,19 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.health.HealthMethods;
 import org.quorate.api.health.NotificationMethods;
 import org.quorate.api.host.ProductVersion;
+import org.quorate.api.overview.NoticeMethods;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.health.node.HostReadings;
 import org.quorate.health.service.HealthModule;
 import org.quorate.model.NodeName;
+import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
 import org.quorate.model.replication.ReplicationJob;
 import org.quorate.notifications.Notification;
 import org.quorate.notifications.config.NotificationEditor;
 import org.quorate.notifications.send.TargetSender;
+import org.quorate.storage.node.Storages;
 
 /** Builds the health checks, incidents and notifications. */
 final class HealthWiring {
@@ -52,6 +55,12 @@ final class HealthWiring {
             .filter(user -> user.id().toString().equals(name) && !user.email().isEmpty())
             .map(UserEntry.User::email)
             .findFirst();
+  }
+
+  /** The notices about this node's files outside /etc/pve. */
+  static List<FileNotice> ownFileNotices(NodeContext node, Storages storages) throws IOException {
+    return NoticeMethods.ofNode(
+        node.settings().etcPve().resolveSibling("vzdump.conf"), storages.config(), node.name());
   }
 
   HealthModule module() {

@@ -130,7 +130,7 @@ public final class ClusterFileView {
     Map<String, String> options = new LinkedHashMap<>();
     text.lines()
         .flatMap(line -> OptionLine.read(line).stream())
-        .forEach(option -> options.put(option.key(), option.value()));
+        .forEach(option -> options.putIfAbsent(option.key(), option.value()));
     StringBuilder shown = new StringBuilder();
     OptionView.DATACENTER
         .shown(call, options)

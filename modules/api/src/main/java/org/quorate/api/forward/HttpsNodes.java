@@ -61,7 +61,9 @@ public final class HttpsNodes implements NodeForwarder {
   public record Address(String host, int port) {
     URI uri(String path) {
       String literal = host.indexOf(':') >= 0 ? "[" + host + "]" : host;
-      return URI.create("https://" + literal + ":" + port + "/api2/json" + path);
+      // A path from the command line is not encoded, and an ISO image's name may have these.
+      String encoded = path.replace(" ", "%20").replace("[", "%5B").replace("]", "%5D");
+      return URI.create("https://" + literal + ":" + port + "/api2/json" + encoded);
     }
   }
 

@@ -1,37 +1,49 @@
 package org.quorate.api.overview;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.quorate.access.AccessNotices;
+import java.util.function.Supplier;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.ClusterFileView;
-import org.quorate.cluster.config.CorosyncNotices;
 import org.quorate.cluster.status.EtcPve;
-import org.quorate.guest.backup.job.BackupJobList;
-import org.quorate.guest.config.ConfigNotices;
-import org.quorate.ha.files.HaFileNotices;
+import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.ProfileFiles;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
 import org.quorate.model.config.FileNotice;
-import org.quorate.notifications.config.NotificationConfig;
-import org.quorate.storage.config.StorageNotices;
+import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.storage.StorageConfig;
+import org.quorate.storage.node.StorageFileNotices;
 
 /**
  * {@code /cluster/quorate/notices}: the configuration lines in {@code /etc/pve} that were skipped
  * or interpreted by guessing, with file, line and reason.
  */
 public final class NoticeMethods implements MethodSet {
-  private final HaFiles files;
+  private final NoticeSources sources;
+  private final Supplier<List<FileNotice>> nodeFiles;
 
+  /** For the files in /etc/pve alone. */
   public NoticeMethods(HaFiles files) {
-    this.files = files;
+    this(files, List::of);
+  }
+
+  /**
+   * @param nodeFiles the notices about files outside /etc/pve, which each node reports itself
+   */
+  public NoticeMethods(HaFiles files, Supplier<List<FileNotice>> nodeFiles) {
+    this.sources = new NoticeSources(files);
+    this.nodeFiles = nodeFiles;
   }
 
   @Override
@@ -62,25 +74,35 @@ public final class NoticeMethods implements MethodSet {
     return row;
   }
 
-  /** The notices about all files. */
-  public List<FileNotice> all() {
+  /** The notices about a node's backup defaults and about the files on its storages. */
+  public static List<FileNotice> ofNode(Path vzdumpConf, StorageConfig storages, NodeName node) {
     List<FileNotice> notices = new ArrayList<>();
     try {
-      notices.addAll(CorosyncNotices.read(files.tree()));
-      notices.addAll(ConfigNotices.read(files.tree(), HaFiles.DATACENTER));
-      notices.addAll(ConfigNotices.read(files.tree(), ProfileFiles.QUORATE));
-      notices.addAll(StorageNotices.read(files.tree()));
-      notices.addAll(AccessNotices.read(files.tree()));
-      notices.addAll(new HaFileNotices(files).read());
-      notices.addAll(NotificationConfig.read(files.tree()).notices());
-      notices.addAll(BackupJobList.notices(files.tree()));
-      for (var home : files.homes().entrySet()) {
-        String path = HaFiles.guestPath(home.getKey(), home.getValue());
-        notices.addAll(ConfigNotices.read(files.tree(), path));
+      BackupDefaults.in(vzdumpConf)
+          .read()
+          .warnings()
+          .forEach(warning -> notices.add(new FileNotice(vzdumpConf.toString(), 0, warning)));
+      if (Files.exists(vzdumpConf)) {
+        FileText.of(ReadLimit.DEFAULT.readBytes(vzdumpConf))
+            .notices()
+            .forEach(notice -> notices.add(notice.in(vzdumpConf.toString())));
       }
+    } catch (IOException | InvalidInput unreadable) {
+      notices.add(
+          new FileNotice(vzdumpConf.toString(), 0, "cannot be read: " + unreadable.getMessage()));
+    }
+    notices.addAll(StorageFileNotices.read(storages, node));
+    return notices;
+  }
+
+  /** The notices about all files. */
+  public List<FileNotice> all() {
+    try {
+      List<FileNotice> notices = new ArrayList<>(sources.read());
+      notices.addAll(nodeFiles.get());
+      return notices;
     } catch (IOException unreadable) {
       throw EtcPve.unavailable(unreadable);
     }
-    return notices;
   }
 }

@@ -63,7 +63,10 @@ class BackupMethodsTest {
     Path pve = Files.createDirectories(dir.resolve("pve"));
     Path cfg = pve.resolve("storage.cfg");
     Files.writeString(
-        cfg, "dir: local\n\tpath " + dir.resolve("store") + "\n\tprune-backups keep-last=2\n");
+        cfg,
+        "dir: local\n\tpath "
+            + dir.resolve("store")
+            + "\n\tcontent images,rootdir,backup\n\tprune-backups keep-last=2\n");
     Storages storages = new Storages(cfg, NODE);
     Guests guests = new Guests(GuestSettings.of(NODE, pve, dir.resolve("run")), storages);
     guests

@@ -1,6 +1,7 @@
 package org.quorate.api.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.quorate.api.rest.Accounts.API;
 import static org.quorate.api.rest.Accounts.ok;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.access.AccessNotices;
+import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
@@ -92,6 +94,44 @@ class FailClosedTest {
     String key = recoveryKey(user);
     assertThat(ok(accounts.login(user)).get("NeedTFA")).isEqualTo(1);
     assertThat(ok(accounts.login(user, TestNode.PASSWORD, "otp", key)).get("cap")).isNotNull();
+  }
+
+  @Test
+  void aRealmsRequirementIsSetAndRemovedThroughTheApi() {
+    String realm = "/access/domains/pve";
+    accounts.onHost(Verb.PUT, realm, "tfa", "type=oath");
+    assertThat(accounts.onHost(Verb.GET, realm).toString()).contains("tfa=type=oath");
+    assertThat(accounts.login(ANNA).status()).isEqualTo(401);
+    assertThat(notices()).isEqualTo("[]");
+    assertThatThrownBy(() -> accounts.onHost(Verb.PUT, realm, "tfa", "type=yubico,id=1,key=k"))
+        .isInstanceOf(ApiException.class);
+    assertThat(accounts.login(ANNA).status()).isEqualTo(401);
+    accounts.onHost(Verb.PUT, realm, "delete", "tfa");
+    assertThat(ok(accounts.login(ANNA)).get("cap")).isNotNull();
+  }
+
+  @Test
+  void aRequirementThatIsSentBackAsShownKeepsItsKey() throws IOException {
+    accounts.write("domains.cfg", "pve: pve\n\ttfa type=yubico,id=1,key=abc\n");
+    accounts.onHost(Verb.PUT, "/access/domains/pve", "tfa", "type=yubico", "comment", "staff");
+    assertThat(accounts.etcPve().resolve("domains.cfg")).content().contains("key=abc", "staff");
+  }
+
+  @Test
+  void aLongTokenNameAndAGroupWithAnUnderscoreCount() throws IOException {
+    String name = "monitoring-192-168-100-200-1761432607";
+    String secret = accounts.token(ANNA, name);
+    accounts.write(
+        "user.cfg",
+        "user:anna@pve:1:0::::::\ntoken:anna@pve!%s:0:0::\ngroup:_ops:anna@pve::\nacl:1:/:@_ops:PVEAuditor:\n"
+            .formatted(name));
+    assertThat(notices()).isEqualTo("[]");
+    RawHttps token = accounts.withToken(ANNA + "!" + name, secret);
+    assertThat(token.get(API + "/access/permissions").body()).contains("Sys.Audit");
+    accounts.onHost(Verb.POST, "/access/groups", "groupid", "_more");
+
+    accounts.write("user.cfg", "token:anna@pve!" + "t".repeat(129) + ":0:0::\n");
+    assertThat(notices()).contains("at most 128");
   }
 
   @Test

@@ -16,7 +16,7 @@ import org.quorate.model.config.PercentText;
 public record OptionFile(String text) {
   public static final String DESCRIPTION = "description";
 
-  /** The options; for a duplicate key the last line wins. */
+  /** The options; for a duplicate key the first line applies. */
   public Map<String, String> values() {
     Map<String, String> values = new LinkedHashMap<>();
     String description =
@@ -33,7 +33,7 @@ public record OptionFile(String text) {
 
   private static void put(Map<String, String> values, OptionLine option) {
     boolean notes = option.key().equals(DESCRIPTION);
-    values.put(option.key(), notes ? PercentText.decodeComment(option.value()) : option.value());
+    values.putIfAbsent(option.key(), notes ? PercentText.decodeComment(option.value()) : option.value());
   }
 
   OptionFile with(String key, String value) {
@@ -48,9 +48,10 @@ public record OptionFile(String text) {
     }
     List<String> lines = new ArrayList<>(text.lines().toList());
     String line = key + ": " + value;
-    for (int i = lines.size() - 1; i >= 0; i--) {
+    for (int i = 0; i < lines.size(); i++) {
       if (is(lines.get(i), key)) {
         lines.set(i, line);
+        lines.subList(i + 1, lines.size()).removeIf(repeated -> is(repeated, key));
         return of(lines);
       }
     }

@@ -1,10 +1,13 @@
 package org.quorate.guest.config;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.KnownOptions;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
@@ -65,5 +68,13 @@ public record CpuModels(SectionConfig file) {
       resolved = resolved.with(part.getKey(), part.getValue());
     }
     return (flags.isEmpty() ? resolved : resolved.with(FLAGS, String.join(";", flags))).toString();
+  }
+
+  /** What has no effect in the file, whose path is given. */
+  public List<FileNotice> notices(String path) {
+    List<FileNotice> notices = new ArrayList<>(file.notices(path, "cpu-model"));
+    KnownOptions options = KnownOptions.of("flags reported-model " + String.join(" ", TRAITS));
+    notices.addAll(options.notices(path, file, "cpu-model"));
+    return notices;
   }
 }

@@ -32,9 +32,9 @@ public record Mappings(
   public static Mappings read(NodeName node, Source files) throws IOException {
     return new Mappings(
         node,
-        MappingFile.parse(files.text("mapping/pci.cfg")),
-        MappingFile.parse(files.text("mapping/usb.cfg")),
-        MappingFile.parse(files.text("mapping/dir.cfg")),
+        MappingFile.read("pci", files::text),
+        MappingFile.read("usb", files::text),
+        MappingFile.read("dir", files::text),
         CpuModels.parse(files.text("virtual-guest/cpu-models.conf")));
   }
 
@@ -185,9 +185,8 @@ public record Mappings(
                         key
                             + ": mapping '"
                             + Quoted.of(name)
-                            + "' is not defined in /etc/pve/mapping/"
-                            + type
-                            + ".cfg"));
+                            + "' is not defined in /etc/pve/"
+                            + MappingFile.paths(type).getLast()));
     if (found.isEmpty()) {
       throw new InvalidInput(
           key + ": mapping '" + name + "' has no entry for node '" + node + "': add one");

@@ -14,6 +14,8 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.config.FileText;
+import org.quorate.model.config.MappingFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.tree.Mount;
 
@@ -36,7 +38,8 @@ public final class ClusterDefinitions {
   }
 
   private String text(String file) throws IOException {
-    return Mount.read(settings.nodes().resolveSibling(file), ReadLimit.DEFAULT::readString)
+    return Mount.read(settings.nodes().resolveSibling(file), ReadLimit.DEFAULT::readBytes)
+        .map(bytes -> FileText.of(bytes).text())
         .orElse("");
   }
 

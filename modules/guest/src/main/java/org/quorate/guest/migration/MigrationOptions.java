@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.PropertyString;
 
 /**
@@ -167,10 +168,7 @@ public record MigrationOptions(
   }
 
   private static Optional<String> option(String text, String key) {
-    return text.lines()
-        .filter(line -> line.startsWith(key + ":"))
-        .map(line -> line.substring(key.length() + 1).strip())
-        .findFirst();
+    return GuestConfig.parse(text).get(key);
   }
 
   private static double number(String key, Optional<String> text) {

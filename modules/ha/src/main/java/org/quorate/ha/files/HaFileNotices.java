@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.ha.order.OrderFile;
+import org.quorate.ha.order.OrderRule;
 import org.quorate.ha.probe.ProbesFile;
 import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.RulesFile;
@@ -15,6 +16,9 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.FileText;
+import org.quorate.model.config.KnownOptions;
+import org.quorate.model.config.Section;
+import org.quorate.model.config.SectionConfig;
 import org.quorate.model.config.Sites;
 
 /** Lists the parts of the user-edited HA files that were skipped or interpreted by guessing. */
@@ -33,6 +37,29 @@ public final class HaFileNotices {
           "reservations",
           "absorb",
           "enforce");
+
+  private static final KnownOptions RESOURCE =
+      KnownOptions.of("state group comment failback auto-rebalance max_restart max_relocate");
+
+  /** The options of each section type. The files' parsers report other types and invalid values. */
+  private static final Map<String, KnownOptions> OPTIONS =
+      Map.of(
+          "vm",
+          RESOURCE,
+          "ct",
+          RESOURCE,
+          "group",
+          KnownOptions.of("nodes restricted nofailback comment"),
+          "node-affinity",
+          KnownOptions.of("resources nodes strict disable comment order"),
+          "resource-affinity",
+          KnownOptions.of("resources affinity disable comment order"),
+          OrderRule.TYPE,
+          KnownOptions.of("resources after ready timeout disable comment"),
+          "probe",
+          KnownOptions.of("check " + String.join(" ", ProbesFile.OPTIONAL)),
+          "site",
+          KnownOptions.of("nodes comment"));
 
   private final HaFiles files;
 
@@ -91,6 +118,14 @@ public final class HaFileNotices {
 
   private static void add(List<FileNotice> notices, String path, FileText file) {
     file.notices().forEach(notice -> notices.add(notice.in(path)));
+    if (!path.equals(HaFiles.FENCE)) {
+      for (Section section : SectionConfig.parse(file.text()).sections()) {
+        KnownOptions options = OPTIONS.get(section.type());
+        if (options != null) {
+          notices.addAll(options.notices(path, section));
+        }
+      }
+    }
   }
 
   private static void refusal(List<FileNotice> notices, String path, Setting setting)

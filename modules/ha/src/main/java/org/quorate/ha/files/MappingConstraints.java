@@ -26,13 +26,13 @@ final class MappingConstraints {
    * @param property the property that holds its name; {@code first} is the property whose key may
    *     be omitted
    */
-  private record Kind(Pattern option, String first, String property, String file) {}
+  private record Kind(Pattern option, String first, String property, String word) {}
 
   private static final List<Kind> KINDS =
       List.of(
-          new Kind(Pattern.compile("hostpci[0-9]{1,2}"), "host", "mapping", "pci.cfg"),
-          new Kind(Pattern.compile("usb[0-9]{1,2}"), "host", "mapping", "usb.cfg"),
-          new Kind(Pattern.compile("virtiofs[0-9]{1,2}"), "dirid", "dirid", "dir.cfg"));
+          new Kind(Pattern.compile("hostpci[0-9]{1,2}"), "host", "mapping", "pci"),
+          new Kind(Pattern.compile("usb[0-9]{1,2}"), "host", "mapping", "usb"),
+          new Kind(Pattern.compile("virtiofs[0-9]{1,2}"), "dirid", "dirid", "dir"));
 
   /** Reads a file below {@code /etc/pve}. */
   interface Files {
@@ -56,7 +56,8 @@ final class MappingConstraints {
         Set<NodeName> nodes =
             name.isEmpty()
                 ? Set.of()
-                : nodes(files.read(DIRECTORY + kind.file()).orElse(""), name.get());
+                : nodes(
+                    MappingFile.read(kind.word(), path -> files.read(path).orElse("")), name.get());
         if (!nodes.isEmpty()) {
           ties.add(
               new HostConstraints.Tie(
@@ -68,8 +69,8 @@ final class MappingConstraints {
     return ties;
   }
 
-  private static Set<NodeName> nodes(String text, String name) {
-    return Optional.ofNullable(MappingFile.parse(text).entries().get(name)).stream()
+  private static Set<NodeName> nodes(MappingFile file, String name) {
+    return file.find(name).stream()
         .flatMap(entry -> entry.maps().stream())
         .flatMap(map -> property(map, "path", "node").flatMap(NodeName::of).stream())
         .collect(Collectors.toSet());

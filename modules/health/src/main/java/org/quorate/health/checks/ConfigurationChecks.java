@@ -34,7 +34,9 @@ public record ConfigurationChecks(
         .call()
         .forEach(
             notice ->
-                lines.computeIfAbsent(notice.file(), _ -> new TreeSet<>()).add(notice.line()));
+                lines
+                    .computeIfAbsent(subject(notice.file()), _ -> new TreeSet<>())
+                    .add(notice.line()));
     List<Finding> findings = new ArrayList<>();
     lines.forEach(
         (file, numbers) -> {
@@ -47,11 +49,22 @@ public record ConfigurationChecks(
           Finding finding =
               Finding.warning(
                   "configuration/" + (guest.matches() ? guest.group(1) : file),
-                  "part of /etc/pve/" + file + " has no effect" + where,
+                  "part of "
+                      + (file.contains(":/") ? "" : "/etc/pve/")
+                      + file
+                      + " has no effect"
+                      + where,
                   "Run 'pvesh get /cluster/quorate/notices' for the reasons, and correct the file.");
           findings.add(guest.matches() ? finding.about(Finding.VMID, guest.group(1)) : finding);
         });
     return CheckOutcome.of("no line of the configuration is ignored", findings);
+  }
+
+  /** Not every auditor may list a storage, so its files are named by their directory. */
+  private static String subject(String file) {
+    return file.contains(":/") && !file.matches("[^/]+:/etc/[^/]+")
+        ? file.substring(0, file.lastIndexOf('/'))
+        : file;
   }
 
   public CheckOutcome notifications() throws Exception {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.clusterfs.client.status.CompressedJson;
+import org.quorate.model.config.FileNotice;
 
 /**
  * What only a node itself can find out. Each part is empty if the node could not read it.
@@ -12,6 +13,7 @@ import org.quorate.clusterfs.client.status.CompressedJson;
  * @param runningVersion the package version with which quorate-api was started
  * @param rebootReason why the node needs a reboot; empty text if it needs none
  * @param nameProblem what is wrong with the resolution of its name; empty text if nothing is
+ * @param notices about its files outside /etc/pve, by absolute path
  */
 public record NodeReport(
     long timeMs,
@@ -21,7 +23,8 @@ public record NodeReport(
     Optional<DiskSpace> rootDisk,
     Optional<List<PeerLink>> links,
     Optional<String> nameProblem,
-    Optional<List<ReplicationStatus>> replication) {
+    Optional<List<ReplicationStatus>> replication,
+    Optional<List<FileNotice>> notices) {
   /** The status key, whose value is in {@link CompressedJson}. */
   public static final String KEY = "quorate-health";
 
@@ -85,6 +88,7 @@ public record NodeReport(
         rootDisk,
         links,
         nameProblem,
-        Optional.empty());
+        Optional.empty(),
+        notices);
   }
 }

@@ -11,6 +11,7 @@ import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.health.run.Sample;
 import org.quorate.model.NodeName;
+import org.quorate.model.config.FileNotice;
 import org.quorate.operations.schedule.Scheduler;
 
 /** Publishes this node's {@link NodeReport}. A reading that hangs leaves out only its own part. */
@@ -18,6 +19,12 @@ public final class NodeReporter {
   static final Duration INTERVAL = Duration.ofSeconds(5);
   private static final Duration SLOW = Duration.ofSeconds(30);
   private static final Duration WAIT = Duration.ofSeconds(1);
+
+  /** Keeps the report within the size of a status value. */
+  private static final int NOTICES_MAX = 50;
+
+  /** Finding the notices lists the files of all storages. */
+  private static final Duration NOTICES_INTERVAL = Duration.ofMinutes(1);
 
   /** Receives a status value. */
   @FunctionalInterface
@@ -35,14 +42,17 @@ public final class NodeReporter {
   private final Sample<List<NodeReport.PeerLink>> links;
   private final Sample<String> name;
   private final Sample<List<NodeReport.ReplicationStatus>> replication;
+  private final Sample<List<FileNotice>> notices;
 
   /**
    * @param jobs the rows of this node's replication jobs
+   * @param files the notices about this node's files outside /etc/pve
    */
   public NodeReporter(
       NodeName node,
       HostReadings host,
       Callable<List<Map<String, Object>>> jobs,
+      Callable<List<FileNotice>> files,
       ClusterView cluster,
       Publisher publisher,
       InstantSource clock)
@@ -55,6 +65,7 @@ public final class NodeReporter {
     reboot = sample("reboot", host::rebootReason);
     disk = sample("root-disk", host::rootDisk);
     links = sample("links", () -> cluster.info().clustered() ? HostReadings.links() : List.of());
+    notices = sample("notices", () -> files.call().stream().limit(NOTICES_MAX).toList());
     name = sample("host-name", () -> HostReadings.nameProblem(node));
     replication =
         sample(
@@ -74,6 +85,7 @@ public final class NodeReporter {
     Object nodes = cluster.info().nodes();
     List<Sample<?>> samples = List.of(version, reboot, disk, links, name, replication);
     samples.forEach(sample -> sample.refresh(nodes, sample.equals(name) ? SLOW : Duration.ZERO));
+    notices.refresh(nodes, NOTICES_INTERVAL); // not awaited: a later report has it
     long deadlineNs = System.nanoTime() + WAIT.toNanos();
     for (Sample<?> sample : samples) {
       sample.await(deadlineNs);
@@ -87,7 +99,8 @@ public final class NodeReporter {
             value(disk, nodes),
             value(links, nodes),
             value(name, nodes),
-            value(replication, nodes));
+            value(replication, nodes),
+            value(notices, nodes));
     byte[] bytes = CompressedJson.bytes(report);
     publisher.publish(
         NodeReport.KEY,

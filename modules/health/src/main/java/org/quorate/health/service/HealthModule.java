@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ import org.quorate.health.events.AlertLoop;
 import org.quorate.health.events.IncidentLoop;
 import org.quorate.health.metrics.ClusterMetrics;
 import org.quorate.health.node.HostReadings;
+import org.quorate.health.node.NodeReport;
 import org.quorate.health.node.NodeReporter;
 import org.quorate.health.node.ReportingNodes;
 import org.quorate.health.run.HealthCheck;
@@ -92,6 +94,7 @@ public final class HealthModule {
       Callable<BackupCoverage> backupJobs,
       Callable<List<Map<String, Object>>> replication,
       Callable<List<FileNotice>> notices,
+      Callable<List<FileNotice>> ownFileNotices,
       TargetSender.UserAddresses users) {}
 
   private final Node node;
@@ -139,9 +142,25 @@ public final class HealthModule {
             node.name(),
             node.host(),
             sources.replication(),
+            sources.ownFileNotices(),
             node.view(),
             node.publisher(),
             node.clock());
+  }
+
+  /** What the nodes report about their files outside /etc/pve, each named {@code NODE:/PATH}. */
+  public List<FileNotice> nodeNotices() {
+    List<FileNotice> notices = new ArrayList<>();
+    cluster
+        .reported(NodeReport::notices)
+        .forEach((name, own) -> own.forEach(notice -> notices.add(notice.on(name))));
+    return notices;
+  }
+
+  private List<FileNotice> allNotices() throws Exception {
+    List<FileNotice> notices = new ArrayList<>(sources.notices().call());
+    notices.addAll(nodeNotices());
+    return notices;
   }
 
   private static NotificationQueue.Membership membership(ClusterFacts cluster, Node node) {
@@ -167,7 +186,7 @@ public final class HealthModule {
     HaChecks ha = new HaChecks(cluster, sources.haStatus(), sources.capacity());
     DataProtectionChecks data = new DataProtectionChecks(cluster, backups, sources.backupJobs());
     ConfigurationChecks configuration =
-        new ConfigurationChecks(sources.notices(), sender::targetsInUse, queue::pending);
+        new ConfigurationChecks(this::allNotices, sender::targetsInUse, queue::pending);
     return List.of(
         new HealthCheck(HealthMonitor.QUORUM, OFTEN, quorum::quorum),
         new HealthCheck("nodes", OFTEN, quorum::nodes),

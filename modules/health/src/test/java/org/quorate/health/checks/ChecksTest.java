@@ -704,6 +704,26 @@ class ChecksTest {
   }
 
   @Test
+  void anotherNodesOwnFileHasALineWithoutEffect() throws Throwable {
+    comesAndGoes(
+        "configuration/node2:/etc/vzdump.conf",
+        WARNING,
+        "part of node2:/etc/vzdump.conf has no effect (line 3)",
+        () -> cluster.host(2).notices = List.of(new FileNotice("/etc/vzdump.conf", 3, "why")),
+        () -> cluster.host(2).notices = List.of());
+  }
+
+  @Test
+  void anUnlistedFileOnAStorageIsNamedByItsDirectory() throws Throwable {
+    comesAndGoes(
+        "configuration/node2:/srv/iso",
+        WARNING,
+        "part of node2:/srv/iso has no effect",
+        () -> cluster.host(2).notices = List.of(new FileNotice("/srv/iso/a,b.iso", 0, "why")),
+        () -> cluster.host(2).notices = List.of());
+  }
+
+  @Test
   void aNotificationTargetFails() throws Exception {
     List<Delivery> pending = new ArrayList<>();
     ConfigurationChecks checks =

@@ -60,6 +60,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
   static final class Host {
     boolean member = true;
     boolean reports = true;
+    List<FileNotice> notices = List.of();
     boolean readable = true;
     boolean haRuns = true;
     String running = "1.0";
@@ -134,6 +135,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
                         _ -> List.of()),
                 List::of,
                 () -> notices,
+                List::of,
                 _ -> Optional.empty()));
     manager("started", "");
     pass(Duration.ZERO);
@@ -229,7 +231,8 @@ final class TestCluster implements ClusterView, AutoCloseable {
         read.map(_ -> new NodeReport.DiskSpace(100, host.used, 100 - host.used)),
         read.map(_ -> links),
         read.map(_ -> host.nameProblem),
-        read.map(_ -> host.replication));
+        read.map(_ -> host.replication),
+        read.map(_ -> host.notices));
   }
 
   private SortedMap<NodeName, ClockOffset> offsets() {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.client.status.CompressedJson;
+import org.quorate.model.config.FileNotice;
 
 class NodeReportTest {
   @Test
@@ -26,7 +27,8 @@ class NodeReportTest {
             Optional.of(
                 List.of(
                     new NodeReport.ReplicationStatus(
-                        "100-0", "node2", 1, 2, 3, 4.5, 6, "no space"))));
+                        "100-0", "node2", 1, 2, 3, 4.5, 6, "no space"))),
+            Optional.of(List.of(new FileNotice("/etc/vzdump.conf", 2, "unknown option"))));
     assertThat(CompressedJson.read(CompressedJson.bytes(report), NodeReport.class))
         .contains(report);
   }

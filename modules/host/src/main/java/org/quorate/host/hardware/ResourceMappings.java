@@ -35,14 +35,14 @@ public final class ResourceMappings {
   /** All mappings of a kind. */
   public List<Map<String, Object>> list(MappingKind kind) throws IOException {
     List<Map<String, Object>> rows = new ArrayList<>();
-    MappingFile.parse(text(kind)).entries().forEach((id, entry) -> rows.add(row(id, entry)));
+    mappings(kind).entries().forEach((id, entry) -> rows.add(row(id, entry)));
     return rows;
   }
 
   /** All mappings of a kind, each with what this node lacks of it. */
   public List<Map<String, Object>> check(MappingKind kind, NodeName self) throws IOException {
     List<Map<String, Object>> rows = new ArrayList<>();
-    for (Map.Entry<String, Entry> one : MappingFile.parse(text(kind)).entries().entrySet()) {
+    for (Map.Entry<String, Entry> one : mappings(kind).entries().entrySet()) {
       Map<String, Object> row = row(one.getKey(), one.getValue());
       row.put(kind.faults(), faults(kind, one.getValue(), self));
       rows.add(row);
@@ -50,12 +50,35 @@ public final class ResourceMappings {
     return rows;
   }
 
-  private static String path(MappingKind kind) {
-    return "mapping/" + kind.word() + ".cfg";
+  private MappingFile mappings(MappingKind kind) throws IOException {
+    return MappingFile.read(kind.word(), this::text);
   }
 
+  private String text(String path) throws IOException {
+    return tree.read(path).orElse("");
+  }
+
+  /** What the digest covers: all files of the kind. */
   private String text(MappingKind kind) throws IOException {
-    return tree.read(path(kind)).orElse("");
+    StringBuilder all = new StringBuilder();
+    for (String path : MappingFile.paths(kind.word())) {
+      all.append(text(path));
+    }
+    return all.toString();
+  }
+
+  /** The file that defines the mapping; for a new one, the first in use, else Proxmox VE's. */
+  private String path(MappingKind kind, String id) throws IOException {
+    List<String> inUse = new ArrayList<>();
+    for (String path : MappingFile.paths(kind.word())) {
+      MappingFile file = MappingFile.parse(text(path));
+      if (file.find(id).isPresent()) {
+        return path;
+      } else if (!file.entries().isEmpty()) {
+        inUse.add(path);
+      }
+    }
+    return inUse.isEmpty() ? MappingFile.paths(kind.word()).getLast() : inUse.getFirst();
   }
 
   private List<Map<String, Object>> faults(MappingKind kind, Entry entry, NodeName self)
@@ -101,20 +124,21 @@ public final class ResourceMappings {
 
   public Map<String, Object> get(MappingKind kind, String id) throws IOException {
     String text = text(kind);
-    Map<String, Object> row = row(id, known(kind, MappingFile.parse(text), id));
+    Map<String, Object> row = row(id, known(kind, mappings(kind), id));
     row.put("digest", TextDigest.of(text));
     return row;
   }
 
-  private void edit(MappingKind kind, Optional<String> seen, UnaryOperator<MappingFile> change) {
+  private void edit(
+      MappingKind kind, String id, Optional<String> seen, UnaryOperator<MappingFile> change) {
     lock.edit(
-        path(kind),
+        MappingFile.paths(kind.word()).getFirst(),
         () -> {
-          String before = text(kind);
-          TextDigest.require(seen, before);
+          TextDigest.require(seen, text(kind));
+          String path = path(kind, id);
+          String before = text(path);
           tree.directories("mapping");
-          FileReserve.write(
-              tree, path(kind), before, change.apply(MappingFile.parse(before)).text());
+          FileReserve.write(tree, path, before, change.apply(MappingFile.parse(before)).text());
         });
   }
 
@@ -123,6 +147,7 @@ public final class ResourceMappings {
     Entry entry = changed(kind, new Entry(List.of(), Map.of()), settings, List.of());
     edit(
         kind,
+        id,
         Optional.empty(),
         file -> {
           if (file.find(id).isPresent()) {
@@ -140,6 +165,7 @@ public final class ResourceMappings {
       Optional<String> digest) {
     edit(
         kind,
+        id,
         digest,
         file -> file.with(id, changed(kind, known(kind, file, id), settings, deleted)));
   }
@@ -167,6 +193,7 @@ public final class ResourceMappings {
   public void delete(MappingKind kind, String id) {
     edit(
         kind,
+        id,
         Optional.empty(),
         file -> {
           var unused = known(kind, file, id);

@@ -17,7 +17,7 @@ import org.quorate.model.tree.Tree;
 
 /** The metric servers of {@code status.cfg}, and their tokens. */
 public final class MetricServers {
-  private static final String FILE = "status.cfg";
+  public static final String FILE = "status.cfg";
   private static final Set<String> TYPES =
       Set.of(MetricServer.INFLUX, MetricServer.GRAPHITE, OpenTelemetryServer.TYPE);
 

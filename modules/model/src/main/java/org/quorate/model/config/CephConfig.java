@@ -1,8 +1,10 @@
 package org.quorate.model.config;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -146,5 +148,33 @@ public record CephConfig(List<String> lines) {
     String text = value.replaceFirst("(?<!\\\\)[#;].*", "").strip();
     boolean quoted = text.length() > 1 && text.matches("\"[^\"]*\"|'[^']*'");
     return quoted ? text.substring(1, text.length() - 1) : text;
+  }
+
+  /** The lines that Ceph skips or rejects. Which options exist is for Ceph to say. */
+  public List<LineNotice> notices() {
+    List<LineNotice> notices = new ArrayList<>();
+    Map<List<String>, Integer> seen = new HashMap<>();
+    String inside = "";
+    for (int i = 0; i < lines.size(); i++) {
+      String line = lines.get(i);
+      Matcher entry = ENTRY.matcher(line);
+      if (line.matches("\\s*([#;].*)?") || (i > 0 && lines.get(i - 1).endsWith("\\"))) {
+        continue;
+      } else if (header(line).isPresent()) {
+        inside = header(line).orElseThrow();
+      } else if (!entry.matches()) {
+        notices.add(new LineNotice(i + 1, "this line is neither '[section]' nor 'key = value'"));
+      } else if (inside.isEmpty()) {
+        notices.add(new LineNotice(i + 1, "this option is outside a section"));
+      } else {
+        Integer earlier = seen.put(List.of(inside, same(entry.group(1))), i + 1);
+        if (earlier != null) {
+          notices.add(
+              new LineNotice(
+                  earlier, "this option has no effect: line " + (i + 1) + " sets it again"));
+        }
+      }
+    }
+    return notices;
   }
 }

@@ -1,6 +1,7 @@
 package org.quorate.model.config;
 
-import java.util.ArrayList;
+import java.io.IOException;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ import org.quorate.model.NodeName;
  */
 public record MappingFile(Map<String, Entry> entries) {
   /** The property with free text, which is percent-encoded in the file. */
-  private static final String DESCRIPTION = "description";
+  static final String DESCRIPTION = "description";
 
   /**
    * One named mapping.
@@ -49,43 +50,44 @@ public record MappingFile(Map<String, Entry> entries) {
     entries = new LinkedHashMap<>(entries);
   }
 
-  /** Parses any text; unrecognized lines are ignored. */
-  public static MappingFile parse(String text) {
+  /** Reads a file below {@code /etc/pve}; empty text if it does not exist. */
+  @FunctionalInterface
+  public interface Texts {
+    String of(String path) throws IOException;
+  }
+
+  /**
+   * The files of a kind of mapping ({@code pci}, {@code usb} or {@code dir}), in the order of their
+   * precedence. Proxmox VE has {@code directory.cfg}; earlier releases wrote {@code dir.cfg}.
+   */
+  public static List<String> paths(String kind) {
+    return kind.equals("dir")
+        ? List.of("mapping/dir.cfg", "mapping/directory.cfg")
+        : List.of("mapping/" + kind + ".cfg");
+  }
+
+  /** The mappings in all {@link #paths} of a kind. */
+  public static MappingFile read(String kind, Texts texts) throws IOException {
     Map<String, Entry> entries = new LinkedHashMap<>();
-    String name = "";
-    List<String> maps = new ArrayList<>();
-    Map<String, String> properties = new LinkedHashMap<>();
-    for (String line : text.split("\n", -1)) {
-      String words = line.strip();
-      if (words.isEmpty() || words.startsWith("#")) {
-        continue;
-      }
-      if (!Character.isWhitespace(line.charAt(0))) {
-        add(entries, name, maps, properties);
-        name = words.substring(words.indexOf(':') + 1).strip();
-        maps = new ArrayList<>();
-        properties = new LinkedHashMap<>();
-        continue;
-      }
-      String[] parts = words.split("\\s+", 2);
-      String value = parts.length > 1 ? parts[1] : "1";
-      if (parts[0].equals("map")) {
-        maps.add(value);
-      } else if (parts[0].equals(DESCRIPTION)) {
-        properties.put(DESCRIPTION, parts.length > 1 ? PercentText.decodeComment(value) : "");
-      } else {
-        properties.put(parts[0], value);
-      }
+    for (String path : paths(kind)) {
+      parse(texts.of(path)).entries().forEach(entries::putIfAbsent);
     }
-    add(entries, name, maps, properties);
     return new MappingFile(entries);
   }
 
-  private static void add(
-      Map<String, Entry> entries, String name, List<String> maps, Map<String, String> properties) {
-    if (!name.isEmpty()) {
-      entries.putIfAbsent(name, new Entry(maps, properties));
+  /** Parses any text; {@link #notices} names what is skipped. */
+  public static MappingFile parse(String text) {
+    return new MappingFile(new MappingReader(text).entries());
+  }
+
+  /** What has no effect in one of the {@link #paths} of a kind. */
+  public static List<FileNotice> notices(String kind, String path, Texts texts) throws IOException {
+    Map<String, String> defined = new HashMap<>();
+    for (String earlier : paths(kind).subList(0, paths(kind).indexOf(path))) {
+      parse(texts.of(earlier)).entries().keySet().forEach(name -> defined.put(name, earlier));
     }
+    return new MappingReader(texts.of(path))
+        .notices(defined).stream().map(notice -> notice.in(path)).toList();
   }
 
   public Optional<Entry> find(String name) {

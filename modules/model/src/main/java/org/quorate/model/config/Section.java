@@ -83,6 +83,16 @@ public final class Section {
     return line;
   }
 
+  /** The number of the line that sets the key, as it was read; the header's if there is none. */
+  public int line(String key) {
+    for (int i = 0; i < lines.size(); i++) {
+      if (key.equals(lines.get(i).key())) {
+        return line + 1 + i;
+      }
+    }
+    return line;
+  }
+
   /** What is wrong with this section of the file. */
   public FileNotice notice(String file, String reason) {
     return new FileNotice(file, line, reason);

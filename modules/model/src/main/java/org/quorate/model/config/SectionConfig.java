@@ -3,6 +3,7 @@ package org.quorate.model.config;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.model.Quoted;
 
 /**
  * A file of sections: {@code storage.cfg}, {@code ha/resources.cfg}, {@code ha/rules.cfg}.
@@ -64,6 +65,25 @@ public final class SectionConfig {
   /** The skipped lines of the text this was read from. */
   public List<LineNotice> problems() {
     return problems;
+  }
+
+  /** The skipped lines, and the sections that have none of these types. */
+  public List<FileNotice> notices(String file, String... types) {
+    List<FileNotice> notices = new ArrayList<>();
+    problems.forEach(problem -> notices.add(problem.in(file)));
+    for (Section section : sections()) {
+      if (!List.of(types).contains(section.type())) {
+        notices.add(
+            section.notice(
+                file,
+                "section '%s' has no effect: its type '%s' is not supported. Use %s"
+                    .formatted(
+                        Quoted.of(section.id()),
+                        Quoted.of(section.type()),
+                        String.join(", ", types))));
+      }
+    }
+    return notices;
   }
 
   /** This file with the section put in place of the one with its id, or at the end. */

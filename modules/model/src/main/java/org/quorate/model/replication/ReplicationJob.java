@@ -1,5 +1,7 @@
 package org.quorate.model.replication;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -8,7 +10,10 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
+import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.KnownOptions;
 import org.quorate.model.config.Section;
+import org.quorate.model.config.SectionConfig;
 
 /**
  * A section of {@code replication.cfg}: a job that periodically replicates one guest's disks to one
@@ -79,6 +84,27 @@ public record ReplicationJob(
         section.get("rate").map(ReplicationJob::bytes).orElse(0L),
         !section.flag("disable", false),
         section.get("remove_job").map(ReplicationJob::removal).orElse(Removal.NONE));
+  }
+
+  /** What has no effect in this text of the file. */
+  public static List<FileNotice> notices(String text) {
+    SectionConfig config = SectionConfig.parse(text);
+    List<FileNotice> notices = new ArrayList<>();
+    config.problems().forEach(problem -> notices.add(problem.in(FILE)));
+    KnownOptions options =
+        KnownOptions.of("target source schedule rate disable remove_job comment");
+    notices.addAll(options.notices(FILE, config, TYPE));
+    for (Section job : config.sections()) {
+      try {
+        var valid = of(job);
+      } catch (InvalidInput invalid) {
+        notices.add(
+            job.notice(
+                FILE,
+                "job '%s' cannot run: %s".formatted(Quoted.of(job.id()), invalid.getMessage())));
+      }
+    }
+    return notices;
   }
 
   private static Matcher id(String text) {

@@ -15,7 +15,7 @@ import org.quorate.model.Secret;
  * @param authorization the value of the header {@code Proxy-Authorization}
  */
 public record HttpProxy(String host, int port, Optional<Secret> authorization) {
-  private static final String OPTION = "http_proxy:";
+  private static final String OPTION = "http_proxy";
   private static final int MAX_PORT = 65_535;
   private static final Pattern URL =
       Pattern.compile(
@@ -29,9 +29,9 @@ public record HttpProxy(String host, int port, Optional<Secret> authorization) {
   public static Optional<HttpProxy> of(String datacenter) {
     return datacenter
         .lines()
-        .map(String::strip)
-        .filter(line -> line.startsWith(OPTION))
-        .map(line -> line.substring(OPTION.length()).strip())
+        .map(line -> line.split(":", 2))
+        .filter(parts -> parts.length == 2 && parts[0].strip().equalsIgnoreCase(OPTION))
+        .map(parts -> parts[1].strip())
         .filter(value -> !value.isEmpty())
         .findFirst()
         .map(HttpProxy::parse);

@@ -13,6 +13,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Flag;
+import org.quorate.model.config.KnownOptions;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.tree.Tree;
@@ -171,6 +172,28 @@ public final class NotificationConfig {
                                   key.startsWith("match")
                                       ? ", so the matcher may select all events"
                                       : ""))));
+    }
+    return notices;
+  }
+
+  /** What has no effect in this text of {@link #PRIVATE_FILE}, without quoting it. */
+  public List<FileNotice> privateNotices(String text) {
+    SectionConfig secrets = SectionConfig.parse(text);
+    List<FileNotice> notices = new ArrayList<>();
+    String list = "'" + EntryType.WEBHOOK.privateKey() + "' of ";
+    secrets.problems().stream()
+        .filter(problem -> !problem.reason().startsWith(list))
+        .forEach(problem -> notices.add(problem.unquoted().in(PRIVATE_FILE)));
+    for (Section entry : secrets.sections()) {
+      Optional<EntryType> type = target(entry.id()).flatMap(EntryType::of);
+      if (type.isPresent()) {
+        notices.addAll(
+            KnownOptions.of(type.get().privateKey()).discreetNotices(PRIVATE_FILE, entry));
+      } else {
+        notices.add(
+            entry.notice(
+                PRIVATE_FILE, "this section has no effect: " + FILE + " has no such target"));
+      }
     }
     return notices;
   }

@@ -157,7 +157,8 @@ public final class StorageEditor {
                   .orElseGet(
                       () ->
                           Section.of(type.name(), storage.id().value())
-                              .with("path", storage.path()));
+                              .with("path", storage.path())
+                              .with("content", storage.contentList()));
           for (String key : delete) {
             if (type.needed().contains(key) || StorageType.isFixed(key)) {
               throw Refused.parameter(

@@ -15,8 +15,8 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
+import org.quorate.model.config.FileNotice;
 import org.quorate.model.io.DurableFile;
-import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.StorageDefinition;
@@ -32,7 +32,6 @@ public final class DirectoryFiles {
 
   private static final String KEPT = ".protected";
   private static final String LOG = ".log";
-  private static final int MAX_NOTES = 64 << 10;
   private static final int MAX_NAME = 200;
 
   private final StorageDefinition definition;
@@ -107,7 +106,7 @@ public final class DirectoryFiles {
         try {
           find(new VolumeId(definition.id(), content.word() + "/" + name)).ifPresent(files::add);
         } catch (InvalidInput noVolume) {
-          // A name with blanks or similar characters, which no configuration could reference.
+          // No configuration could reference it; see notices().
         }
       }
     }
@@ -130,19 +129,45 @@ public final class DirectoryFiles {
               content,
               file.size(),
               file.lastModifiedTime().toMillis() / 1000,
-              backup ? notes(beside(path, NOTES)) : "",
+              backup ? BackupNotes.read(beside(path, NOTES)) : "",
               backup && Files.exists(beside(path, KEPT))));
     } catch (NoSuchFileException none) {
       return Optional.empty();
     }
   }
 
-  private static String notes(Path file) throws IOException {
-    try {
-      return Files.size(file) > MAX_NOTES ? "" : ReadLimit.DEFAULT.readString(file);
-    } catch (NoSuchFileException none) {
-      return "";
+  /** The files that no list shows and the notes that are not shown whole, by absolute path. */
+  public List<FileNotice> notices() throws IOException {
+    List<FileNotice> notices = new ArrayList<>();
+    for (Content content : Content.values()) {
+      if (!definition.content().contains(content.word())) {
+        continue;
+      }
+      Path directory = root.resolve(layout.directory(content));
+      for (String name : DirectoryStorage.names(directory)) {
+        problem(content, directory, name)
+            .ifPresent(
+                why ->
+                    notices.add(
+                        new FileNotice(directory + "/" + name.replaceAll("\\p{Cc}", "?"), 0, why)));
+      }
     }
+    return notices;
+  }
+
+  private Optional<String> problem(Content content, Path directory, String name) {
+    boolean notes = content == Content.BACKUP && name.endsWith(NOTES);
+    if (!notes && !content.takes(name)) {
+      return Optional.empty();
+    }
+    try {
+      var valid = new VolumeId(definition.id(), content.word() + "/" + name);
+    } catch (InvalidInput noVolume) {
+      return Optional.of(
+          "storage '%s' does not list this file: rename it, using only letters, digits and . _ + -"
+              .formatted(definition.id()));
+    }
+    return notes ? BackupNotes.problem(directory.resolve(name)) : Optional.empty();
   }
 
   /**
@@ -226,11 +251,17 @@ public final class DirectoryFiles {
   /**
    * The volume that {@link #receive} would write.
    *
-   * @param name the sender's file name; characters that are invalid in a volume name become '_'
+   * @param name the sender's file name; characters that are invalid in a volume name become '_',
+   *     and "file" is put before a name that then begins with neither a letter nor a digit
    */
   public VolumeId volume(Content content, String name) {
     String file = name.replaceFirst("^.*[/\\\\]", "").replaceAll("[^A-Za-z0-9_.+-]", "_");
-    if (!content.takes(file) || file.startsWith(".") || file.length() > MAX_NAME) {
+    if (file.length() > MAX_NAME) {
+      throw new InvalidInput(
+          "the file name '%s' is longer than %d characters: shorten it"
+              .formatted(Quoted.of(name), MAX_NAME));
+    }
+    if (!content.takes(file) || file.startsWith(".")) {
       throw new InvalidInput(
           "'"
               + Quoted.of(name)
@@ -238,7 +269,8 @@ public final class DirectoryFiles {
               + content.word()
               + "'");
     }
-    return new VolumeId(definition.id(), content.word() + "/" + file);
+    String prefix = Character.isLetterOrDigit(file.charAt(0)) ? "" : "file";
+    return new VolumeId(definition.id(), content.word() + "/" + prefix + file);
   }
 
   /** Starts receiving a file, as the {@link #volume} of that name. */

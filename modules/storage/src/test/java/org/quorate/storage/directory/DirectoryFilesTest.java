@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
@@ -55,6 +57,77 @@ class DirectoryFilesTest {
         .containsExactly(
             org.assertj.core.groups.Tuple.tuple(VolumeId.parse("store:iso/D_bian_13.ISO"), 4L));
     assertThat(dir.resolve("cds/D_bian_13.ISO")).hasContent("half");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\u00dcbung.iso", "(copy) a.iso", "-a.iso", "\u65e5\u672c.iso", " a.iso"})
+  void anUploadsNameIsMadeUsable(String name) throws IOException {
+    try (PartialFile coming = files.receive(Content.ISO, name)) {
+      coming.keep();
+    }
+    assertThat(files.list(Content.ISO))
+        .singleElement()
+        .extracting(file -> file.id().name())
+        .asString()
+        .matches("iso/file[\\w-]+\\.iso");
+  }
+
+  @Test
+  void imagesThatWereCopiedByHandAreListedOrNamed() throws IOException {
+    Path cds = Files.createDirectory(dir.resolve("cds"));
+    for (String name :
+        List.of(
+            "Windows Server 2022.iso",
+            "virtio-win (1).iso",
+            "_old.iso",
+            "a,b.iso",
+            "read me.txt")) {
+      Files.createFile(cds.resolve(name));
+    }
+    assertThat(files.list(Content.ISO))
+        .extracting(file -> file.id().name())
+        .containsExactly("iso/Windows Server 2022.iso", "iso/_old.iso", "iso/virtio-win (1).iso");
+    assertThat(files.notices())
+        .singleElement()
+        .asString()
+        .contains("a,b.iso: storage 'store' does not list");
+    files.delete(VolumeId.parse("store:iso/virtio-win (1).iso"));
+    assertThat(cds.resolve("virtio-win (1).iso")).doesNotExist();
+    for (String name :
+        List.of("iso/ a.iso", "iso/a.iso ", "iso/.. ", "iso/a b/../c.iso", "100/vm-100 a.raw")) {
+      assertThatThrownBy(() -> VolumeId.parse("store:" + name)).isInstanceOf(InvalidInput.class);
+    }
+  }
+
+  private Path notesOfABackup() throws IOException {
+    Path dump = Files.createDirectories(dir.resolve("dump"));
+    String name = "vzdump-qemu-100-2026_01_01-00_00_00.vma.zst";
+    Files.createFile(dump.resolve(name));
+    return dump.resolve(name + ".notes");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "windows-1252", "UTF-16", "x-UTF-16LE-BOM"})
+  void notesAreReadInAnyEncoding(String charset) throws IOException {
+    Files.write(notesOfABackup(), "B\u00fcro, 5 \u20ac\nzwei".getBytes(charset));
+    assertThat(files.list(Content.BACKUP))
+        .extracting(StoredFile::notes)
+        .containsExactly("B\u00fcro, 5 \u20ac\nzwei");
+    assertThat(files.notices()).isEmpty();
+  }
+
+  @Test
+  void oversizedNotesAreCutAndUnreadableOnesHideNoBackup() throws IOException {
+    Path notes = notesOfABackup();
+    Files.writeString(notes, "\u20ac".repeat(30_000));
+    assertThat(files.list(Content.BACKUP))
+        .extracting(StoredFile::notes)
+        .containsExactly("\u20ac".repeat(65_536 / 3));
+    assertThat(files.notices()).singleElement().asString().contains("only the first 64 KiB");
+    Files.delete(notes);
+    Files.createDirectory(notes);
+    assertThat(files.list(Content.BACKUP)).extracting(StoredFile::notes).containsExactly("");
+    assertThat(files.notices()).singleElement().asString().contains("not a readable file");
   }
 
   @Test

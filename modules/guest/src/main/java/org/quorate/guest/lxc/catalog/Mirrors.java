@@ -8,14 +8,17 @@ import java.util.function.Consumer;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
+import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.KnownOptions;
 import org.quorate.model.config.Section;
+import org.quorate.model.config.SectionConfig;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 
 /** The cluster's template mirrors, in {@code /etc/pve/template-mirrors.cfg}. */
 public final class Mirrors {
-  private static final String FILE = "template-mirrors.cfg";
+  public static final String FILE = "template-mirrors.cfg";
 
   /** Bounds the duration of an update and the size of the file. */
   private static final int MAX_MIRRORS = 10;
@@ -39,6 +42,26 @@ public final class Mirrors {
       }
     }
     return mirrors;
+  }
+
+  /** What has no effect in this text of the file. */
+  public static List<FileNotice> notices(String text) {
+    SectionConfig config = SectionConfig.parse(text);
+    List<FileNotice> notices = new ArrayList<>();
+    config.problems().forEach(problem -> notices.add(problem.in(FILE)));
+    for (Section section : config.sections()) {
+      notices.addAll(KnownOptions.of("url keyring verify-signature").notices(FILE, section));
+      try {
+        var valid = Mirror.of(section);
+      } catch (InvalidInput invalid) {
+        notices.add(
+            section.notice(
+                FILE,
+                "mirror '%s' is ignored: %s"
+                    .formatted(Quoted.of(section.id()), invalid.getMessage())));
+      }
+    }
+    return notices;
   }
 
   public void add(Mirror mirror) {

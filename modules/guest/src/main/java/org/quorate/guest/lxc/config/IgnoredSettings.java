@@ -25,6 +25,13 @@ public final class IgnoredSettings {
   public static List<String> in(ContainerConfig config) {
     List<String> found = new ArrayList<>();
     config.values().forEach((key, value) -> found.addAll(inOption(key, value)));
+    found.addAll(inRawLines(config));
+    return found.stream().distinct().toList();
+  }
+
+  /** As {@link #in}, for the lines {@code lxc.KEY}. */
+  public static List<String> inRawLines(ContainerConfig config) {
+    List<String> found = new ArrayList<>();
     for (RawLine line : config.rawLines()) {
       if (line.key().equals(Environment.RAW_KEY) && !Environment.isVariable(line.value())) {
         found.add("a line '" + Environment.RAW_KEY + "' has no effect: use NAME=value");
@@ -40,7 +47,8 @@ public final class IgnoredSettings {
     return found.stream().distinct().toList();
   }
 
-  private static List<String> inOption(String key, String value) {
+  /** As {@link #in}, for one option. */
+  public static List<String> inOption(String key, String value) {
     if (key.equals(Environment.KEY)) {
       return List.of(
           "option 'env' has no effect in the file: set it with 'pct set', or write lines '%s: NAME=value'"

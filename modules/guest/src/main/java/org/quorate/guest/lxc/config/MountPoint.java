@@ -1,5 +1,6 @@
 package org.quorate.guest.lxc.config;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -304,5 +305,17 @@ public record MountPoint(String key, PropertyString properties) {
   @Override
   public String toString() {
     return properties.toString();
+  }
+
+  /** One sentence for each property that has no effect on any node or storage. */
+  public List<String> unsupported() {
+    List<String> reasons = new ArrayList<>();
+    if (quota()) {
+      reasons.add("'quota' has no effect: user quotas inside containers are not supported");
+    }
+    if (acl().equals(Optional.of(false))) {
+      reasons.add("'acl=0' has no effect: ACLs are available if the file system has them");
+    }
+    return reasons;
   }
 }

@@ -103,13 +103,7 @@ record TreeAssembly(MountUse use, IdMap ids, Access access, Progress progress) {
   }
 
   private List<String> withoutEffect(MountPoint mount, VolumeRecord volume) {
-    List<String> reasons = new ArrayList<>();
-    if (mount.quota()) {
-      reasons.add("'quota' has no effect: user quotas inside containers are not supported");
-    }
-    if (mount.acl().equals(Optional.of(false))) {
-      reasons.add("'acl=0' has no effect: ACLs are available if the file system has them");
-    }
+    List<String> reasons = new ArrayList<>(mount.unsupported());
     if (mount.idMap().isPresent() && ids.isIdentity()) {
       reasons.add("'idmap' has no effect in a privileged container");
     }

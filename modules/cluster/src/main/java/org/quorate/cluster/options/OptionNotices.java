@@ -1,0 +1,78 @@
+package org.quorate.cluster.options;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.KnownOptions;
+import org.quorate.model.config.OptionLines;
+import org.quorate.model.tls.HttpProxy;
+
+/** The options of datacenter.cfg and of a node's file, and which of them have no effect. */
+public final class OptionNotices {
+  public static final KnownOptions DATACENTER =
+      KnownOptions.of("description email_from http_proxy location")
+          .numbers("max_workers")
+          .properties("bwlimit", "default", "clone", "migration", "move", "restore")
+          .properties(
+              "crs",
+              "ha",
+              "ha-rebalance-on-start",
+              "ha-auto-rebalance",
+              "ha-auto-rebalance-hold-duration",
+              "ha-auto-rebalance-margin",
+              "ha-auto-rebalance-method",
+              "ha-auto-rebalance-threshold")
+          .checked("ha", OptionNotices::shutdownPolicy)
+          .properties("migration", "type", "network")
+          .properties("next-id", "lower", "upper")
+          .properties("replication", "type", "network")
+          .properties("webauthn", "id", "rp", "origin", "allow-subdomains")
+          .withoutEffect("consent-text", "the web console shows no text before the login")
+          .withoutEffect("console", "the web console has its own viewers", "html5", "xtermjs")
+          .withoutEffect(
+              "fencing",
+              "the devices in ha/fence.cfg are used, and else the watchdog",
+              "watchdog",
+              "both")
+          .withoutEffect("keyboard", "set 'keyboard' in the VMs that need it", "en-us")
+          .withoutEffect("language", "the web console uses the browser's language", "en")
+          .withoutEffect("mac_prefix", "new MAC addresses begin with BC:24:11", "BC:24:11")
+          .withoutEffect("migration_unsecure", "use 'migration: type=insecure'", "0")
+          .withoutEffect("notify", "use the matchers of notifications.cfg")
+          .withoutEffect(
+              "registered-tags user-tag-access",
+              "whoever may change a guest's options can set any tag")
+          .withoutEffect("tag-style", "the web console has one style for tags")
+          .withoutEffect("u2f", "use WebAuthn");
+
+  public static final KnownOptions NODE =
+      KnownOptions.of("description location")
+          .numbers("ballooning-target startall-onboot-delay")
+          .properties("wakeonlan", "mac", "bind-interface", "broadcast-address")
+          .withoutEffect(
+              "acme acmedomain0 acmedomain1 acmedomain2 acmedomain3 acmedomain4 acmedomain5",
+              "Quorate has no ACME client, so the certificate is not renewed");
+
+  private OptionNotices() {}
+
+  private static Optional<String> shutdownPolicy(String value) {
+    return value.matches("(shutdown_policy\\s*=\\s*)?(conditional|failover|freeze|migrate),?")
+        ? Optional.empty()
+        : Optional.of(
+            "has an invalid value: use shutdown_policy=conditional, failover, freeze or migrate");
+  }
+
+  /** The notices about the text of datacenter.cfg. */
+  public static List<FileNotice> ofDatacenter(String text) {
+    List<FileNotice> notices =
+        new ArrayList<>(OptionLines.notices(OptionStore.DATACENTER, text, DATACENTER));
+    try {
+      var valid = HttpProxy.of(text);
+    } catch (InvalidInput invalid) {
+      notices.add(new FileNotice(OptionStore.DATACENTER, 0, String.valueOf(invalid.getMessage())));
+    }
+    return notices;
+  }
+}

@@ -1,0 +1,111 @@
+package org.quorate.guest.launch;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.quorate.guest.config.OptionValidator;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.config.VmOption;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.config.IgnoredSettings;
+import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.guest.qemu.UnsupportedOptions;
+import org.quorate.model.GuestType;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Quoted;
+import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.FileText;
+import org.quorate.model.config.OptionLine;
+import org.quorate.model.config.OptionLines;
+
+/** Finds the lines of a guest's configuration that are skipped or have no effect. */
+public final class GuestNotices {
+  /** Written by snapshots, hibernation and the creation of a VM; no command sets them. */
+  private static final Pattern RECORDED =
+      Pattern.compile("meta|parent|snapstate|snaptime|vmstate|running[a-z-]+|lock");
+
+  private GuestNotices() {}
+
+  /**
+   * The notices about a VM's or container's file. The options are checked in the current section
+   * only. Whether the firewall is enforced is a health check of its own.
+   */
+  public static List<FileNotice> of(GuestType type, String path, FileText file) {
+    List<FileNotice> notices = new ArrayList<>();
+    Function<String, List<String>> problems;
+    if (type == GuestType.VM) {
+      VmConfig config = VmConfig.parse(file);
+      SortedMap<String, String> values = config.values();
+      config.problems().forEach(problem -> notices.add(problem.in(path)));
+      problems = key -> ofVm(key, values);
+    } else {
+      ContainerConfig config = ContainerConfig.parse(file);
+      SortedMap<String, String> values = config.values();
+      config.problems().forEach(problem -> notices.add(problem.in(path)));
+      Stream.concat(config.invalidOptions().stream(), IgnoredSettings.inRawLines(config).stream())
+          .forEach(problem -> notices.add(new FileNotice(path, 0, problem)));
+      problems =
+          key ->
+              values.containsKey(key) ? ofContainer(key, values.getOrDefault(key, "")) : List.of();
+    }
+    Set<String> seen = new HashSet<>();
+    String[] lines = file.text().split("\n", -1);
+    for (int i = 0; i < lines.length && !OptionLine.isHeader(lines[i]); i++) {
+      int number = i + 1;
+      OptionLine option = OptionLine.read(lines[i]).orElse(null);
+      if (option != null && seen.add(option.key())) {
+        Stream.concat(
+                problems.apply(option.key()).stream(), OptionLines.indentation(lines[i]).stream())
+            .forEach(problem -> notices.add(new FileNotice(path, number, problem)));
+      }
+    }
+    return notices;
+  }
+
+  private static List<String> ofVm(String key, SortedMap<String, String> values) {
+    if (RECORDED.matcher(key).matches() || !values.containsKey(key)) {
+      return List.of();
+    }
+    VmOption option = VmOption.of(key).orElse(null);
+    if (option == null) {
+      return List.of(
+          "option '%s' has no effect: it is not a VM option. Correct or delete it"
+              .formatted(Quoted.of(key)));
+    }
+    try {
+      if (isPlain(option.kind())) {
+        var valid = OptionValidator.normal(key, values.getOrDefault(key, ""));
+      }
+      return UnsupportedOptions.warnings(key, values).stream()
+          .filter(warning -> !warning.contains("firewall"))
+          .toList();
+    } catch (InvalidInput invalid) {
+      return List.of(String.valueOf(invalid.getMessage()));
+    }
+  }
+
+  /** An invalid value of these kinds may be read as the default; others prevent the start. */
+  private static boolean isPlain(VmOption.Kind kind) {
+    return kind instanceof VmOption.Kind.Bool
+        || kind instanceof VmOption.Kind.Whole
+        || kind instanceof VmOption.Kind.Real
+        || kind instanceof VmOption.Kind.Choice;
+  }
+
+  private static List<String> ofContainer(String key, String value) {
+    List<String> problems = new ArrayList<>(IgnoredSettings.inOption(key, value));
+    try {
+      if (MountPoint.isKey(key)) {
+        MountPoint.parse(key, value).unsupported().forEach(why -> problems.add(key + ": " + why));
+      }
+    } catch (InvalidInput invalid) {
+      // ContainerConfig.invalidOptions names it.
+    }
+    return problems;
+  }
+}
