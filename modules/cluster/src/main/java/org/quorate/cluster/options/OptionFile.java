@@ -33,7 +33,8 @@ public record OptionFile(String text) {
 
   private static void put(Map<String, String> values, OptionLine option) {
     boolean notes = option.key().equals(DESCRIPTION);
-    values.putIfAbsent(option.key(), notes ? PercentText.decodeComment(option.value()) : option.value());
+    values.putIfAbsent(
+        option.key(), notes ? PercentText.decodeComment(option.value()) : option.value());
   }
 
   OptionFile with(String key, String value) {

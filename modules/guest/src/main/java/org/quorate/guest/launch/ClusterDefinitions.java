@@ -15,7 +15,6 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
-import org.quorate.model.config.MappingFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.tree.Mount;
 

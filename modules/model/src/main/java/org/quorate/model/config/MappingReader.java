@@ -55,10 +55,11 @@ final class MappingReader {
   private void property(Open open, String words, int number) {
     int end = Whitespace.first(words);
     String key = words.substring(0, end).toLowerCase(Locale.ROOT);
-    String value = end == words.length() ? "1" : Whitespace.strip(words.substring(end));
-    if (key.equals(MappingFile.DESCRIPTION)) {
-      value = end == words.length() ? "" : PercentText.decodeComment(value);
-    }
+    String given = Whitespace.strip(words.substring(end));
+    String value =
+        key.equals(MappingFile.DESCRIPTION)
+            ? PercentText.decodeComment(given)
+            : given.isEmpty() ? "1" : given;
     if (key.equals("map")) {
       open.maps().add(value);
       MAP.problem(key, value).or(() -> withoutNode(value)).ifPresent(why -> notice(number, why));
