@@ -110,9 +110,10 @@ record VmaBackup(Path archive, VmaHeader header) implements VmBackup {
     if (header.files().containsKey(FIREWALL)) {
       progress.warn("the firewall rules in the backup are not restored: Quorate has no firewall");
     }
-    Map<String, VmaDevice> disks = parsed().disks();
+    VmaConfig config = parsed();
+    config.skipped().forEach(progress::warn);
     for (VmaDevice device : header.devices()) {
-      if (!disks.containsValue(device)) {
+      if (!config.disks().containsValue(device)) {
         progress.warn(
             "'%s' in the backup is not restored: it is no disk of the archived configuration"
                 .formatted(Quoted.of(device.name())));

@@ -1,6 +1,7 @@
 package org.quorate.guest.backup;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +27,9 @@ import org.quorate.storage.vma.VmaReader;
  *
  * @param config without these lines
  * @param disks the devices to restore, by option
+ * @param skipped why drives were removed from the configuration
  */
-record VmaConfig(VmConfig config, Map<String, VmaDevice> disks) {
+record VmaConfig(VmConfig config, Map<String, VmaDevice> disks, List<String> skipped) {
   private static final String HINT = "#qmdump#";
   private static final Pattern MAP =
       Pattern.compile("#qmdump#map:([^:]+):([^:]+):([^:]*):([^:]*):?");
@@ -103,7 +105,20 @@ record VmaConfig(VmConfig config, Map<String, VmaDevice> disks) {
         disks.put(key, hint.getValue().device());
       }
     }
-    return new VmaConfig(config, Map.copyOf(disks));
+    // An archive cannot be edited, so a CD or an excluded disk must not prevent its restore.
+    List<String> skipped = new ArrayList<>();
+    for (Map.Entry<String, String> option : new TreeMap<>(config.values()).entrySet()) {
+      try {
+        var valid = Drive.of(option.getKey(), option.getValue());
+      } catch (InvalidInput unsupported) {
+        if (disks.containsKey(option.getKey())) {
+          throw unsupported;
+        }
+        config = config.without(option.getKey());
+        skipped.add(option.getKey() + " is not restored: " + unsupported.getMessage());
+      }
+    }
+    return new VmaConfig(config, Map.copyOf(disks), List.copyOf(skipped));
   }
 
   private static void read(

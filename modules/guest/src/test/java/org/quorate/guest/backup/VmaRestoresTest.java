@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,14 +24,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.BackupLog;
 import org.quorate.guest.blocks.FailingTargets;
+import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.archive.BackupArchive.Verification;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.vma.VmaDevice;
 import org.quorate.testing.VmaSample;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
 
 /** Proxmox VE's archives are restored exactly, or change nothing; ours make the round trip. */
 class VmaRestoresTest {
@@ -327,15 +334,44 @@ class VmaRestoresTest {
     assertThatThrownBy(() -> restore(archive, VM)).hasMessageContaining(why);
   }
 
+  @Property
+  void anyConfigurationIsReadOrRefused(@ForAll long seed) {
+    Random faults = new Random(seed);
+    byte[] text = CONFIG.getBytes(StandardCharsets.UTF_8);
+    for (int count = 1 + faults.nextInt(4); count > 0; count--) {
+      text[faults.nextInt(text.length)] =
+          faults.nextBoolean() ? text[faults.nextInt(text.length)] : (byte) faults.nextInt();
+    }
+    List<VmaDevice> devices = new ArrayList<>();
+    for (String key : new TreeSet<>(disks.keySet())) {
+      devices.add(new VmaDevice(devices.size() + 1, VmaConfig.deviceName(key), 512));
+    }
+    VmaConfig read;
+    try {
+      read = VmaConfig.parse("a.vma", text, devices);
+    } catch (InvalidInput refused) {
+      return;
+    }
+    assertThat(read.disks().values()).doesNotHaveDuplicates();
+    assertThat(Drive.in(read.config().values()))
+        .filteredOn(drive -> !drive.cdrom() && drive.volume().isPresent())
+        .extracting(Drive::key)
+        .containsAll(read.disks().keySet());
+  }
+
   @Test
   void whatIsNotRestoredIsReported() throws Exception {
     VmaSample sample =
-        sample(CONFIG.replace("memory:", "virtio0: nas:100/vm-100-disk-9.raw,backup=0\nmemory:"))
+        sample(
+                CONFIG.replace(
+                    "memory:",
+                    "virtio0: nas:100/vm-100-disk-9.raw,backup=0\nide0: /srv/a.iso,media=cdrom\nmemory:"))
             .file("qemu-server.fw", "[OPTIONS]\nenable: 1\n")
             .device(4, "vmstate", new byte[CLUSTER]);
     assertThat(restore(file(sample.bytes(random), ""), VM).warnings)
         .satisfiesExactly(
             text -> assertThat(text).contains("firewall rules"),
+            text -> assertThat(text).contains("ide0 is not restored", "/srv/a.iso"),
             text -> assertThat(text).contains("'vmstate'"),
             text -> assertThat(text).contains("virtio0", "is not in the backup"));
   }
