@@ -226,16 +226,9 @@ record VolumeMethods(Containers containers, BandwidthLimit speed) implements Met
             VmId.parse(call.string(TARGET)),
             call.optional(TARGET_KEY).orElse(key),
             call.optional(TARGET_DIGEST));
-    List<String> ignored =
-        ReassignParameters.check(
-            call, containers.config(call.vmid()).get(key).flatMap(MountPoint::volumeIn));
-    return task(
-        call,
-        "move_volume",
-        log -> {
-          ignored.forEach(log::line);
-          containers.disks().reassign(from, to, log);
-        });
+    ReassignParameters.check(
+        call, containers.config(call.vmid()).get(key).flatMap(MountPoint::volumeIn));
+    return task(call, "move_volume", log -> containers.disks().reassign(from, to, log));
   }
 
   private static void refuse(Call call, String reason, String... parameters) {

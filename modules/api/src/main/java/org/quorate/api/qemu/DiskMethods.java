@@ -187,18 +187,14 @@ final class DiskMethods implements MethodSet {
     var to =
         new Reassignment.DriveSlot(
             taker, call.optional("target-disk").orElse(disk), call.optional("target-digest"));
-    List<String> ignored =
-        ReassignParameters.check(
-            call, guests.config(call.vmid()).get(disk).flatMap(GuestDisks::volumeOf));
+    ReassignParameters.check(
+        call, guests.config(call.vmid()).get(disk).flatMap(GuestDisks::volumeOf));
     return call.tasks()
         .start(
             "qmmove",
             call.vmid().toString(),
             call.user(),
-            log -> {
-              ignored.forEach(log::line);
-              guests.disks().give(from, to, log);
-            })
+            log -> guests.disks().give(from, to, log))
         .toString();
   }
 

@@ -2,8 +2,10 @@ package org.quorate.guest.blocks;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -31,6 +33,9 @@ public final class PointInTimeView implements AutoCloseable {
 
   /** The node below each drive's filter; filled by {@link #prepare}. */
   private final SortedMap<String, String> writable = new TreeMap<>();
+
+  /** The own node of each drive that needs no filter; filled by {@link #prepare}. */
+  private final SortedMap<String, String> unwritable = new TreeMap<>();
 
   private PointInTimeView(BlockLayer blocks) {
     this.blocks = blocks;
@@ -78,9 +83,7 @@ public final class PointInTimeView implements AutoCloseable {
       String key = drive.getKey();
       String own = BlockLayer.own(key, nodes);
       if (readOnly.contains(own)) {
-        // A node of its own, so that a copy's filter and bitmaps disappear with it.
-        blocks.add(
-            Map.of("driver", "raw", "node-name", NODE + key, "read-only", true, "file", own));
+        unwritable.put(key, own);
       } else {
         writable.put(
             key,
@@ -120,33 +123,38 @@ public final class PointInTimeView implements AutoCloseable {
   public void take(Still still, Map<String, String> bitmaps)
       throws IOException, InterruptedException {
     Set<String> nodes = blocks.nodes();
-    Map<String, Map<String, Object>> selective = new HashMap<>();
+    List<Map<String, Object>> filters = new ArrayList<>();
+    List<Map<String, Object>> views = new ArrayList<>();
     for (Map.Entry<String, String> drive : writable.entrySet()) {
       String key = drive.getKey();
       Map<String, Object> filter = filter(key, drive.getValue());
       String bitmap = bitmaps.get(key);
-      if (bitmap == null) {
-        blocks.add(filter);
-      } else {
+      if (bitmap != null) {
         filter.put("bitmap", Map.of("node", BlockLayer.own(key, nodes), "name", bitmap));
-        selective.put(key, filter);
       }
+      filters.add(filter);
+      views.add(Map.of("driver", "snapshot-access", "node-name", NODE + key, "file", FILTER + key));
     }
+    // A node of its own, so that a copy's filter and bitmaps disappear with it.
+    unwritable.forEach(
+        (key, own) ->
+            views.add(
+                Map.of("driver", "raw", "node-name", NODE + key, "read-only", true, "file", own)));
+    // A filter copies its bitmap when it is created, so no write may come in between. And QEMU 7.2
+    // aborts if a node is added on top of one that has a request in flight in an I/O thread.
     blocks.whilePaused(
         () -> {
-          // A filter copies its bitmap when it is created, so no write may come in between.
-          for (Map<String, Object> filter : selective.values()) {
+          for (Map<String, Object> filter : filters) {
             blocks.add(filter);
           }
           for (String drive : writable.keySet()) {
             blocks.use(drive, FILTER + drive);
           }
+          for (Map<String, Object> view : views) {
+            blocks.add(view);
+          }
           still.run();
         });
-    for (String drive : writable.keySet()) {
-      blocks.add(
-          Map.of("driver", "snapshot-access", "node-name", NODE + drive, "file", FILTER + drive));
-    }
   }
 
   private static Map<String, Object> filter(String drive, String below) {

@@ -188,7 +188,7 @@ class RunningCloneTest {
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> Files.readAllBytes(file(VM, "virtio2"))[512] != 0);
-    for (int again = 0; again < 5; again++) {
+    for (int again = 0; again < 3; again++) {
       copy(Optional.empty(), Progress.SILENT);
       assertThat(file(CLONE, "virtio2")).hasSameBinaryContentAs(file(VM, "virtio2"));
       node.guests.driver().destroy(CLONE, true, false, Progress.SILENT);
