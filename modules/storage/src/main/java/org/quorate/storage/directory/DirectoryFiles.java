@@ -17,6 +17,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.io.DurableFile;
+import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.StorageDefinition;
@@ -245,6 +246,11 @@ public final class DirectoryFiles {
     if (content(id) == Content.BACKUP) {
       Files.deleteIfExists(beside(path, NOTES));
       Files.deleteIfExists(beside(path, LOG));
+      // Proxmox VE's log has this ending in place of the archive's.
+      Optional<BackupName> name = BackupName.parse(id.name());
+      if (name.isPresent() && id.name().matches("[^.]*\\.(tar|vma|tgz)(\\.[a-z]+)?")) {
+        Files.deleteIfExists(path.resolveSibling(name.get() + LOG));
+      }
     }
   }
 

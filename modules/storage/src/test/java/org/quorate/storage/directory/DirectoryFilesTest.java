@@ -184,6 +184,7 @@ class DirectoryFilesTest {
     VolumeId id = VolumeId.parse("store:backup/vzdump-qemu-100-2026_12_19-18_00_00.vma.zst");
     Path dump = Files.createDirectories(dir.resolve("dump"));
     Files.createFile(dump.resolve("vzdump-qemu-100-2026_12_19-18_00_00.vma.zst"));
+    Files.createFile(dump.resolve("vzdump-qemu-100-2026_12_19-18_00_00.log"));
     files.note(id, "before the\nupdate");
     files.keep(id, true);
     StoredFile backup = files.find(id).orElseThrow();
