@@ -150,7 +150,9 @@ class ReleasedInterfacesTest {
       case Type.Text(int min, int max, var pattern, _) ->
           min <= Integer.parseInt(limits.group("min"))
               && max >= Integer.parseInt(limits.group("max"))
-              && (pattern == null || pattern.pattern().equals(limits.group("pattern")));
+              && (pattern == null
+                  // The same expression, possibly followed by alternatives.
+                  || (pattern.pattern() + "|").startsWith(limits.group("pattern") + "|"));
       case Type.Items() -> true;
       case Type other -> false;
     };

@@ -13,7 +13,7 @@ final class AccessParameters {
   static final Type EXPIRE = Type.integer(0, 999_999_999_999L);
 
   /** Names of groups and roles. */
-  static final Type NAME = Type.matching("(?!\\.+$)[A-Za-z0-9._-]{1,64}");
+  static final Type NAME = Type.matching("[A-Za-z0-9][A-Za-z0-9._-]{0,63}|_[A-Za-z0-9._-]{0,63}");
 
   private AccessParameters() {}
 

@@ -21,6 +21,7 @@ import org.quorate.storage.Content;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.VolumeId;
+import org.quorate.testing.SharedData;
 
 /**
  * Tests files other than disks: they are stored completely or not at all, and backups are managed.
@@ -114,6 +115,17 @@ class DirectoryFilesTest {
         .extracting(StoredFile::notes)
         .containsExactly("B\u00fcro, 5 \u20ac\nzwei");
     assertThat(files.notices()).isEmpty();
+  }
+
+  @Test
+  void notesThatWereSavedOnWindowsAreShown() throws IOException {
+    Path notes = notesOfABackup();
+    Files.copy(SharedData.path("cases/files/backup-notes-latin1/" + notes.getFileName()), notes);
+    assertThat(files.list(Content.BACKUP))
+        .singleElement()
+        .extracting(StoredFile::notes)
+        .asString()
+        .startsWith("B\u00fcro");
   }
 
   @Test
