@@ -50,6 +50,14 @@ class ReleasedInterfacesTest {
   private static final Set<String> WERE_REFUSED =
       Set.of("otel-max-body-size", "otel-timeout", "otel-verify-ssl");
 
+  /** Booleans that a release declared as strings, of which it took only the words for "off". */
+  private static final List<String> TOOK_ONLY_OFF =
+      List.of(
+          "POST /nodes/{node}/qemu: live-restore was string",
+          "POST /nodes/{node}/qemu/{vmid}/migrate: force was string",
+          "POST /nodes/{node}/qemu/{vmid}/migrate: with-conntrack-state was string",
+          "POST /nodes/{node}/qemu/{vmid}/status/start: with-conntrack-state was string");
+
   /** {@code name:type:required}, or {@code /expression/:type} for a family of names. */
   private static final Pattern PARAMETER =
       Pattern.compile(
@@ -92,6 +100,7 @@ class ReleasedInterfacesTest {
         differences(method.get().parameters(), fields[2]).forEach(d -> broken.add(called + d));
       }
     }
+    broken.removeAll(TOOK_ONLY_OFF);
     assertThat(broken).isEmpty();
   }
 

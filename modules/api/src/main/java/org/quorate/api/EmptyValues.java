@@ -68,7 +68,9 @@ final class EmptyValues {
     Set<String> cleared = new LinkedHashSet<>();
     given.forEach(
         (name, value) -> {
-          if (value.isBlank() && isField(method, name) && (update || isCreated(method, name))) {
+          if (schema.isUnset(name, value)
+              && isField(method, name)
+              && (update || isCreated(method, name))) {
             cleared.add(name);
           }
         });

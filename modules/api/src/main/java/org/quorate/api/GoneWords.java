@@ -1,7 +1,9 @@
 package org.quorate.api;
 
+import java.util.Collection;
 import java.util.regex.Pattern;
 import org.quorate.model.ObjectKind;
+import org.quorate.model.Refused;
 
 /**
  * Keeps the words that clients take for "the object is gone" out of other errors. A client that
@@ -10,10 +12,28 @@ import org.quorate.model.ObjectKind;
  * <p>The errors that do mean it are those of {@link ObjectKind}.
  */
 final class GoneWords {
+  private static final int BAD_REQUEST = 400;
   private static final int FAILED = 500;
   private static final Pattern SYSTEM_ERROR = Pattern.compile("(?i)no such file or directory");
 
   private GoneWords() {}
+
+  /**
+   * The answer to invalid input. An unknown name is a bad request in a parameter, but in the path
+   * it means that the object is gone, which clients do not look for in a status 400.
+   *
+   * @param names the values of the path's variables
+   */
+  static ApiException invalid(Collection<String> names, String text) {
+    boolean gone =
+        names.stream()
+            .anyMatch(
+                name ->
+                    Pattern.compile("['.:]" + Pattern.quote(name) + "'? does not exist")
+                        .matcher(text)
+                        .find());
+    return gone ? ApiException.of(Refused.missing(text)) : new ApiException(BAD_REQUEST, text);
+  }
 
   /**
    * The error as clients may see it. A request that changes something can name further objects, and

@@ -165,7 +165,7 @@ public final class MethodTable {
     } catch (ApiException error) {
       throw GoneWords.checked(found.method().verb(), error);
     } catch (InvalidInput refused) {
-      throw new ApiException(400, String.valueOf(refused.getMessage()));
+      throw GoneWords.invalid(found.variables().values(), String.valueOf(refused.getMessage()));
     } catch (Refused refused) {
       throw GoneWords.checked(found.method().verb(), ApiException.of(refused));
     } catch (InterruptedException stopped) {

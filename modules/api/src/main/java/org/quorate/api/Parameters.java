@@ -28,6 +28,7 @@ public final class Parameters {
   public record NoEffect(String defaultValue, String reason) {}
 
   private final Map<String, NoEffect> noEffect;
+  private final Map<String, String> unset;
   private final Map<String, Declared> declared;
   private final List<Family> families;
   private final List<Need> needs;
@@ -37,6 +38,7 @@ public final class Parameters {
     families = List.copyOf(builder.families);
     needs = List.copyOf(builder.needs);
     noEffect = Map.copyOf(builder.noEffect);
+    unset = Map.copyOf(builder.unset);
   }
 
   public static Parameters none() {
@@ -64,6 +66,11 @@ public final class Parameters {
     return noEffect;
   }
 
+  /** Whether the value is empty, or the default that stands for no value. */
+  boolean isUnset(String name, String value) {
+    return value.isBlank() || value.equals(unset.get(name));
+  }
+
   Optional<Declared> find(String name) {
     return Optional.ofNullable(declared.get(name));
   }
@@ -77,6 +84,7 @@ public final class Parameters {
     private final Map<String, Declared> declared = new LinkedHashMap<>();
     private final List<Family> families = new ArrayList<>();
     private final List<Need> needs = new ArrayList<>();
+    private final Map<String, String> unset = new LinkedHashMap<>();
     private final Map<String, NoEffect> noEffect = new LinkedHashMap<>();
 
     private Builder() {}
@@ -111,6 +119,12 @@ public final class Parameters {
       for (String name : names) {
         optional(name, new Type.NotHere(reason), "Not supported: " + reason);
       }
+      return this;
+    }
+
+    /** A field's default that its type does not allow. It counts as an empty value. */
+    public Builder unsetBy(String name, String defaultValue) {
+      unset.put(name, defaultValue);
       return this;
     }
 

@@ -205,6 +205,7 @@ public final class AnyCalls {
   private static java.util.Optional<String> refused(Method method, Map<String, String> given) {
     return method.parameters().declared().stream()
         .filter(one -> given.containsKey(one.name()))
+        .filter(one -> one.required() || !given.get(one.name()).isBlank())
         .filter(one -> one.type().refusal(given.get(one.name())).isPresent())
         .map(Parameters.Declared::name)
         .findFirst();

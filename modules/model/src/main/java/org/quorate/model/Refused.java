@@ -59,7 +59,7 @@ public final class Refused extends RuntimeException {
     return new Refused(Reason.PARAMETER, "Parameter verification failed.", why, null);
   }
 
-  /** The named object does not exist. The message must contain "does not exist". */
+  /** The named object does not exist. The message must have the words for that. */
   public static Refused missing(String message) {
     return new Refused(Reason.MISSING, message);
   }

@@ -25,9 +25,14 @@ import org.quorate.api.qemu.MigrationObstacles;
 import org.quorate.api.reserve.ReserveQuotas;
 import org.quorate.api.tasks.OperationMethods;
 import org.quorate.api.tasks.TaskMethods;
+import org.quorate.api.unsupported.AcmeMethods;
+import org.quorate.api.unsupported.FirewallMethods;
+import org.quorate.api.unsupported.SdnMethods;
+import org.quorate.api.unsupported.SubscriptionMethods;
 import org.quorate.api.update.RemoteNodes;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.cluster.status.StatusPublisher;
+import org.quorate.cluster.unsupported.UnsupportedSettings;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.clusterfs.client.Watch;
 import org.quorate.guest.vm.Guests;
@@ -129,6 +134,13 @@ public final class ApiDaemon implements AutoCloseable {
     methods.addAll(metrics.methods());
     methods.addAll(access.methods(cluster.resources(), consoles));
     methods.add(new NoticeMethods(ha.files(), health.module()::nodeNotices));
+    UnsupportedSettings unsupported = new UnsupportedSettings(node.tree());
+    methods.addAll(
+        List.of(
+            new AcmeMethods(unsupported),
+            new FirewallMethods(unsupported),
+            new SdnMethods(unsupported),
+            new SubscriptionMethods()));
     methods.addAll(health.methods());
     methods.addAll(update.methods());
     methods.addAll(ha.methods(storage.cephSafety()::withoutNode, this::dispatch));

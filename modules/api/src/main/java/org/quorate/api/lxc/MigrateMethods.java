@@ -136,22 +136,17 @@ record MigrateMethods(Containers containers, HaRequests ha, Supplier<String> dat
   }
 
   private Object requestMigration(Call call, NodeName target) {
-    for (String option : List.of("bwlimit", STORAGES)) {
-      if (call.optional(option).isPresent()) {
-        throw ApiException.parameter(
-            option,
-            "CT "
-                + call.vmid()
-                + " is migrated by the HA manager, with the settings in datacenter.cfg: omit this option.");
-      }
+    String reason =
+        "CT " + call.vmid() + " is migrated by the HA manager, with the settings in datacenter.cfg";
+    if (call.differs(STORAGES, "1")) {
+      throw ApiException.parameter(STORAGES, reason + ": omit this option.");
     }
+    call.ignore("bwlimit", "0", reason);
+    call.ignore("timeout", "", "HA uses the shutdown time of the option 'startup'");
     return GuestTasks.start(
         call,
         "hamigrate",
         log -> {
-          if (call.optional("timeout").isPresent()) {
-            log.line("'timeout' has no effect: HA uses the shutdown time of the option 'startup'");
-          }
           new HaGuestRules(GuestType.CONTAINER, ha).requestMigration(call.vmid(), target, log);
         });
   }

@@ -31,7 +31,7 @@ final class GuestOptions {
         schema.pattern(option.keys(), ConfigParameters.type(option.kind()), description);
       }
     }
-    return schema;
+    return schema.unsetBy("vcpus", "0");
   }
 
   /**

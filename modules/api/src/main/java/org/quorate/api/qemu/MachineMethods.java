@@ -172,6 +172,7 @@ final class MachineMethods {
 
   private void requireRunning(Call call) throws IOException {
     if (!guests.driver().running(call.vmid())) {
+      guests.config(call.vmid());
       throw ApiException.failed("VM " + call.vmid() + " is not running");
     }
   }

@@ -202,7 +202,7 @@ final class MigrateMethods {
             QemuMethods.ignoreLock(call));
     MigrationPlan plan = guests.migrator().plan(request, config -> transferOptions(call, config));
     if (role == HaRole.MANAGED) {
-      refuseTransferOptions(call, vmid);
+      ignoreTransferOptions(call, vmid);
       if (plan.copiesDisks()) {
         throw ApiException.parameter(
             "with-local-disks",
@@ -251,20 +251,28 @@ final class MigrateMethods {
     return call.tasks().start(type, call.vmid().toString(), call.user(), body).toString();
   }
 
-  /** A request to the HA manager cannot carry these options. */
-  private void refuseTransferOptions(Call call, VmId vmid) {
-    String set = MigrationOptions.isInsecure(datacenter.get()) ? "insecure" : "secure";
-    for (String option :
-        List.of("bwlimit", "migration_network", TYPE, "compressed", "auto-converge", "post-copy")) {
-      boolean same = option.equals(TYPE) && call.optional(TYPE).equals(Optional.of(set));
-      if (call.optional(option).isPresent() && !same) {
-        throw ApiException.parameter(
-            option,
-            "VM "
-                + vmid
-                + " is migrated by the HA manager, with the settings in datacenter.cfg: omit this option.");
-      }
-    }
+  /**
+   * A request to the HA manager cannot carry these options. They are ignored, unless the VM's
+   * memory would then be sent unencrypted against the caller's wish, or over another network.
+   */
+  private void ignoreTransferOptions(Call call, VmId vmid) {
+    String reason =
+        "VM " + vmid + " is migrated by the HA manager, with the settings in datacenter.cfg";
+    boolean insecure = MigrationOptions.isInsecure(datacenter.get());
+    Map<String, String> encryption =
+        Map.of(TYPE, insecure ? "insecure" : "secure", "migration_network", "");
+    encryption.forEach(
+        (option, usual) -> {
+          if (insecure && call.differs(option, usual)) {
+            throw ApiException.parameter(
+                option, reason + ", which disable encryption: omit this option.");
+          }
+          call.ignore(option, usual, reason);
+        });
+    call.ignore("bwlimit", "0", reason);
+    call.ignore("compressed", "0", reason);
+    call.ignore("auto-converge", "1", reason);
+    call.ignore("post-copy", "0", reason);
   }
 
   private MigrationOptions transferOptions(Call call, VmConfig config) {

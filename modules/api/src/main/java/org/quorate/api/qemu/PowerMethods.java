@@ -70,8 +70,7 @@ final class PowerMethods {
                     "Override QEMU's -cpu argument for this start; root@pam only")
                 .noEffect(TIMEOUT, SECONDS, OWN_LIMIT)
                 .noEffect("migration_network", Type.STRING, BETWEEN_NODES)
-                .noEffect(
-                    "migration_type", Type.oneOf("secure", "insecure"), "secure", BETWEEN_NODES)
+                .noEffect("migration_type", Type.STRING, "secure", BETWEEN_NODES)
                 .noEffect("nets-host-mtu", Type.STRING, BETWEEN_NODES)
                 .noEffect("targetstorage", Type.STRING, BETWEEN_NODES)
                 .noEffect("with-conntrack-state", Type.BOOLEAN, BETWEEN_NODES)

@@ -99,7 +99,11 @@ public final class NodeReplicationMethods implements MethodSet {
         .orElseThrow(
             () ->
                 ApiException.failed(
-                    "no replication job '" + id + "' for a guest of node '" + call.node() + "'"));
+                    "no such replication job '"
+                        + id
+                        + "' for a guest of node '"
+                        + call.node()
+                        + "'"));
   }
 
   private Object status(Call call) throws IOException {

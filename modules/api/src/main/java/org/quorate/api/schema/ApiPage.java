@@ -36,6 +36,7 @@ public final class ApiPage {
       * Programs use an [API token](../guide/access.md#api-tokens). Users log in with `POST /access/ticket` and send the ticket in the cookie `PVEAuthCookie`; every request other than GET also needs the header `CSRFPreventionToken`.
       * A long-running operation returns a task ID (`UPID:…`). `GET /nodes/{node}/tasks/{upid}/status` reports `running`, then `stopped` with `exitstatus`.
       * Status 501 means that Quorate does not implement the method; the message names an alternative.
+      * [API compatibility](api-compatibility.md) describes the words of errors, empty answers and parameters without effect.
 
       `pvesh` calls the same methods as root, without a login: `get`, `set`, `create` and `delete` for GET, PUT, POST and DELETE, `ls` to list the children of a path, and `usage` to show a method's parameters.
       `quorate api schema` prints the table as an OpenAPI document, and `quorate api coverage` shows which of the methods known to Proxmox VE's clients are implemented.
@@ -95,10 +96,11 @@ public final class ApiPage {
         .forEach(one -> names.add("**" + one.name() + "**"));
     parameters.declared().stream()
         .filter(one -> !one.required() && !(one.type() instanceof Type.NotHere))
+        .filter(one -> !parameters.noEffect().containsKey(one.name()))
         .forEach(one -> names.add(one.name()));
-    int all = names.size() + parameters.families().size();
+    int all = names.size() + parameters.families().size() + parameters.noEffect().size();
     String shown = String.join(", ", names.subList(0, Math.min(NAMED, names.size())));
-    return all > Math.min(NAMED, names.size()) ? shown + ", …" : shown;
+    return all > Math.min(NAMED, names.size()) ? shown + (shown.isEmpty() ? "…" : ", …") : shown;
   }
 
   private static String cell(String text) {

@@ -536,11 +536,17 @@ class QemuMethodsTest {
     assertThat(log)
         .contains("vm:101 is also migrated, because of a positive affinity rule")
         .endsWith("TASK OK");
-    assertThatThrownBy(
-            () ->
-                call(Verb.POST, GUESTS + "/100/migrate", Map.of("target", "node2", "bwlimit", "9")))
-        .isInstanceOfSatisfying(
-            ApiException.class, refused -> assertThat(refused.errors()).containsKey("bwlimit"));
+    requests.clear();
+    call(
+        Verb.POST,
+        GUESTS + "/100/migrate",
+        Map.of("target", "node2", "bwlimit", "9", "compressed", "0", "with-conntrack-state", "1"));
+    assertThat(
+            log.stream()
+                .filter(line -> line.contains("has no effect"))
+                .map(line -> line.split("'", -1)[1]))
+        .containsExactly("with-conntrack-state", "bwlimit");
+    assertThat(log).endsWith("TASK OK");
 
     call(Verb.POST, GUESTS + "/100/migrate", Map.of("target", "node2", "ha", "1"));
     assertThat(requests).hasSize(1);

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.quorate.api.Verb;
 
@@ -76,13 +77,17 @@ record MatrixRow(
   Map<String, String> values() {
     Map<String, String> values = new HashMap<>(USUAL);
     values.putAll(given);
+    Pattern.compile("\\{([^}]*)}")
+        .matcher(path)
+        .results()
+        .forEach(variable -> values.putIfAbsent(variable.group(1), "any"));
     return values;
   }
 
   String requestPath() {
     Map<String, String> encoded = new HashMap<>();
     values().forEach((name, value) -> encoded.put(name, encode(value)));
-    return ExpectedRule.filled(path, encoded).replaceAll("\\{[^}]*}", "any");
+    return ExpectedRule.filled(path, encoded);
   }
 
   Map<String, String> parameters() {

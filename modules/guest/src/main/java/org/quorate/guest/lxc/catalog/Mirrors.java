@@ -86,7 +86,7 @@ public final class Mirrors {
         Optional.empty(),
         config -> {
           if (config.section(id).isEmpty()) {
-            throw new Refused(
+            throw Refused.missing(
                 "mirror '" + Quoted.of(id) + "' does not exist: see 'pveam mirror list'");
           }
           return config.without(id);

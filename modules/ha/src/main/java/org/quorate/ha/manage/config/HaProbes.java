@@ -147,7 +147,11 @@ public final class HaProbes {
     return file.section(sid)
         .orElseThrow(
             () ->
-                new Refused(
-                    "'" + sid + "' has no probe: add one with 'ha-manager probe add " + sid + "'"));
+                Refused.missing(
+                    "probe '"
+                        + sid
+                        + "' does not exist: the guest has no probe. Add one with 'ha-manager probe add "
+                        + sid
+                        + "'"));
   }
 }

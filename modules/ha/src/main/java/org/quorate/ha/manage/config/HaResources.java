@@ -382,8 +382,12 @@ public final class HaResources {
   public void refuseUnmanaged(ServiceId sid) {
     Optional<Section> section = section(sid);
     if (section.isEmpty()) {
-      throw new Refused(
-          "'" + sid + "' is not under HA management: add it with 'ha-manager add " + sid + "'");
+      throw Refused.missing(
+          "no such resource: '"
+              + sid
+              + "' is not under HA management: add it with 'ha-manager add "
+              + sid
+              + "'");
     }
     if (isIgnored(section.get())) {
       throw new Refused(

@@ -1,0 +1,150 @@
+package org.quorate.api.unsupported;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.api.ApiException;
+import org.quorate.api.KnownMethods;
+import org.quorate.api.MethodTable;
+import org.quorate.api.Page;
+import org.quorate.api.TasksAtOnce;
+import org.quorate.api.Verb;
+import org.quorate.cluster.unsupported.UnsupportedSettings;
+import org.quorate.model.NodeName;
+import org.quorate.model.tree.Tree;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The features that Quorate lacks give an empty answer exactly as long as it is true. */
+class EmptyAnswersTest {
+  private static final Set<String> AREAS = Set.of("acme", "firewall", "sdn", "subscription");
+
+  /** These ask an ACME server, so no empty answer is true. */
+  private static final Set<String> NOT_IMPLEMENTED =
+      Set.of("/cluster/acme/meta", "/cluster/acme/tos");
+
+  @TempDir private Path etcPve;
+  private Tree tree;
+  private MethodTable table;
+
+  @BeforeEach
+  void start() throws IOException {
+    write("nodes/node1/qemu-server/100.conf", "memory: 96\n");
+    write("nodes/node1/lxc/200.conf", "memory: 96\n");
+    tree = new Tree(etcPve, Tree.LIMIT);
+    UnsupportedSettings settings = new UnsupportedSettings(tree);
+    table =
+        new MethodTable(
+            List.of(
+                new AcmeMethods(settings),
+                new FirewallMethods(settings),
+                new SdnMethods(settings),
+                new SubscriptionMethods()));
+  }
+
+  @AfterEach
+  void stop() {
+    tree.close();
+  }
+
+  @Test
+  void withoutSettingsEveryListIsEmptyAndEveryObjectIsMissing() {
+    List<KnownMethods.Known> reads =
+        KnownMethods.all().stream()
+            .filter(one -> one.verb() == Verb.GET && AREAS.contains(one.area()))
+            .toList();
+    assertThat(reads).hasSizeGreaterThan(90);
+    for (KnownMethods.Known known : reads) {
+      String path =
+          known
+              .path()
+              .replace("{node}", "node1")
+              .replace("qemu/{vmid}", "qemu/100")
+              .replace("lxc/{vmid}", "lxc/200")
+              .replaceAll("\\{[^}]*}", "nope");
+      String answer = get(path);
+      if (NOT_IMPLEMENTED.contains(path)) {
+        assertThat(answer).as(path).startsWith("501 ");
+      } else if (path.contains("/nope")) {
+        assertThat(answer).as(path).matches("500 .* 'nope' does not exist");
+      } else if (path.endsWith("/subscription")) {
+        assertThat(answer).contains("\"status\":\"notfound\"");
+      } else if (!answer.contains("\"subdir\"")) {
+        assertThat(answer).as(path).matches("\\[]|\\{(\"\\w+\":\\[],?)*}");
+      }
+    }
+  }
+
+  @ParameterizedTest(name = "{0}: {2}")
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+          firewall/cluster.fw; [OPTIONS]~enable: 1;       /cluster/firewall/options;             /cluster/firewall/rules
+          firewall/cluster.fw; [rules]~|IN DROP;          /cluster/firewall/rules;               /cluster/firewall/options
+          firewall/cluster.fw; [RULES]~IN DROP;           /cluster/firewall/rules/0;             /nodes/node1/firewall/rules
+          firewall/cluster.fw; [RULES]~[group web];       /cluster/firewall/groups;              /cluster/firewall/rules
+          firewall/cluster.fw; [IPSET admins] # none yet; /cluster/firewall/ipset;               /cluster/firewall/aliases
+          firewall/cluster.fw; [ALIASES]~gw 192.0.2.1;    /nodes/node1/qemu/100/firewall/refs;   /nodes/node1/qemu/100/firewall/aliases
+          nodes/node1/host.fw; [RULES]~IN DROP;           /nodes/node1/firewall/rules;           /nodes/node2/firewall/rules
+          firewall/100.fw;     [RULES]~IN DROP;           /nodes/node1/qemu/100/firewall/rules;  /nodes/node1/lxc/200/firewall/rules
+          firewall/200.fw;     [OPTIONS]~enable: 1;       /nodes/node1/lxc/200/firewall/options; /nodes/node1/lxc/200/firewall/ipset
+          sdn/zones.cfg;       simple: dmz;               /cluster/sdn/zones;                    /cluster/sdn/vnets
+          sdn/vnets.cfg;       vnet: web;                 /cluster/sdn/vnets/web;                /cluster/sdn/zones
+          sdn/other.cfg;       map: a;                    /cluster/sdn/route-maps;               /cluster/sdn/controllers
+          sdn/.running-config; {"a":{"type":"simple"}};   /nodes/node1/sdn/zones;                /cluster/sdn/zones
+          priv/acme/default;   {};                        /cluster/acme/account;                 /cluster/acme/plugins
+          priv/acme/plugins.cfg; dns: own;                /cluster/acme/plugins;                 /cluster/acme/account
+          """)
+  void settingsAreNeverHiddenByAnEmptyAnswer(
+      String file, String lines, String affected, String other) throws IOException {
+    write(file, "# a comment\n\n" + lines.replace('~', '\n') + "\n");
+    assertThat(get(affected))
+        .startsWith("501 ")
+        .contains("/etc/pve/" + file.replace("/default", ""), "have no effect");
+    assertThat(get(other)).isIn("[]", "{}");
+  }
+
+  @Test
+  void theFirewallOfAMissingGuestIsNotEmpty() {
+    assertThat(get("/nodes/node1/qemu/200/firewall/rules")).isEqualTo("500 VM 200 does not exist");
+    assertThat(get("/nodes/node1/lxc/100/firewall/options")).isEqualTo("500 CT 100 does not exist");
+  }
+
+  @Test
+  void anUnreadableFileIsNotEmpty() throws IOException {
+    Files.createDirectories(etcPve.resolve("sdn/zones.cfg"));
+    assertThat(get("/cluster/sdn/zones")).startsWith("500 ");
+  }
+
+  private void write(String file, String text) throws IOException {
+    Files.createDirectories(etcPve.resolve(file).getParent());
+    Files.writeString(etcPve.resolve(file), text);
+  }
+
+  private String get(String path) {
+    try {
+      Object answer =
+          table.answer(
+              Verb.GET,
+              path,
+              path.endsWith("/dry-run") ? Map.of("node", "node1") : Map.of(),
+              new TasksAtOnce(new NodeName("node1"), new ArrayList<>()));
+      return JsonMapper.shared()
+          .writeValueAsString(answer instanceof Page page ? page.rows() : answer);
+    } catch (ApiException error) {
+      return error.status() + " " + error.sentence();
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package org.quorate.cluster.unsupported;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.model.GuestType;
+import org.quorate.model.ObjectKind;
+import org.quorate.model.VmId;
+import org.quorate.model.tree.Tree;
+
+/**
+ * Finds firewall, SDN and ACME settings. Each method returns the file below /etc/pve that has some,
+ * or nothing if there are certainly none. A file that cannot be read is an error.
+ */
+public record UnsupportedSettings(Tree tree) {
+  /** A section's header in a firewall file: its kind, and the name of an IP set or a group. */
+  private static final Pattern HEADER = Pattern.compile("\\[\\s*([A-Za-z]+)\\s*([^\\]]*)].*");
+
+  private static final String SDN = "sdn/";
+  private static final String APPLIED_SDN = SDN + ".running-config";
+  private static final String ACME = "priv/acme";
+  private static final String ACME_PLUGINS = "plugins.cfg";
+
+  /** The SDN files whose content is known. Any other may hold settings of any kind. */
+  private static final Set<String> SDN_FILES =
+      Set.of(
+          "controllers.cfg",
+          "dns.cfg",
+          "fabrics.cfg",
+          "ipams.cfg",
+          "subnets.cfg",
+          "vnets.cfg",
+          "zones.cfg");
+
+  /**
+   * The firewall file, if it has entries of one kind.
+   *
+   * @param section {@code options}, {@code rules}, {@code aliases}, {@code ipset} or {@code group}
+   */
+  public Optional<String> firewall(String file, String section) throws IOException {
+    return hasEntries(tree.read(file).orElse(""), section) ? Optional.of(file) : Optional.empty();
+  }
+
+  static boolean hasEntries(String firewall, String section) {
+    boolean inside = false;
+    for (String line : settings(firewall)) {
+      Matcher header = HEADER.matcher(line);
+      if (header.matches()) {
+        inside = header.group(1).toLowerCase(Locale.ROOT).equals(section);
+      }
+      if (inside && !(header.matches() && header.group(2).isBlank())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The name of a guest's firewall file; refused if the cluster has no such guest. */
+  public String firewallFile(GuestType type, VmId vmid) throws IOException {
+    for (String node : tree.list("nodes")) {
+      if (tree.exists("nodes/" + node + "/" + type.directory() + "/" + vmid + ".conf")) {
+        return "firewall/" + vmid + ".fw";
+      }
+    }
+    throw (type == GuestType.CONTAINER ? ObjectKind.CONTAINER : ObjectKind.VM).missing(vmid);
+  }
+
+  /**
+   * The file with SDN objects of one kind.
+   *
+   * @param kind such as {@code zones}
+   * @param applied whether objects count that were deleted since the configuration was last applied
+   */
+  public Optional<String> sdn(String kind, boolean applied) throws IOException {
+    String own = kind + ".cfg";
+    for (String file : tree.list("sdn")) {
+      boolean unknown = file.endsWith(".cfg") && !SDN_FILES.contains(file);
+      if ((SDN_FILES.contains(own) ? file.equals(own) : unknown) && hasSettings(SDN + file)) {
+        return Optional.of(SDN + file);
+      }
+    }
+    return applied ? appliedSdn() : Optional.empty();
+  }
+
+  /** A file with SDN objects of any kind, applied or not. */
+  public Optional<String> anySdn() throws IOException {
+    for (String file : tree.list("sdn")) {
+      if (file.endsWith(".cfg") && hasSettings(SDN + file)) {
+        return Optional.of(SDN + file);
+      }
+    }
+    return appliedSdn();
+  }
+
+  /** Every object in this JSON document has a type. */
+  private Optional<String> appliedSdn() throws IOException {
+    return tree.read(APPLIED_SDN).filter(json -> json.contains("\"type\"")).map(_ -> APPLIED_SDN);
+  }
+
+  /** The directory of the ACME accounts, each of which is a file. */
+  public Optional<String> acmeAccounts() throws IOException {
+    return tree.list(ACME).stream().allMatch(ACME_PLUGINS::equals)
+        ? Optional.empty()
+        : Optional.of(ACME);
+  }
+
+  public Optional<String> acmePlugins() throws IOException {
+    String file = ACME + "/" + ACME_PLUGINS;
+    return hasSettings(file) ? Optional.of(file) : Optional.empty();
+  }
+
+  private boolean hasSettings(String file) throws IOException {
+    return !settings(tree.read(file).orElse("")).isEmpty();
+  }
+
+  private static List<String> settings(String text) {
+    return text.lines()
+        .map(String::strip)
+        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+        .toList();
+  }
+}
