@@ -208,6 +208,19 @@ class RunningCloneTest {
   }
 
   @Test
+  void aSnapshotWithABorrowedVolumeIsTakenAndClonedWhileTheGuestRuns() throws Exception {
+    node.create(new VmId(9999), Map.of("scsi0", "store:0.01,format=qcow2"));
+    Files.delete(node.file(new VmId(9999)));
+    set(Map.of("scsi1", "store:9999/vm-9999-disk-0.qcow2"));
+    write("scsi1", 7);
+    node.guests.snapshots().take(VM, "first", "", Progress.SILENT);
+    write("scsi1", 8);
+    copy(Optional.of("first"), Progress.SILENT);
+    assertHolds(CLONE, "scsi1", 7);
+    assertHolds(VM, "scsi1", 8);
+  }
+
+  @Test
   void aFailedCopyLeavesNothing() throws Exception {
     Progress cut =
         at(
