@@ -11,8 +11,9 @@ import java.util.regex.Pattern;
 /**
  * An empty value clears a field. In an update it becomes an entry of {@code delete}, so the same
  * privileges and rules apply to both spellings. In a creation it counts as not given. An update
- * without a list {@code delete} gets the empty text itself, and so does every other method: there,
- * an omitted parameter may mean "all".
+ * without a list {@code delete} gets the empty text itself or what {@link
+ * Parameters.Builder#emptyAs} names, and so does every other method: there, an omitted parameter
+ * may mean "all".
  */
 final class EmptyValues {
   private static final String DELETE = "delete";
@@ -30,10 +31,6 @@ final class EmptyValues {
           "revert",
           "skiplock",
           "type");
-
-  /** No method shows these, so a client that sends back what it has read leaves them empty. */
-  private static final Set<String> SECRETS =
-      Set.of("client-key", "encryption-key", "keyring", "password", "secret", "token");
 
   /** Deleting one of these destroys its volume, which an unset shell variable must not do. */
   private static final Pattern DESTRUCTIVE = Pattern.compile("unused[0-9]+|vmstate");
@@ -65,21 +62,20 @@ final class EmptyValues {
     Parameters schema = method.parameters();
     boolean update =
         schema.find(DELETE).filter(one -> one.type() instanceof Type.Items).isPresent();
+    Map<String, String> parameters = new LinkedHashMap<>(given);
+    parameters.replaceAll(
+        (name, value) -> value.isBlank() ? schema.emptyAs(name).orElse(value) : value);
     Set<String> cleared = new LinkedHashSet<>();
-    given.forEach(
+    parameters.forEach(
         (name, value) -> {
-          if (schema.isUnset(name, value)
+          if (isEmpty(schema, name, value)
               && isField(method, name)
               && (update || isCreated(method, name))) {
             cleared.add(name);
           }
         });
-    if (cleared.isEmpty()) {
-      return new Applied(given, cleared);
-    }
-    Map<String, String> parameters = new LinkedHashMap<>(given);
     parameters.keySet().removeAll(cleared);
-    if (update) {
+    if (update && !cleared.isEmpty()) {
       Set<String> delete = new LinkedHashSet<>(Type.Items.split(given.getOrDefault(DELETE, "")));
       for (String name : cleared) {
         if (DESTRUCTIVE.matcher(name).matches() && !delete.contains(name)) {
@@ -93,9 +89,13 @@ final class EmptyValues {
     return new Applied(parameters, cleared);
   }
 
+  /** Spaces can be a password. */
+  private static boolean isEmpty(Parameters schema, String name, String value) {
+    return name.equals("password") ? value.isEmpty() : schema.isUnset(name, value);
+  }
+
   private static boolean isField(Method method, String name) {
     return !CONTROLS.contains(name)
-        && !SECRETS.contains(name)
         && !method.parameters().noEffect().containsKey(name)
         && !method.path().contains("{" + name + "}")
         && method

@@ -29,6 +29,7 @@ public final class Parameters {
 
   private final Map<String, NoEffect> noEffect;
   private final Map<String, String> unset;
+  private final Map<String, String> emptyAs;
   private final Map<String, Declared> declared;
   private final List<Family> families;
   private final List<Need> needs;
@@ -39,6 +40,7 @@ public final class Parameters {
     needs = List.copyOf(builder.needs);
     noEffect = Map.copyOf(builder.noEffect);
     unset = Map.copyOf(builder.unset);
+    emptyAs = Map.copyOf(builder.emptyAs);
   }
 
   public static Parameters none() {
@@ -71,6 +73,10 @@ public final class Parameters {
     return value.isBlank() || value.equals(unset.get(name));
   }
 
+  Optional<String> emptyAs(String name) {
+    return Optional.ofNullable(emptyAs.get(name));
+  }
+
   Optional<Declared> find(String name) {
     return Optional.ofNullable(declared.get(name));
   }
@@ -86,6 +92,7 @@ public final class Parameters {
     private final List<Need> needs = new ArrayList<>();
     private final Map<String, String> unset = new LinkedHashMap<>();
     private final Map<String, NoEffect> noEffect = new LinkedHashMap<>();
+    private final Map<String, String> emptyAs = new LinkedHashMap<>();
 
     private Builder() {}
 
@@ -125,6 +132,12 @@ public final class Parameters {
     /** A field's default that its type does not allow. It counts as an empty value. */
     public Builder unsetBy(String name, String defaultValue) {
       unset.put(name, defaultValue);
+      return this;
+    }
+
+    /** The value that an empty one stands for, in an update that has no list {@code delete}. */
+    public Builder emptyAs(String name, String value) {
+      emptyAs.put(name, value);
       return this;
     }
 

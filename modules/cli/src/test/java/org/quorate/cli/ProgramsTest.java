@@ -37,6 +37,7 @@ class ProgramsTest {
                   .pattern("net[0-9]+", Type.STRING, "A network card.")
                   .build()),
           method(Verb.GET, "/nodes/{node}/qemu", Parameters.none()),
+          method(Verb.GET, "/nodes/{node}/qemu/{vmid}/config", Parameters.none()),
           method(
               Verb.POST,
               "/cluster/ha/resources",
@@ -287,6 +288,33 @@ class ProgramsTest {
     assertThat(terminal.run("qm", "pending", "100")).isZero();
     assertThat(terminal.shown())
         .isEqualTo("cur memory: 512\nnew memory: 1024\ncur net0: virtio\ndel net0\ncur tags: a\n");
+  }
+
+  @Test
+  void notesArePrintedEncodedOnOneLine() {
+    Map<String, String> config =
+        Map.of("description", "Zürich: 5%\nweb\n", "digest", "1", "startup", "a:b");
+    String notes = "description: Z%C3%BCrich%3A 5%25%0Aweb%0A\n";
+    Terminal terminal = terminal((verb, path, parameters) -> config);
+    assertThat(terminal.run("qm", "config", "100")).isZero();
+    assertThat(terminal.shown()).isEqualTo(notes + "startup: a:b\n");
+
+    Terminal pending =
+        terminal(
+            (verb, path, parameters) ->
+                List.of(
+                    Map.of("key", "description", "value", "Zürich: 5%\nweb\n"),
+                    Map.of("key", "digest", "value", "1"),
+                    Map.of("key", "lxc", "value", List.of(List.of("lxc.cap.drop", "mknod")))));
+    assertThat(pending.run("qm", "pending", "100")).isZero();
+    assertThat(pending.shown()).isEqualTo("cur " + notes + "cur lxc.cap.drop: mknod\n");
+  }
+
+  @Test
+  void anEmptyValueReachesTheMethod() {
+    Terminal terminal = terminal((verb, path, parameters) -> null);
+    assertThat(terminal.run("qm", "create", "100", "--name", "")).isZero();
+    assertThat(terminal.called).containsExactly("POST /nodes/node1/qemu {name=, vmid=100}");
   }
 
   @Test

@@ -85,6 +85,9 @@ public final class RealmEditor {
           }
           return config.with(set(section, settings));
         });
+    if (removed.contains("password")) {
+      forgetPassword(name);
+    }
     keepPassword(settings, name);
   }
 
@@ -96,6 +99,10 @@ public final class RealmEditor {
     }
     edit(Optional.empty(), config -> config.without(find(config, name).id()));
     files.edit(file -> file.withoutObject("/access/realm/" + name));
+    forgetPassword(name);
+  }
+
+  private void forgetPassword(String name) {
     if (!files.text(RealmFile.secret(name)).isEmpty()) {
       files.editText(RealmFile.secret(name), text -> "");
     }

@@ -84,6 +84,7 @@ final class UserMethods implements MethodSet {
         .optional("comment", AccessParameters.COMMENT, "Comment")
         .optional("email", Type.text(254), "Email address")
         .optional("enable", Type.BOOLEAN, "Enable the account (default: 1)")
+        .emptyAs("expire", "0")
         .optional(
             "expire",
             AccessParameters.EXPIRE,

@@ -70,7 +70,7 @@ public final class HaStartOrderMethods implements MethodSet {
                 .map(Integer::valueOf)
                 .orElse(OrderRule.TIMEOUT_DEFAULT_SECONDS),
             false,
-            call.optional("comment").orElse(null));
+            call.optional("comment").filter(text -> !text.isBlank()).orElse(null));
     order.add(rule);
     return null;
   }

@@ -16,7 +16,7 @@ import org.quorate.host.system.SystemSettings;
 /** A node's name servers, hosts file, time zone, and its reboot. */
 public final class SystemMethods implements MethodSet {
   private static final String NODE = "/nodes/{node}";
-  private static final Type ADDRESS = Type.matching("[0-9.]{7,15}|[0-9A-Fa-f:.]{2,45}");
+  private static final Type ADDRESS = Type.matching("|[0-9.]{7,15}|[0-9A-Fa-f:.]{2,45}");
   private static final Type DOMAINS = Type.matching("[A-Za-z0-9.-]+( +[A-Za-z0-9.-]+){0,5}");
 
   private final SystemSettings settings;
@@ -95,7 +95,10 @@ public final class SystemMethods implements MethodSet {
   private @Nullable Object changeDns(Call call) throws IOException {
     settings.setDns(
         call.string("search"),
-        Stream.of("dns1", "dns2", "dns3").flatMap(name -> call.optional(name).stream()).toList());
+        Stream.of("dns1", "dns2", "dns3")
+            .flatMap(name -> call.optional(name).stream())
+            .filter(server -> !server.isEmpty())
+            .toList());
     return null;
   }
 

@@ -100,6 +100,7 @@ final class ContentMethods implements MethodSet {
             "Set a backup's notes or protection.",
             Parameters.builder()
                 .optional("notes", Type.text(16_384), "Notes for the backup")
+                .emptyAs("protected", "0")
                 .optional("protected", Type.BOOLEAN, "Protect the backup from pruning and removal")
                 .build(),
             rights.backup(ContentMethods::volume),

@@ -182,7 +182,7 @@ public final class ResourceMappings {
     List<String> maps =
         given.isPresent()
             ? Arrays.stream(given.get().split("\0", -1)).filter(map -> !map.isBlank()).toList()
-            : before.maps();
+            : deleted.contains("map") ? List.of() : before.maps();
     if (maps.isEmpty()) {
       throw Refused.parameter("map", "specify at least one node: " + kind.form());
     }

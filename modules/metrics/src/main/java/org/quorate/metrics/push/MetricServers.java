@@ -90,6 +90,9 @@ public final class MetricServers {
   public void update(String name, Settings settings, Optional<String> digest) throws IOException {
     String id = get(name).id();
     file.edit(digest, config -> config.with(changed(config.section(id).orElseThrow(), settings)));
+    if (settings.removed().contains("token")) {
+      clearToken(id);
+    }
     keepToken(id, settings.token());
   }
 
@@ -97,6 +100,10 @@ public final class MetricServers {
   public void delete(String name) throws IOException {
     String id = get(name).id();
     file.edit(Optional.empty(), config -> config.without(id));
+    clearToken(id);
+  }
+
+  private void clearToken(String id) throws IOException {
     if (tree.read(secret(id)).isPresent()) {
       keepToken(id, Optional.of(Secret.of("")));
     }

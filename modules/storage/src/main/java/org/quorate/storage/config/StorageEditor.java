@@ -170,7 +170,13 @@ public final class StorageEditor {
           var readable = StorageDefinition.of(section);
           return config.with(section);
         });
-    storeSecrets(settings, definition(storage.id()));
+    StorageDefinition changed = definition(storage.id());
+    if (delete.contains("password")
+        && changed.type().equals("cifs")
+        && changed.option("username").isPresent()) {
+      file.password(storage.id(), changed.option("username").get(), "");
+    }
+    storeSecrets(settings, changed);
   }
 
   /** Removes the definition and the credentials. The volumes stay. */

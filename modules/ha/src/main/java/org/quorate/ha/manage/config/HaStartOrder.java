@@ -34,6 +34,9 @@ public final class HaStartOrder {
       row.put("after", text(rule.after()));
       row.put("ready", mask.apply(rule.ready().text()));
       row.put("timeout", rule.timeoutSeconds());
+      if (rule.comment() != null) {
+        row.put("comment", rule.comment());
+      }
       if (!file.rules().contains(rule)) {
         row.put("problem", rule.disabled() ? "disabled" : problems(file));
       }
