@@ -35,6 +35,7 @@ import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.pools.PoolMethods;
 import org.quorate.api.qemu.QemuMethods;
 import org.quorate.api.storage.StorageMethods;
+import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
@@ -91,14 +92,15 @@ class TenantRightsTest {
     Guests guests = new Guests(GuestSettings.of(NODE, pve, dir.resolve("run")), storages);
     BackupRunner backups =
         new BackupRunner(
-            guests.driver(),
-            guests.backups()::take,
+            List.of(new BackupRunner.Source(guests.driver(), guests.backups()::take)),
             storages,
             NODE,
             vmid -> false,
             pool -> List.of(),
             () -> "",
-            () -> now);
+            () -> now,
+            BackupDefaults.in(dir.resolve("vzdump.conf")),
+            (_, _) -> {});
     table =
         new MethodTable(
             List.of(
@@ -413,5 +415,20 @@ class TenantRightsTest {
     call(ROOT, "DELETE /pools/empty");
     call(ROOT, "POST /pools poolid=empty");
     denied(BERT, "POST /qemu vmid=120 pool=empty", "VM.Allocate");
+  }
+
+  @Test
+  void aTenantNeitherChoosesAHookScriptNorWritesToADumpDirectory() throws Exception {
+    Path hook = Files.writeString(dir.resolve("hook"), "echo $1 >>" + dir.resolve("phases"));
+    Files.writeString(dir.resolve("vzdump.conf"), "dumpdir: " + dir + "\nscript: /bin/sh " + hook);
+    for (String options :
+        List.of(
+            "", " dumpdir=" + dir, " storage=local script=/bin/true", " storage=local script=")) {
+      assertThatThrownBy(() -> call(ANNA, "POST /vzdump vmid=110" + options))
+          .as(options)
+          .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.status()).isEqualTo(403));
+    }
+    call(ANNA, "POST /vzdump vmid=110 storage=local");
+    assertThat(dir.resolve("phases")).content().contains("backup-end");
   }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,8 +20,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.ArchiveFormat;
 import org.quorate.guest.BackupLog;
+import org.quorate.guest.BackupOptions;
+import org.quorate.guest.FileBackupOptions;
 import org.quorate.guest.NodeKeys;
 import org.quorate.guest.ScriptedAgent;
 import org.quorate.guest.StartOptions;
@@ -36,6 +41,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
 import org.quorate.testing.Suite;
 
 /** Point-in-time copies harm neither the running guest nor its host. */
@@ -364,6 +370,37 @@ class RunningBackupTest {
     assertThat(blocks.jobs()).isEmpty();
     node.guestWrites(VM, "scsi0", "-P 2 0 1M");
     assertThat(node.backUpAsVma(VM, "other", "zstd", Progress.SILENT)).exists();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theArchiveHasTheStateBetweenTheHookPhases(ArchiveFormat format) throws Exception {
+    create(Map.of("scsi0", "store:0.004"));
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    BackupOptions.PointInTime hooks =
+        step -> {
+          assertThatCode(() -> node.guestWrites(VM, "scsi0", "-P 1 0 1M"))
+              .doesNotThrowAnyException();
+          step.run();
+          assertThatCode(() -> node.guestWrites(VM, "scsi0", "-P 2 0 1M"))
+              .doesNotThrowAnyException();
+        };
+    Path dump = Files.createDirectory(dir.resolve("dump"));
+    BackupOptions options =
+        new BackupOptions(
+            new StorageId("none"),
+            "",
+            0,
+            FileBackupOptions.DEFAULT,
+            Optional.of(dump),
+            hooks,
+            format);
+    VolumeId made =
+        node.guests
+            .backups()
+            .take(VM, options, LocalDateTime.of(2026, 12, 19, 18, 0), Progress.SILENT);
+    node.restore(options.target(node.wiring.runtime.storages).path(made), COPY);
+    node.io(COPY, "scsi0", "read -P 1 0 1M");
   }
 
   @Test

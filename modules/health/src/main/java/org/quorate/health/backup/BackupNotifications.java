@@ -45,10 +45,11 @@ public record BackupNotifications(
     long bytes = report.guests().stream().mapToLong(BackupReport.GuestResult::bytes).sum();
     String logs = String.join("\n", report.log());
     String text =
-        !report.error().isEmpty()
+        report.guests().isEmpty() && report.log().isEmpty()
             ? report.error() + "\n"
-            : "%s\nTotal time: %s\nTotal size: %s\n\nLog:\n%s\n"
+            : "%s%s\nTotal time: %s\nTotal size: %s\n\nLog:\n%s\n"
                 .formatted(
+                    report.error().isEmpty() ? "" : report.error() + "\n\n",
                     TemplateHelpers.textTable(table),
                     TemplateHelpers.duration(seconds),
                     ByteSize.text(bytes),

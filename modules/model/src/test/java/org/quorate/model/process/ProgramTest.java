@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.io.ReadLimit;
@@ -32,6 +33,19 @@ class ProgramTest {
     String input = "0123456789abcdef".repeat(20_000);
     assertThat(shell("cat", input).output()).isEqualTo(input);
     assertThat(shell("head -c 3000000 /dev/zero", "").output().length()).isEqualTo(3_000_000);
+  }
+
+  @Test
+  void linesArePassedOnWithoutCountingTowardsTheOutputLimit() throws Exception {
+    List<String> lines = new ArrayList<>();
+    String script = "seq 500000; printf 'a\\r\\n\\n%05000d' 0";
+    Program.Result result =
+        Program.of(List.of("sh", "-c", script))
+            .outputLimit(new ReadLimit(3 << 20))
+            .lines(lines::add)
+            .run(LIMIT);
+    assertThat(result.output()).isEmpty();
+    assertThat(lines).hasSize(500_003).endsWith("500000", "a", "0".repeat(4096), "0".repeat(904));
   }
 
   @Test

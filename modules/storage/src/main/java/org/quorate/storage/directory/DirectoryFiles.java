@@ -94,7 +94,10 @@ public final class DirectoryFiles {
 
   /** Stores the log of a backup, which is removed with it, and returns the log's path. */
   public Path log(VolumeId id, String text) throws IOException {
-    Path file = beside(backup(id), LOG);
+    // As on Proxmox VE, the suffix takes the place of the archive's.
+    Path archive = backup(id);
+    Path file =
+        BackupName.parse(id.name()).map(name -> archive.resolveSibling(name + LOG)).orElseGet(() -> beside(archive, LOG));
     replace(file, text.getBytes(StandardCharsets.UTF_8));
     return file;
   }

@@ -138,6 +138,7 @@ class BackupHookTest {
   void thePhasesSurroundTheSteps(String mode, boolean runs, String told, String middle)
       throws Exception {
     running = runs;
+    Path oldLog = Files.createFile(Path.of(old.toString().replace(".tar", ".log")));
     script("echo \"args $*\"");
     backUp(mode);
     assertThat(steps())
@@ -145,6 +146,7 @@ class BackupHookTest {
     assertThat(log.lines)
         .contains("INFO: args job-start", "INFO: args backup-start " + told + " 100");
     assertThat(old).doesNotExist();
+    assertThat(oldLog).doesNotExist();
   }
 
   @ParameterizedTest
@@ -168,7 +170,7 @@ class BackupHookTest {
             "INFO: job-start store " + dir + "/dump",
             "INFO: backup-end " + guest.apiName() + " web " + archive + " " + archive,
             "INFO: logged 1");
-    assertThat(Path.of(archive + ".log")).exists();
+    assertThat(Path.of(archive.replace(".tar", ".log"))).exists();
   }
 
   @ParameterizedTest

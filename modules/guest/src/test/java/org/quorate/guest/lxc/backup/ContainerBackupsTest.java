@@ -293,6 +293,48 @@ class ContainerBackupsTest extends WithCopyNode {
     node.assertClean();
   }
 
+  @ParameterizedTest
+  @CsvSource({"pool,snapshot", "store,suspend"})
+  void theArchiveInADumpDirectoryHasTheStateBetweenTheHookPhases(String storage, String mode)
+      throws Exception {
+    node.container(storage, "0T", "");
+    node.start();
+    Path hook =
+        Files.writeString(
+            directory.resolve("hook"),
+            "[ -z \"$VMTYPE\" ] || echo $* $VMTYPE $HOSTNAME >"
+                + node.wiring.paths.rootfs(CT).resolve("note"));
+    Path dump = Files.createDirectory(directory.resolve("dump"));
+    new BackupRunner(
+            node.containers.driver(),
+            node.containers.backups(),
+            node.storages,
+            CopyNode.NODE,
+            _ -> false,
+            _ -> List.of(),
+            () -> "demo",
+            InstantSource.system())
+        .run(
+            BackupRequest.of(
+                Map.of(
+                    "all",
+                    "1",
+                    "mode",
+                    mode,
+                    "dumpdir",
+                    dump.toString(),
+                    "script",
+                    "/bin/sh " + hook)),
+            List.of(CT),
+            _ -> true,
+            node);
+
+    assertThat(node.log).contains("INFO: backup mode: " + mode);
+    assertThat(CopyNode.sh(dump, "tar -xOf vzdump-lxc-*.tar ./note"))
+        .isEqualTo("pre-stop " + mode + " 900500 lxc web");
+    node.assertClean();
+  }
+
   @Test
   void aJobBacksUpBothKindsOfGuestInModeStopWithNotesRetentionAndAReport() throws Exception {
     node.container("store", "0T", "");
