@@ -97,7 +97,9 @@ public final class DirectoryFiles {
     // As on Proxmox VE, the suffix takes the place of the archive's.
     Path archive = backup(id);
     Path file =
-        BackupName.parse(id.name()).map(name -> archive.resolveSibling(name + LOG)).orElseGet(() -> beside(archive, LOG));
+        BackupName.parse(id.name())
+            .map(name -> archive.resolveSibling(name + LOG))
+            .orElseGet(() -> beside(archive, LOG));
     replace(file, text.getBytes(StandardCharsets.UTF_8));
     return file;
   }
