@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.Section;
+import org.quorate.model.config.SectionConfig;
 import org.quorate.preflight.Reason.Topic;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
@@ -15,6 +17,7 @@ import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StorageType;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.config.StorageNotices;
 
 /** Checks the storages of {@code storage.cfg}, and the volumes that guests have on them. */
 record StorageChecks(SiteCopy site) {
@@ -36,8 +39,9 @@ record StorageChecks(SiteCopy site) {
     if (!site.has(StorageConfig.PATH)) {
       return items;
     }
+    SectionConfig file = site.sections(StorageConfig.PATH);
     for (StorageDefinition storage : config.storages()) {
-      items.add(of(storage));
+      items.add(of(storage, file.section(storage.id().value())));
     }
     new TreeMap<>(config.skipped())
         .forEach(
@@ -49,7 +53,7 @@ record StorageChecks(SiteCopy site) {
     return items;
   }
 
-  private Item of(StorageDefinition storage) {
+  private Item of(StorageDefinition storage, Optional<Section> section) {
     Item.Draft draft = new Item.Draft();
     unsupported(storage).ifPresent(draft.reasons::add);
     if (storage.isSupported()) {
@@ -60,6 +64,12 @@ record StorageChecks(SiteCopy site) {
             () -> {
               var unused = storage.needed(key);
             });
+      }
+      if (draft.reasons.isEmpty()) { // otherwise the notices repeat them
+        section
+            .map(StorageNotices::of)
+            .orElse(List.of())
+            .forEach(notice -> draft.notes.add(notice.reason()));
       }
       Optional.ofNullable(PACKAGES.get(storage.type()))
           .ifPresent(names -> draft.notes.add("install " + names + " on the hosts"));

@@ -153,6 +153,13 @@ class PreflightTest {
   }
 
   @Test
+  void aStorageOptionWithoutEffectIsANote() throws IOException {
+    file("storage.cfg", STORAGES.replace("pool vms", "pool vms\n\tkrbd 1"));
+    works("ceph");
+    assertThat(item(report("13"), "ceph").notes()).anyMatch(note -> note.contains("krbd"));
+  }
+
+  @Test
   void aStorageMustBeOnTheGuestsNodeUnlessItHoldsOnlyACd() throws IOException {
     file("nodes/b/qemu-server/101.conf", "scsi0: san:vm-101-disk-0\n");
     file("nodes/b/qemu-server/102.conf", "ide2: gone:iso/a.iso,media=cdrom\n");

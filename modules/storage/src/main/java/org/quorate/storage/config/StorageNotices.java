@@ -27,7 +27,8 @@ public final class StorageNotices {
     return notices;
   }
 
-  private static List<FileNotice> of(Section section) {
+  /** Those about one storage that was not skipped. */
+  public static List<FileNotice> of(Section section) {
     List<String> problems = new ArrayList<>();
     List<FileNotice> notices = new ArrayList<>();
     if (StorageType.isSupported(section.type())) {
