@@ -10,12 +10,28 @@ import org.quorate.access.users.UserEntry;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
+import org.quorate.model.config.DefaultValues;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.tree.TextDigest;
 
 /** Adds, changes and deletes realms. */
 public final class RealmEditor {
+  private static final DefaultValues DEFAULTS =
+      new DefaultValues(
+          Map.ofEntries(
+              Map.entry("autocreate", "0"),
+              Map.entry("capath", "/etc/ssl/certs"),
+              Map.entry("case-sensitive", "1"),
+              Map.entry("group_classes", "groupOfNames, group, univentionGroup, ipausergroup"),
+              Map.entry("groups-autocreate", "0"),
+              Map.entry("groups-overwrite", "0"),
+              Map.entry("mode", "ldap"),
+              Map.entry("query-userinfo", "1"),
+              Map.entry("scopes", "email profile"),
+              Map.entry("secure", "0"),
+              Map.entry("user_classes", "inetorgperson, posixaccount, person, user"),
+              Map.entry("verify", "0")));
 
   private final AccessStore files;
   private final RealmFile realms;
@@ -129,6 +145,9 @@ public final class RealmEditor {
       String key = one.getKey();
 
       if (!RealmOptions.has(section.type(), key)) {
+        if (DEFAULTS.isDefault(key, one.getValue())) {
+          continue;
+        }
         throw Refused.parameter(key, "not supported by realms of type " + section.type());
       }
       String value = one.getValue();

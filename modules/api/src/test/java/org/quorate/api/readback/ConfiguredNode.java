@@ -90,7 +90,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The methods that configure objects, on a temporary directory, with tasks that run at once. */
-final class ConfiguredNode implements AutoCloseable {
+public final class ConfiguredNode implements AutoCloseable {
   private static final NodeName NODE = new NodeName("node1");
   private static final FileLock LOCK = (file, edit) -> edit.call();
 
@@ -126,13 +126,13 @@ final class ConfiguredNode implements AutoCloseable {
       """;
 
   final Path pve;
-  final MethodTable table;
+  public final MethodTable table;
 
   private final Path directory;
   private final Tree tree;
   private final ClusterView cluster = new TwoNodes();
 
-  ConfiguredNode(Path directory) throws IOException {
+  public ConfiguredNode(Path directory) throws IOException {
     this.directory = directory;
     pve = directory.resolve("pve");
     write("pve/storage.cfg", STORAGES.formatted(directory));
@@ -161,7 +161,7 @@ final class ConfiguredNode implements AutoCloseable {
   }
 
   /** Writes a file below the temporary directory. */
-  Path write(String file, String text) throws IOException {
+  public Path write(String file, String text) throws IOException {
     Files.createDirectories(directory.resolve(file).getParent());
     return Files.writeString(directory.resolve(file), text);
   }

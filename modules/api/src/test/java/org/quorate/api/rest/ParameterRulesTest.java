@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,9 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,13 +21,13 @@ import org.quorate.api.Method;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
+import org.quorate.api.SpecifiedDefaults;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.readback.ConfiguredNode;
 import org.quorate.api.schema.Coverage;
 import org.quorate.model.NodeName;
-import org.quorate.model.Upid;
-import org.quorate.testing.SharedData;
 
 /** Parameters without effect, and parameters at their default value, in every method. */
 class ParameterRulesTest {
@@ -40,8 +36,6 @@ class ParameterRulesTest {
   /** The parameters that are refused, by what ignoring them would endanger. */
   private static final Map<String, List<String>> DANGEROUS =
       Map.of(
-          "logins would need no second factor",
-          List.of("tfa"),
           "an interface would be in another network",
           List.of("ovs_bonds", "ovs_bridge", "ovs_options", "ovs_ports", "ovs_tag"),
           "the wrong instance of a migrating VM would start or stop",
@@ -64,9 +58,6 @@ class ParameterRulesTest {
               "port",
               "skip-cert-verification",
               "zfs-base-path"));
-
-  /** A parameter of the specification with a default that is a value, and not prose. */
-  private static final Pattern DEFAULT = Pattern.compile("([\\w-]+):.*:default=([^ ]+)");
 
   @TempDir private static Path directory;
   private static MatrixCluster cluster;
@@ -138,7 +129,7 @@ class ParameterRulesTest {
     }
     assertThat(refused)
         .isSubsetOf(DANGEROUS.values().stream().flatMap(List::stream).toList())
-        .contains("tfa");
+        .contains("stateuri");
   }
 
   @Test
@@ -159,17 +150,11 @@ class ParameterRulesTest {
 
   @Test
   void everyDefaultOfTheSpecificationIsAccepted() throws IOException {
-    Map<String, Method> ours =
-        cluster.methods.stream()
-            .collect(Collectors.toMap(one -> MatrixRow.key(one.verb(), one.path()), one -> one));
+    SpecifiedDefaults defaults = new SpecifiedDefaults();
     List<String> refused = new ArrayList<>();
     int tried = 0;
-    for (String[] fields : specification()) {
-      Method method = ours.get(MatrixRow.key(Verb.valueOf(fields[2]), fields[1]));
-      if (method == null) {
-        continue;
-      }
-      for (Map.Entry<String, String> one : defaults(fields).entrySet()) {
+    for (Method method : cluster.methods) {
+      for (Map.Entry<String, String> one : defaults.of(method).entrySet()) {
         try {
           tried++;
           send(method, one.getKey(), one.getValue());
@@ -182,41 +167,19 @@ class ParameterRulesTest {
     assertThat(tried).isGreaterThan(400);
   }
 
-  /** The real handler, which checks the values and their combination before it starts its task. */
   @Test
-  void aVmCanBeCreatedWithEveryDefault() throws IOException {
-    Map<String, String> given =
-        new HashMap<>(Map.of("vmid", "300", "force", "0", "unique", "0", "storage", "local"));
-    specification().stream()
-        .filter(fields -> fields[1].equals("/nodes/{node}/qemu") && fields[2].equals("POST"))
-        .forEach(fields -> given.putAll(defaults(fields)));
-    assertThat(given).containsEntry("vcpus", "0");
-    Object task =
-        new MethodTable(List.of(() -> cluster.methods))
-            .answer(
-                Verb.POST,
-                "/nodes/node1/qemu",
-                given,
-                (type, id, user, body) -> new Upid(NODE, 1, 1, 1, type, id, user.toString()));
-    assertThat(task).asString().contains(":qmcreate:300:");
-  }
-
-  private static List<String[]> specification() throws IOException {
-    return Files.readAllLines(SharedData.path("spec/api-endpoints.tsv")).stream()
-        .skip(1)
-        .map(line -> line.split("\t", -1))
-        .toList();
-  }
-
-  private static Map<String, String> defaults(String[] fields) {
-    Map<String, String> defaults = new HashMap<>();
-    for (String parameter : fields[4].split("; ", -1)) {
-      Matcher one = DEFAULT.matcher(parameter);
-      if (one.matches() && !fields[1].contains("{" + one.group(1) + "}")) {
-        defaults.put(one.group(1), one.group(2));
-      }
+  void aNewVmTakesTheParametersOfARestoreIfTheyAreHarmless() throws IOException {
+    try (ConfiguredNode node = new ConfiguredNode(directory.resolve("node"))) {
+      Map<String, String> given =
+          Map.of("vmid", "300", "force", "0", "unique", "0", "storage", "local", "vcpus", "0");
+      var unused =
+          node.table.answer(Verb.POST, "/nodes/node1/qemu", given, new TasksAtOnce(NODE, log));
     }
-    return defaults;
+    assertThat(log.getFirst()).startsWith("WARN: parameter 'storage' has no effect");
+    assertThat(log).endsWith("TASK OK");
+    assertThat(directory.resolve("node/pve/nodes/node1/qemu-server/300.conf"))
+        .content()
+        .doesNotContain("vcpus");
   }
 
   /** Some valid values of a type. */

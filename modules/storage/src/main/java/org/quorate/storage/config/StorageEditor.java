@@ -9,6 +9,7 @@ import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 import org.quorate.model.StorageId;
+import org.quorate.model.config.DefaultValues;
 import org.quorate.model.config.Section;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StorageConfig;
@@ -18,6 +19,25 @@ import org.quorate.storage.node.Storages;
 
 /** Adds, changes and removes the storages of storage.cfg. */
 public final class StorageEditor {
+  private static final DefaultValues DEFAULTS =
+      new DefaultValues(
+          Map.ofEntries(
+              Map.entry("create-base-path", "1"),
+              Map.entry("create-subdirs", "1"),
+              Map.entry("fuse", "0"),
+              Map.entry("is_mountpoint", "0"),
+              Map.entry("krbd", "0"),
+              Map.entry("mkdir", "1"),
+              Map.entry("nocow", "0"),
+              Map.entry("preallocation", "metadata"),
+              Map.entry("saferemove", "0"),
+              Map.entry("saferemove-stepsize", "32"),
+              Map.entry("shared", "0"),
+              Map.entry("smbversion", "default"),
+              Map.entry("snapshot-as-volume-chain", "0"),
+              Map.entry("sparse", "0"),
+              Map.entry("tagged_only", "0")));
+
   /** Restores the masked parts of an option, such as a password in mount options. */
   @FunctionalInterface
   public interface Unmasking {
@@ -100,11 +120,13 @@ public final class StorageEditor {
     for (Map.Entry<String, String> given : settings.options().entrySet()) {
       String key = given.getKey();
       String value = unmasking.toStore(key, given.getValue(), section.get(key));
-      type.refusal(key, value)
-          .ifPresent(
-              why -> {
-                throw Refused.parameter(key, why);
-              });
+      Optional<String> refusal = type.refusal(key, value);
+      if (refusal.isPresent() && DEFAULTS.isDefault(key, value)) {
+        continue;
+      }
+      if (refusal.isPresent()) {
+        throw Refused.parameter(key, refusal.get());
+      }
       if (key.equals("prune-backups")) {
         var readable = Retention.parse(value);
       }

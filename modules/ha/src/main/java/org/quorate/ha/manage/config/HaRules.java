@@ -186,7 +186,9 @@ public final class HaRules {
       }
       case ResourceAffinityRule.TYPE -> {
         properties.refuse("nodes", NOT_THIS_TYPE + type);
-        properties.refuse("strict", NOT_THIS_TYPE + type);
+        if (!Flag.isOff(given.getOrDefault("strict", ""))) {
+          properties.refuse("strict", NOT_THIS_TYPE + type);
+        }
         Affinity affinity = properties.required("affinity", Affinity::parse);
         yield new ResourceAffinityRule(id, about, affinity, disabled, comment);
       }
