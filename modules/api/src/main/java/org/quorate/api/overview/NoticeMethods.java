@@ -78,10 +78,7 @@ public final class NoticeMethods implements MethodSet {
   public static List<FileNotice> ofNode(Path vzdumpConf, StorageConfig storages, NodeName node) {
     List<FileNotice> notices = new ArrayList<>();
     try {
-      BackupDefaults.in(vzdumpConf)
-          .read()
-          .warnings()
-          .forEach(warning -> notices.add(new FileNotice(vzdumpConf.toString(), 0, warning)));
+      notices.addAll(BackupDefaults.in(vzdumpConf).read().notices());
       if (Files.exists(vzdumpConf)) {
         FileText.of(ReadLimit.DEFAULT.readBytes(vzdumpConf))
             .notices()

@@ -190,8 +190,14 @@ class EveryFileTest {
             "\nrealm-sync: never\n\tschedule sometimes",
             "\nvzdump: nightly\n\tschedule daily\n\tall 1\n\tstorage gone",
             "\nvzdump: nightly\n\tschedule daily\n\tall 1\n\tcolour red"),
-        row("vzdump.cron", Syntax.OTHER, "0 2 * * * root vzdump --all 1", "nonsense"),
-        row(VZDUMP_CONF, Syntax.OTHER, "compress: zstd", "no colon", "bwlimit: fast"),
+        row(
+            "vzdump.cron",
+            Syntax.OTHER,
+            "0 2 * * * root vzdump --all 1",
+            "nonsense",
+            "MAILTO=root",
+            "0 3 * * * root vzdump --all 1 --colour red"),
+        row(VZDUMP_CONF, Syntax.OPTIONS, "compress: zstd", "mode: sometimes", "pigz: 4"),
         sections("replication.cfg", "local: 100-0\n\ttarget n2", "\trate fast"),
         sections(
             "status.cfg",
@@ -381,7 +387,19 @@ class EveryFileTest {
     Set<String> elsewhere =
         Set.of(
             // In backups, containers and the host's own configuration.
-            "qemu-server.conf", "pct.conf", "resolv.conf", "common.conf");
+            "qemu-server.conf",
+            "pct.conf",
+            "resolv.conf",
+            "common.conf",
+            // Named only to say that they have no effect.
+            "controllers.cfg",
+            "dns.cfg",
+            "fabrics.cfg",
+            "ipams.cfg",
+            "plugins.cfg",
+            "subnets.cfg",
+            "vnets.cfg",
+            "zones.cfg");
     Set<String> listed = new HashSet<>(elsewhere);
     table().forEach(row -> listed.add(Path.of(row.path()).getFileName().toString()));
     Pattern literal = Pattern.compile("\"((?:[\\w./-]*/)?([\\w-]+\\.(?:cfg|conf|cron)))\"");
@@ -395,10 +413,7 @@ class EveryFileTest {
             literal
                 .matcher(Files.readString(source))
                 .results()
-                .filter(
-                    name ->
-                        !NoticeSources.STATE.matcher(name.group(1)).matches()
-                            && !name.group(1).startsWith("sdn/"))
+                .filter(name -> !NoticeSources.STATE.matcher(name.group(1)).matches())
                 .forEach(name -> found.add(name.group(2)));
           }
         }

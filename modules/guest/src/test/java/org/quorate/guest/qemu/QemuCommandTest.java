@@ -59,6 +59,13 @@ class QemuCommandTest {
     assertThat(given).isEqualTo(saved);
   }
 
+  @Test
+  void anIsoImageMayHaveSpacesAndParenthesesInItsName() {
+    LaunchSpec launch =
+        build(values("ide2: local:iso/virtio-win (1).iso,media=cdrom\n"), host("7.2.22", false));
+    assertThat(launch.argv()).anyMatch(word -> word.contains("/virtio-win (1).iso"));
+  }
+
   private static String shown(LaunchSpec launch) {
     StringBuilder text = new StringBuilder();
     for (String word : launch.argv()) {

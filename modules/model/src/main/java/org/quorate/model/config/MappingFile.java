@@ -1,6 +1,5 @@
 package org.quorate.model.config;
 
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,8 +51,8 @@ public record MappingFile(Map<String, Entry> entries) {
 
   /** Reads a file below {@code /etc/pve}; empty text if it does not exist. */
   @FunctionalInterface
-  public interface Texts {
-    String of(String path) throws IOException;
+  public interface Texts<E extends Exception> {
+    String of(String path) throws E;
   }
 
   /**
@@ -67,7 +66,7 @@ public record MappingFile(Map<String, Entry> entries) {
   }
 
   /** The mappings in all {@link #paths} of a kind. */
-  public static MappingFile read(String kind, Texts texts) throws IOException {
+  public static <E extends Exception> MappingFile read(String kind, Texts<E> texts) throws E {
     Map<String, Entry> entries = new LinkedHashMap<>();
     for (String path : paths(kind)) {
       parse(texts.of(path)).entries().forEach(entries::putIfAbsent);
@@ -81,7 +80,8 @@ public record MappingFile(Map<String, Entry> entries) {
   }
 
   /** What has no effect in one of the {@link #paths} of a kind. */
-  public static List<FileNotice> notices(String kind, String path, Texts texts) throws IOException {
+  public static <E extends Exception> List<FileNotice> notices(
+      String kind, String path, Texts<E> texts) throws E {
     Map<String, String> defined = new HashMap<>();
     for (String earlier : paths(kind).subList(0, paths(kind).indexOf(path))) {
       parse(texts.of(earlier)).entries().keySet().forEach(name -> defined.put(name, earlier));
