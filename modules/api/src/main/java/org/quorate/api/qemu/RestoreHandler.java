@@ -23,13 +23,11 @@ import org.quorate.storage.VolumeId;
 /** Handles a create request that restores a guest from a backup. */
 record RestoreHandler(
     Guests guests, HaGuestRules ha, GuestRegistrations registrations, BandwidthLimit speed) {
+  /** Beside the disks and devices, the options that guard the VM's data and who may log in. */
+  private static final Set<String> GUARDS = Set.of("protection", "cipassword", "sshkeys", "ciuser");
+
   /** Checks what can be checked, and restores in a task. */
   Object start(Call call) throws IOException {
-    if (!GuestOptions.given(call).isEmpty()) {
-      throw ApiException.parameter(
-          "archive",
-          "VM options cannot be set during a restore: change them afterwards with 'qm set'.");
-    }
     VmId vmid = call.vmid();
     Path archive = archive(call);
     Restores.Request request =
@@ -38,7 +36,7 @@ record RestoreHandler(
             call.flag("force", false) && AllocationRights.mayReplace(call, vmid),
             call.flag("unique", false));
     VmConfig saved = guests.restores().config(archive);
-
+    ignoreOptions(call, saved);
     Set<StorageId> storages = Restores.targetStorages(saved, request);
 
     guests.restores().check(archive, vmid, request);
@@ -58,6 +56,17 @@ record RestoreHandler(
               first.begin(guests.driver(), ha, vmid, log);
             })
         .toString();
+  }
+
+  /** A restored VM has the options of its backup. */
+  private static void ignoreOptions(Call call, VmConfig saved) {
+    String remedy = "change it after the restore with 'qm set'";
+    for (String key : GuestOptions.given(call).keySet()) {
+      if (call.extra().containsKey(key) || (GUARDS.contains(key) && call.differs(key, "0"))) {
+        throw ApiException.parameter(key, "cannot be set during a restore: " + remedy + ".");
+      }
+      call.ignore(key, saved.get(key).orElse("0"), "the backup's value applies; " + remedy);
+    }
   }
 
   private Path archive(Call call) throws IOException {

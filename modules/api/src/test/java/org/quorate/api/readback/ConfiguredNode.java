@@ -126,6 +126,8 @@ public final class ConfiguredNode implements AutoCloseable {
       """;
 
   final Path pve;
+  final Storages storages;
+  final Guests guests;
   public final MethodTable table;
 
   private final Path directory;
@@ -153,6 +155,8 @@ public final class ConfiguredNode implements AutoCloseable {
         "host/etc/network/interfaces",
         "auto lo\niface lo inet loopback\niface eth0 inet manual\niface eth1 inet manual\n");
     tree = new Tree(pve, Tree.LIMIT);
+    storages = new Storages(pve.resolve("storage.cfg"), NODE);
+    guests = new Guests(GuestSettings.of(NODE, pve, directory.resolve("run")), storages);
     List<MethodSet> sets = new ArrayList<>(clusterWide());
     sets.addAll(host());
     sets.addAll(ha());
@@ -261,8 +265,6 @@ public final class ConfiguredNode implements AutoCloseable {
   }
 
   private List<MethodSet> guests() {
-    Storages storages = new Storages(pve.resolve("storage.cfg"), NODE);
-    Guests guests = new Guests(GuestSettings.of(NODE, pve, directory.resolve("run")), storages);
     GuestRegistrations registrations = new GuestRegistrations(tree, LOCK);
     HaRequests ha = new NotManaged();
     ReplicationConfig.Locations here =
