@@ -25,7 +25,7 @@ def done(upid):
 with open(os.environ["API_TEMPLATE"], "rb") as template:
     done(node.storage("local").upload.create(content="vztmpl", filename=template))
 
-vmid = api.cluster.nextid.get()
+vmid = int(api.cluster.nextid.get())
 done(node.lxc.create(
     vmid=vmid, ostemplate="local:vztmpl/busybox.tar.zst", hostname="small", memory=64, swap=0, rootfs="local:1",
     password="not a secret", net0="name=eth0,bridge=vmbr0,ip=192.0.2.7/24", features=""))
@@ -45,7 +45,7 @@ assert "eth0" in [interface["name"] for interface in container.interfaces.get()]
 assert [row["type"] for row in api.cluster.resources.get(type="vm") if row["vmid"] == int(vmid)] == ["lxc"]
 done(container.status.shutdown.create())
 
-copy = api.cluster.nextid.get()
+copy = int(api.cluster.nextid.get())
 done(container.clone.create(newid=copy, hostname="copy", full=1))
 assert node.lxc(copy).config.get()["hostname"] == "copy"
 

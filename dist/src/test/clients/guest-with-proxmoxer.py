@@ -37,7 +37,7 @@ api = proxmoxer.ProxmoxAPI(HOST, port=int(PORT), user=USER, token_name=TOKEN, to
 print("version", api.version.get()["version"])
 node = api.nodes(NODE)
 
-vmid = api.cluster.nextid.get()
+vmid = int(api.cluster.nextid.get())
 done(node, node.qemu.create(
     vmid=vmid, name="small", memory=64, scsihw="virtio-scsi-pci",
     scsi0="local:1,format=qcow2", net0="virtio,bridge=vmbr0,link_down=1"))
@@ -62,7 +62,7 @@ done(node, guest.status.stop.create())
 done(node, guest.snapshot("before").rollback.create())
 done(node, guest.snapshot("before").delete())
 
-copy = api.cluster.nextid.get()
+copy = int(api.cluster.nextid.get())
 done(node, guest.clone.create(newid=copy, name="copy", full=1))
 assert node.qemu(copy).config.get()["name"] == "copy"
 

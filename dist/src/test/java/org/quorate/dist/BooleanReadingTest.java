@@ -34,6 +34,7 @@ class BooleanReadingTest {
       Map.ofEntries(
           Map.entry("model/config/Flag.java", "case "), // the one place
           Map.entry("ha/lrm/Jobs.java", "timeout"), // a number
+          Map.entry("ha/manage/commands/RequestProgress.java", "timeout"), // a number
           Map.entry("guest/config/Memory.java", "shares"), // a number
           Map.entry("guest/backup/job/", "case \"0\" -> \"\""), // a choice of compression
           Map.entry("ha/files/Json.java", "asString"), // Perl's truth in Proxmox VE's JSON

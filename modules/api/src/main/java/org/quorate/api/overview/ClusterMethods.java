@@ -203,6 +203,7 @@ public final class ClusterMethods implements MethodSet {
     return task.get("starttime") instanceof Number number ? number.longValue() : 0;
   }
 
+  /** A string, as from Proxmox VE: the client libraries for Go fail on a number. */
   private Object nextId(Call call) {
     Set<VmId> taken = guests.all().stream().map(Guest::id).collect(Collectors.toSet());
     if (call.optional("vmid").isPresent()) {
@@ -210,11 +211,11 @@ public final class ClusterMethods implements MethodSet {
       if (taken.contains(wanted)) {
         throw ApiException.parameter("vmid", "VM " + wanted + " already exists");
       }
-      return wanted.value();
+      return wanted.toString();
     }
     Set<VmId> unusable = new HashSet<>(taken);
     unusable.addAll(ResourceVisibility.reservedForOthers(call, users.get()));
-    return NextId.of(guests.datacenterCfg(), unusable).value();
+    return NextId.of(guests.datacenterCfg(), unusable).toString();
   }
 
   private static Map<String, Object> entry(LogEntry entry) {

@@ -269,8 +269,8 @@ class ClusterMethodsTest {
 
   @Test
   void theNextFreeNumber() {
-    assertThat(answer(Map.of())).isEqualTo(103);
-    assertThat(answer(Map.of("vmid", "500"))).isEqualTo(500);
+    assertThat(answer(Map.of())).isEqualTo("103");
+    assertThat(answer(Map.of("vmid", "500"))).isEqualTo("500");
     assertThatThrownBy(() -> answer(Map.of("vmid", "101")))
         .isInstanceOf(ApiException.class)
         .extracting(e -> ((ApiException) e).errors())
@@ -306,15 +306,16 @@ class ClusterMethodsTest {
     Caller tenant = new Caller(UserId.parse("anna@pve"), "192.0.2.9", null, null, false);
     Tasks none = new TasksAtOnce(new NodeName("n1"), List.of());
     assertThat(table.answer(table.find(Verb.GET, "/cluster/nextid"), tenant, Map.of(), none))
-        .isEqualTo(105);
-    assertThat(answer(Map.of())).isEqualTo(103);
+        .isEqualTo("105");
+    assertThat(answer(Map.of())).isEqualTo("103");
   }
 
   @Test
   void withoutTheMountItSaysWhatToDo() {
     assertThatThrownBy(() -> new GuestConfigs(etcPve.resolve("absent")).all())
         .isInstanceOfSatisfying(
-            Refused.class, refused -> assertThat(ApiException.of(refused).status()).isEqualTo(500))
+            Refused.class,
+            refused -> assertThat(ApiException.of(refused).status()).isEqualTo("500"))
         .hasMessageContaining("quorate-clusterfs is starting or stopped");
   }
 
