@@ -70,7 +70,7 @@ final class EmptyValues {
         (name, value) -> {
           if (isEmpty(schema, name, value)
               && isField(method, name)
-              && (update || isCreated(method, name))) {
+              && (update || schema.isOmittedIfEmpty(name) || isCreated(method, name))) {
             cleared.add(name);
           }
         });

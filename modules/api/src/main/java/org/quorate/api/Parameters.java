@@ -1,10 +1,12 @@
 package org.quorate.api;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** A method's schema: which parameters it takes, of what type, and which need which. */
@@ -30,6 +32,7 @@ public final class Parameters {
   private final Map<String, NoEffect> noEffect;
   private final Map<String, String> unset;
   private final Map<String, String> emptyAs;
+  private final Set<String> omittedIfEmpty;
   private final Map<String, Declared> declared;
   private final List<Family> families;
   private final List<Need> needs;
@@ -41,6 +44,7 @@ public final class Parameters {
     noEffect = Map.copyOf(builder.noEffect);
     unset = Map.copyOf(builder.unset);
     emptyAs = Map.copyOf(builder.emptyAs);
+    omittedIfEmpty = Set.copyOf(builder.omittedIfEmpty);
   }
 
   public static Parameters none() {
@@ -77,6 +81,10 @@ public final class Parameters {
     return Optional.ofNullable(emptyAs.get(name));
   }
 
+  boolean isOmittedIfEmpty(String name) {
+    return omittedIfEmpty.contains(name);
+  }
+
   Optional<Declared> find(String name) {
     return Optional.ofNullable(declared.get(name));
   }
@@ -93,6 +101,7 @@ public final class Parameters {
     private final Map<String, String> unset = new LinkedHashMap<>();
     private final Map<String, NoEffect> noEffect = new LinkedHashMap<>();
     private final Map<String, String> emptyAs = new LinkedHashMap<>();
+    private final Set<String> omittedIfEmpty = new HashSet<>();
 
     private Builder() {}
 
@@ -138,6 +147,12 @@ public final class Parameters {
     /** The value that an empty one stands for, in an update that has no list {@code delete}. */
     public Builder emptyAs(String name, String value) {
       emptyAs.put(name, value);
+      return this;
+    }
+
+    /** The fields of an update that replaces its whole object, where omitting one clears it. */
+    public Builder omittedIfEmpty(String... names) {
+      omittedIfEmpty.addAll(List.of(names));
       return this;
     }
 

@@ -16,7 +16,7 @@ import org.quorate.host.system.SystemSettings;
 /** A node's name servers, hosts file, time zone, and its reboot. */
 public final class SystemMethods implements MethodSet {
   private static final String NODE = "/nodes/{node}";
-  private static final Type ADDRESS = Type.matching("|[0-9.]{7,15}|[0-9A-Fa-f:.]{2,45}");
+  private static final Type ADDRESS = Type.matching("[0-9.]{7,15}|[0-9A-Fa-f:.]{2,45}");
   private static final Type DOMAINS = Type.matching("[A-Za-z0-9.-]+( +[A-Za-z0-9.-]+){0,5}");
 
   private final SystemSettings settings;
@@ -46,6 +46,7 @@ public final class SystemMethods implements MethodSet {
                 .optional("dns1", ADDRESS, "First DNS server")
                 .optional("dns2", ADDRESS, "Second DNS server")
                 .optional("dns3", ADDRESS, "Third DNS server")
+                .omittedIfEmpty("dns1", "dns2", "dns3")
                 .build(),
             modify,
             this::changeDns),
@@ -95,10 +96,7 @@ public final class SystemMethods implements MethodSet {
   private @Nullable Object changeDns(Call call) throws IOException {
     settings.setDns(
         call.string("search"),
-        Stream.of("dns1", "dns2", "dns3")
-            .flatMap(name -> call.optional(name).stream())
-            .filter(server -> !server.isEmpty())
-            .toList());
+        Stream.of("dns1", "dns2", "dns3").flatMap(name -> call.optional(name).stream()).toList());
     return null;
   }
 
