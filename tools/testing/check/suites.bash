@@ -161,8 +161,9 @@ suite_console() {
 }
 
 suite_clients() {
-  prepare_package
+  prepare_package lab containers
   stage "clients of the REST API" bin/test-clients
+  tagged clients
 }
 
 suite_package() {

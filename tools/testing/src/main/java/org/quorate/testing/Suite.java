@@ -23,6 +23,9 @@ public final class Suite {
   /** What limited accounts can read, change and do over REST in a lab. */
   public static final String ACCESS = "access";
 
+  /** The request sequences of third-party clients, replayed in a lab. */
+  public static final String CLIENTS = "clients";
+
   /** Notifications, incidents and the shipped Prometheus rules in a lab. */
   public static final String MONITORING = "monitoring";
 

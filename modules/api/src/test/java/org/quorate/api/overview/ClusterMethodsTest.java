@@ -202,7 +202,7 @@ class ClusterMethodsTest {
     assertThat(rows).hasSize(5);
     assertThat(row(rows, "qemu/103").get("name")).isEqualTo("old");
     assertThat(row(rows, "qemu/104").get("name")).isEqualTo("wide");
-    assertThat(answer(Map.of())).isEqualTo(105);
+    assertThat(answer(Map.of())).isEqualTo("105");
   }
 
   @Test
@@ -212,9 +212,9 @@ class ClusterMethodsTest {
     assertThat(row(get("/cluster/resources", Map.of("type", "vm")), "lxc/103"))
         .extracting("type", "vmid", "name", "node", "status", "maxcpu", "maxmem", "tags")
         .containsExactly("lxc", 103, "mail", "n1", "unknown", 4, 64L << 20, "a");
-    assertThat(answer(Map.of())).isEqualTo(104);
+    assertThat(answer(Map.of())).isEqualTo("104");
     Files.writeString(etcPve.resolve("datacenter.cfg"), "\ufeffNext-ID:lower=103,upper=200\r\n");
-    assertThat(answer(Map.of())).isEqualTo(104);
+    assertThat(answer(Map.of())).isEqualTo("104");
   }
 
   @Test
@@ -314,8 +314,7 @@ class ClusterMethodsTest {
   void withoutTheMountItSaysWhatToDo() {
     assertThatThrownBy(() -> new GuestConfigs(etcPve.resolve("absent")).all())
         .isInstanceOfSatisfying(
-            Refused.class,
-            refused -> assertThat(ApiException.of(refused).status()).isEqualTo("500"))
+            Refused.class, refused -> assertThat(ApiException.of(refused).status()).isEqualTo(500))
         .hasMessageContaining("quorate-clusterfs is starting or stopped");
   }
 

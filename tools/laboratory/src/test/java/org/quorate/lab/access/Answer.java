@@ -11,8 +11,9 @@ import tools.jackson.databind.json.JsonMapper;
  * @param taskStatus the exit status of the task that the request started, if it started one
  * @param taskLog the log of that task, or empty
  */
-record Answer(int status, String head, String body, Optional<String> taskStatus, String taskLog) {
-  JsonNode data() {
+public record Answer(
+    int status, String head, String body, Optional<String> taskStatus, String taskLog) {
+  public JsonNode data() {
     return JsonMapper.shared().readTree(body).path("data");
   }
 

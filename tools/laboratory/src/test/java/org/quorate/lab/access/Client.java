@@ -28,16 +28,16 @@ import tools.jackson.databind.JsonNode;
  * @param credentials the headers that authenticate a request
  * @param entry the node that receives the requests, and forwards those for other nodes
  */
-record Client(String name, Map<String, String> credentials, LabNode entry) {
+public record Client(String name, Map<String, String> credentials, LabNode entry) {
   /** For one request or task, on a machine that is busy with other work. */
-  static final Duration LIMIT = Duration.ofMinutes(3);
+  public static final Duration LIMIT = Duration.ofMinutes(3);
 
   /** The lab's nodes listen on the loopback interface of the test's own network namespace. */
   private static final SSLSocketFactory TLS = UnverifiedTls.context().getSocketFactory();
 
   private static final String BOUNDARY = "quorate-lab-upload";
 
-  static Client login(String user, String password, LabNode entry) {
+  public static Client login(String user, String password, LabNode entry) {
     JsonNode ticket =
         new Client(user, Map.of(), entry)
             .require(Request.post("/access/ticket", "username=" + user, "password=" + password));
@@ -52,38 +52,45 @@ record Client(String name, Map<String, String> credentials, LabNode entry) {
   }
 
   /** Creates an API token with all privileges of this user, and returns its client. */
-  Client newToken(String id) {
+  public Client newToken(String id) {
     JsonNode token = require(Request.post("/access/users/" + name + "/token/" + id, "privsep=0"));
     String tokenId = name + "!" + id;
     String header = "PVEAPIToken=" + tokenId + "=" + token.path("value").asString();
     return new Client(tokenId, Map.of("Authorization", header), entry);
   }
 
-  Client through(LabNode node) {
+  public Client through(LabNode node) {
     return new Client(name, credentials, node);
   }
 
   /** Sends the request and waits for the task that it starts. */
-  Answer send(Request request) {
-    if (request.verb().equals("GET")) {
-      return exchange("GET", request.path() + "?" + request.form(), "", new byte[0]);
-    }
-    if (request.verb().equals("DELETE")) {
-      return withTask(exchange("DELETE", request.path() + "?" + request.form(), "", new byte[0]));
+  public Answer send(Request request) {
+    Answer answer = begin(request);
+    return request.verb().equals("GET") ? answer : withTask(answer);
+  }
+
+  /** Sends the request without waiting for its task. */
+  public Answer begin(Request request) {
+    if (request.verb().equals("GET") || request.verb().equals("DELETE")) {
+      return exchange(request.verb(), request.path() + "?" + request.form(), "", new byte[0]);
     }
     byte[] form = request.form().getBytes(UTF_8);
-    return withTask(
-        exchange(request.verb(), request.path(), "application/x-www-form-urlencoded", form));
+    return exchange(request.verb(), request.path(), "application/x-www-form-urlencoded", form);
+  }
+
+  /** Sends a JSON object as the body, without waiting for the task. */
+  public Answer beginJson(String verb, String path, String json) {
+    return exchange(verb, path, "application/json", json.getBytes(UTF_8));
   }
 
   /** Sends a request that has to succeed, and returns its data. */
-  JsonNode require(Request request) {
+  public JsonNode require(Request request) {
     Answer answer = send(request);
     assertThat(answer.succeeded()).as("%s: %s: %s", this, request, answer).isTrue();
     return answer.data();
   }
 
-  Answer upload(LabNode node, String storage, String content, String fileName, byte[] file) {
+  public Answer upload(LabNode node, String storage, String content, String fileName, byte[] file) {
     String part = "--" + BOUNDARY + "\r\nContent-Disposition: form-data; name=";
     var form = new ByteArrayOutputStream();
     form.writeBytes((part + "\"content\"\r\n\r\n" + content + "\r\n").getBytes(UTF_8));
@@ -95,7 +102,8 @@ record Client(String name, Map<String, String> credentials, LabNode entry) {
         exchange("POST", path, "multipart/form-data; boundary=" + BOUNDARY, form.toByteArray()));
   }
 
-  private Answer withTask(Answer answer) {
+  /** Waits for the task that the answer names, if it names one. */
+  public Answer withTask(Answer answer) {
     if (answer.status() != 200 || !answer.data().isString()) {
       return answer;
     }

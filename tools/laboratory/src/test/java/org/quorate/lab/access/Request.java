@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
  *
  * @param path below {@code /api2/json}, percent-encoded
  */
-record Request(String verb, String path, Map<String, String> parameters) {
+public record Request(String verb, String path, Map<String, String> parameters) {
   /** Each parameter is given as {@code name=value}. */
-  static Request of(String verb, String path, String... parameters) {
+  public static Request of(String verb, String path, String... parameters) {
     return new Request(verb, path, Map.of()).with(parameters);
   }
 
