@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.quorate.model.config.Flag;
 
 /**
  * An empty value clears a field. In an update it becomes an entry of {@code delete}, so the same
@@ -34,6 +35,10 @@ final class EmptyValues {
 
   /** Deleting one of these destroys its volume, which an unset shell variable must not do. */
   private static final Pattern DESTRUCTIVE = Pattern.compile("unused[0-9]+|vmstate");
+
+  /** The same holds for these if the call has {@code force}. */
+  private static final Pattern DISK =
+      Pattern.compile("(?:ide|sata|scsi|virtio|efidisk|tpmstate)[0-9]+");
 
   /**
    * The parameters of a call after the rule was applied.
@@ -77,12 +82,16 @@ final class EmptyValues {
     parameters.keySet().removeAll(cleared);
     if (update && !cleared.isEmpty()) {
       Set<String> delete = new LinkedHashSet<>(Type.Items.split(given.getOrDefault(DELETE, "")));
+      boolean force = Flag.isOn(given.getOrDefault("force", ""));
       for (String name : cleared) {
-        if (DESTRUCTIVE.matcher(name).matches() && !delete.contains(name)) {
+        String key = name.equals("cdrom") ? "ide2" : name;
+        boolean destroys =
+            DESTRUCTIVE.matcher(key).matches() || (force && DISK.matcher(key).matches());
+        if (destroys && !delete.contains(key)) {
           throw ApiException.parameter(
-              name, "an empty value does not destroy a volume: use delete=" + name);
+              name, "an empty value does not destroy a volume: use delete=" + key);
         }
-        delete.add(name.equals("cdrom") ? "ide2" : name);
+        delete.add(key);
       }
       parameters.put(DELETE, String.join(",", delete));
     }

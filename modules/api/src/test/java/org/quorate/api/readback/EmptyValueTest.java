@@ -142,6 +142,28 @@ class EmptyValueTest {
   }
 
   @Test
+  void forceDestroysOnlyTheDisksThatDeleteNames() throws IOException {
+    Path first = node.write("store/images/101/vm-101-disk-0.raw", "data");
+    Path second = node.write("store/images/101/vm-101-disk-1.raw", "data");
+    node.write(
+        "pve/nodes/node1/qemu-server/101.conf",
+        "ide2: local:101/vm-101-disk-1.raw,size=1M\nscsi0: local:101/vm-101-disk-0.raw,size=1M\n");
+
+    Map.of("scsi0", "delete=scsi0", "cdrom", "delete=ide2")
+        .forEach(
+            (key, remedy) ->
+                assertThatThrownBy(() -> node.call(Verb.PUT, VM, Map.of(key, "", "force", "1")))
+                    .isInstanceOfSatisfying(
+                        ApiException.class,
+                        error -> assertThat(error.errors().get(key)).contains(remedy)));
+    assertThat(first).hasContent("data");
+
+    node.call(Verb.PUT, VM, Map.of("scsi0", "", "tags", "", "delete", "scsi0", "force", "1"));
+    assertThat(first).doesNotExist();
+    assertThat(second).hasContent("data");
+  }
+
+  @Test
   void anEmptyValueAddsToTheListOfDeletions() {
     node.call(Verb.PUT, VM, Map.of("tags", "a", "name", "web", "cores", "2"));
     node.call(Verb.PUT, VM, Map.of("tags", " ", "name", "", "delete", "cores\0name"));
