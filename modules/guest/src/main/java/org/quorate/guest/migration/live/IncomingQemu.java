@@ -139,6 +139,9 @@ public final class IncomingQemu {
         qemu.awaitChange(POLL);
         state = qemu.look();
       }
+      if (state == IncomingState.Qemu.COMPLETE) {
+        qemu.closeDisks(); // the source's QEMU may end before this node can resume the guest
+      }
       answers = true;
       return new Asked(state, qmp);
     } catch (IOException ended) {

@@ -149,7 +149,11 @@ public final class ReceivingQemu {
     }
   }
 
-  /** Closes the exports, so that the source can no longer write to the disks. */
+  /**
+   * Closes the exports, so that the source can no longer write to the disks. This must come before
+   * the source disconnects: QEMU 7.2 then aborts if a disk is in an I/O thread, as a SCSI disk with
+   * {@code iothread=1} is from the start.
+   */
   public void closeDisks() throws IOException, InterruptedException {
     try {
       qmp.execute("nbd-server-stop", LIMIT);

@@ -97,6 +97,43 @@ class LocalDisksTest extends TwoNodes {
     assertThat(dir.resolve("own-node2/images")).isEmptyDirectory();
   }
 
+  /**
+   * The target's QEMU has such a disk in its I/O thread from the start. QEMU 7.2 then aborts if the
+   * source disconnects before the target has closed its exports.
+   */
+  @Test
+  void aScsiDiskWithAnIoThreadArrivesAlthoughTheSourceEndsFirst() throws Exception {
+    source.driver().stop(VM, false, Progress.SILENT);
+    Map<String, String> options =
+        Map.of("scsihw", "virtio-scsi-single", "scsi0", "own:0.01,iothread=1");
+    source.changes().set(VM, ConfigChange.set(options), Progress.SILENT);
+    Path disk = dir.resolve("own-node1/images/100/vm-100-disk-0.raw");
+    List<String> write = List.of("qemu-io", "-f", "raw", "-c", "write -P 5 1M 1M", disk.toString());
+    assertThat(Program.run(write, LIMIT).output()).contains("ops");
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    long pid = source.driver().status(VM).run().orElseThrow().pid();
+    ProcessHandle qemu = ProcessHandle.of(pid).orElseThrow();
+    way.set(
+        new Disturbed(way.get(), () -> {}, () -> {}) {
+          @Override
+          public Resumption resume(Migration migration) throws IOException {
+            if (qemu.isAlive()) {
+              quorate = false;
+              assertThatThrownBy(() -> super.resume(migration)).hasMessageContaining("no quorum");
+              qemu.destroyForcibly();
+              await().atMost(LIMIT).until(() -> !qemu.isAlive());
+              quorate = true;
+            }
+            return super.resume(migration);
+          }
+        });
+
+    source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
+
+    assertThat(state(destination)).isEqualTo("running");
+    read(NODE2, "-P 5 1M 1M", "vm-100-disk-0.raw");
+  }
+
   /** Where a disk is, by the guest's configuration. */
   private String disk(Guests node, String key) throws Exception {
     return node.config(VM).get(key).orElseThrow().replaceFirst(",.*", "");
