@@ -97,7 +97,7 @@ final class GuestChecks {
     }
     for (HostRequirement need : start.needs()) {
       if (release.lacks(need)) {
-        String text = forGuest(need.otherwise(), file);
+        String text = forGuest(release.whyLacking(need), file);
         draft.reasons.add(Reason.change(topic(text), text));
       } else {
         hostPath(need, draft);

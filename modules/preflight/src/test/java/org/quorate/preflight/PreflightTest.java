@@ -106,6 +106,7 @@ class PreflightTest {
           """
           machine: pc-q35-10.1                      | NEEDS_CHANGE | MACHINE_VERSION | qm set 100 --machine pc-q35-10.0
           bios: ovmf;efidisk0: ceph:vm-100-disk-1   | NEEDS_CHANGE | FIRMWARE | qm set 100 --efidisk0
+          bios: ovmf;efidisk0: ceph:vm-100-disk-1   | NEEDS_CHANGE | FIRMWARE | bios ovmf: Debian 13 has no firmware for
           tpmstate0: local:100/vm-100-disk-0.qcow2  | NEEDS_CHANGE | FIRMWARE | qm disk move 100 tpmstate0
           cpu: custom-gone                          | NEEDS_CHANGE | HARDWARE | gone
           arch: aarch64                             | MUST_STAY    | HARDWARE | architecture

@@ -1,5 +1,7 @@
 package org.quorate.storage;
 
+import java.time.ZoneId;
+
 /**
  * A file on a storage other than a guest disk: an ISO image, template, backup or snippet.
  *
@@ -10,6 +12,17 @@ package org.quorate.storage;
  */
 public record StoredFile(
     VolumeId id, Content content, long bytes, long changedSeconds, String notes, boolean kept) {
+  /**
+   * When it was made, in seconds since 1970. For a backup this is the time in its name, which
+   * survives copying and which retention uses.
+   */
+  public long createdSeconds() {
+    return BackupName.parse(id.name())
+        .filter(_ -> content == Content.BACKUP)
+        .map(name -> name.time().atZone(ZoneId.systemDefault()).toEpochSecond())
+        .orElse(changedSeconds);
+  }
+
   /** Proxmox VE's name of its format, derived from the file name. */
   public String format() {
     String name = id.name();

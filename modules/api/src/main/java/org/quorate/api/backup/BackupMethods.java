@@ -17,6 +17,7 @@ import org.quorate.api.disclosure.GuestView;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.guest.backup.VmBackup;
+import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.lxc.backup.ContainerArchive;
@@ -113,7 +114,9 @@ public final class BackupMethods implements MethodSet {
 
   private Object defaults(Call call) throws IOException {
     Map<String, Object> row = new LinkedHashMap<>();
-    row.put("mode", "snapshot");
+    BackupDefaults defaults = backups.defaults();
+    BackupRequest request = BackupRequest.of(Map.of("all", "1"), defaults);
+    row.put("mode", request.mode());
     row.put("compress", "0");
     row.put("notes-template", "{{guestname}}");
     if (call.optional("storage").isPresent()) {
@@ -121,13 +124,12 @@ public final class BackupMethods implements MethodSet {
 
       storage.option("prune-backups").ifPresent(rules -> row.put("prune-backups", rules));
     }
-    Map<String, String> configured = backups.defaults().options();
-    for (String key : List.of("mode", "compress", "notes-template", "prune-backups", "storage")) {
+    Map<String, String> configured = defaults.options();
+    for (String key : List.of("compress", "notes-template", "prune-backups", "storage")) {
       if (configured.containsKey(key)) {
         row.put(key, configured.get(key));
       }
     }
-    BackupRequest request = BackupRequest.of(Map.of("all", "1"), backups.defaults());
     row.put("remove", request.prune() ? 1 : 0);
     if (configured.containsKey("bwlimit") && call.may("/nodes/" + node, "Sys.Audit")) {
       row.put("bwlimit", Long.valueOf(configured.get("bwlimit")));

@@ -20,12 +20,6 @@ import org.quorate.storage.usage.Reference;
 public record StorageRights(Storages storages) {
   private static final String STORAGE = "/storage/{storage}";
 
-  /** For lists whose rows have a {@code volid}, and a {@code ctime} if they are backups. */
-  public static final Permission VISIBLE_VOLUMES =
-      Permission.filtered(
-          "the [volumes](../guide/access.md#volumes) that the caller may see",
-          StorageRights::isVisible);
-
   public static final Permission PRUNE =
       Permission.on(STORAGE, VolumeRights.ALLOCATE)
           .or(
@@ -37,11 +31,15 @@ public record StorageRights(Storages storages) {
       Permission.on("/nodes/{node}", "Sys.AccessNetwork")
           .or(Permission.on("/", "Sys.Audit", "Sys.Modify"));
 
-  private static boolean isVisible(Call call, Map<?, ?> row) throws IOException {
-    return VolumeRights.may(
-        call,
-        VolumeId.parse(String.valueOf(row.get("volid"))),
-        new Use.View(() -> row.get("ctime") instanceof Number time ? time.longValue() : 0));
+  /** For lists whose rows have a {@code volid}. */
+  public Permission visibleVolumes() {
+    return Permission.filtered(
+        "the [volumes](../guide/access.md#volumes) that the caller may see", this::isVisible);
+  }
+
+  private boolean isVisible(Call call, Map<?, ?> row) throws IOException {
+    VolumeId volume = VolumeId.parse(String.valueOf(row.get("volid")));
+    return VolumeRights.may(call, volume, new Use.View(() -> written(volume)));
   }
 
   public Permission view(Function<Call, VolumeId> volume) {

@@ -67,7 +67,7 @@ final class ContentMethods implements MethodSet {
                 .optional("content", Type.text(20), "Only list volumes of this content type")
                 .optional("vmid", Type.VMID, "Only list volumes of this guest")
                 .build(),
-            StorageMethods.MAY_LOOK.and(StorageRights.VISIBLE_VOLUMES),
+            StorageMethods.MAY_LOOK.and(rights.visibleVolumes()),
             this::list),
         new Method(
             Verb.POST,
@@ -189,7 +189,7 @@ final class ContentMethods implements MethodSet {
     row.put("content", file.content().word());
     row.put("format", file.format());
     row.put("size", file.bytes());
-    row.put("ctime", file.changedSeconds());
+    row.put("ctime", file.createdSeconds());
     if (file.content() == Content.BACKUP) {
       BackupName.parse(file.id().name())
           .ifPresent(

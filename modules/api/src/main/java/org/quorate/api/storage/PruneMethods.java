@@ -53,7 +53,7 @@ final class PruneMethods implements MethodSet {
             PRUNE,
             "Preview which backups a prune would keep or remove.",
             which,
-            StorageMethods.MAY_LOOK.and(StorageRights.VISIBLE_VOLUMES),
+            StorageMethods.MAY_LOOK.and(new StorageRights(storages).visibleVolumes()),
             this::marks),
         new Method(
             Verb.DELETE,
@@ -107,7 +107,7 @@ final class PruneMethods implements MethodSet {
             (file, mark) -> {
               Map<String, Object> row = new LinkedHashMap<>();
               row.put("volid", file.id().toString());
-              row.put("ctime", file.changedSeconds());
+              row.put("ctime", file.createdSeconds());
               row.put("mark", mark);
               Optional<BackupName> name = BackupName.parse(file.id().name());
               row.put("type", name.map(BackupName::type).orElse("unknown"));

@@ -335,6 +335,14 @@ class BackupMethodsTest {
   }
 
   @Test
+  void theDefaultModeIsTheOneThatApplies() throws IOException {
+    Files.writeString(dir.resolve("vzdump.conf"), "mode: stop # at night\n");
+    assertThat(call(Verb.GET, VZDUMP + "/defaults", Map.of())).asString().contains("mode=snapshot");
+    Files.writeString(dir.resolve("vzdump.conf"), "mode: suspend\n");
+    assertThat(call(Verb.GET, VZDUMP + "/defaults", Map.of())).asString().contains("mode=suspend");
+  }
+
+  @Test
   void anInvalidDefaultRetentionRemovesNothing() throws Exception {
     Files.writeString(dir.resolve("vzdump.conf"), "prune-backups: keep-lsat=9\n");
     for (int day = 0; day < 3; day++) {

@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -228,6 +231,23 @@ class StorageMethodsTest {
     assertThat(client.send("DELETE", ALL + "/more", null).status()).isEqualTo(200);
     assertThat(client.get(ALL + "/more").status()).isGreaterThanOrEqualTo(400);
     assertThat(rows(ALL)).hasSize(1);
+  }
+
+  @Test
+  void aCopiedBackupKeepsTheTimeInItsName() throws IOException {
+    Path dump = Files.createDirectories(dir.resolve("data/dump"));
+    FileTime copied = FileTime.fromMillis(1_700_000_000_000L);
+    for (String name : List.of("vzdump-qemu-100-2020_01_02-03_04_05.vma", "vzdump-mine.vma")) {
+      Files.setLastModifiedTime(Files.createFile(dump.resolve(name)), copied);
+    }
+    long made =
+        LocalDateTime.of(2020, 1, 2, 3, 4, 5).atZone(ZoneId.systemDefault()).toEpochSecond();
+    for (String list :
+        List.of("/content?content=backup", "/prunebackups?prune-backups=keep-last%3D1")) {
+      assertThat(rows(LOCAL + list))
+          .extracting(row -> String.valueOf(((Map<?, ?>) row).get("ctime")))
+          .containsExactlyInAnyOrder(Long.toString(made), "1700000000");
+    }
   }
 
   @Test

@@ -19,6 +19,9 @@ public final class Decompression extends BlockInput {
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int MAGIC_BYTES = 8;
 
+  /** The exit code of a program that a signal ended is this plus the signal's number. */
+  private static final int SIGNAL_BASE = 128;
+
   /** By magic number. The memory limits admit every preset, and zstd's {@code --long=28}. */
   private static final Map<String, List<String>> PROGRAMS =
       Map.of(
@@ -130,8 +133,16 @@ public final class Decompression extends BlockInput {
             "cannot decompress the archive: '%s' is not installed. Install the package %s."
                 .formatted(program, program.equals("xz") ? "xz-utils" : program));
       }
+      if (code > SIGNAL_BASE) {
+        throw new IOException(
+            "cannot decompress the archive: %s was killed by signal %d. Check the node's free memory, and try again"
+                .formatted(program, code - SIGNAL_BASE));
+      }
       if (code != 0) {
-        throw new IOException("the archive is damaged: " + String.join("; ", process.messages()));
+        // The program's own words can mislead: at an early end, lzop prints an unrelated errno.
+        throw new IOException(
+            "the archive is damaged or truncated, so %s cannot decompress it (%s). Use another copy of it"
+                .formatted(program, String.join("; ", process.messages()).strip()));
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();

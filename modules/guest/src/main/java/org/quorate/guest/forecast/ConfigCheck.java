@@ -138,8 +138,7 @@ public final class ConfigCheck {
 
   private List<String> unmet(List<HostRequirement> needs) {
     return release
-        .map(
-            debian -> needs.stream().filter(debian::lacks).map(HostRequirement::otherwise).toList())
+        .map(debian -> needs.stream().filter(debian::lacks).map(debian::whyLacking).toList())
         .orElseGet(() -> HostResources.missing(needs));
   }
 

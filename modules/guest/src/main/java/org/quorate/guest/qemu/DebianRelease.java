@@ -77,4 +77,11 @@ public enum DebianRelease {
   public boolean lacks(HostRequirement need) {
     return need.path().isEmpty() || (this == TRIXIE && UefiFirmware.isSmallCode(need.path()));
   }
+
+  /** The reason and the remedy for a requirement that it {@link #lacks}; no package would help. */
+  public String whyLacking(HostRequirement need) {
+    return UefiFirmware.isSmallCode(need.path())
+        ? "bios ovmf: Debian " + number() + " has " + UefiFirmware.NO_SMALL_CODE
+        : need.otherwise();
+  }
 }

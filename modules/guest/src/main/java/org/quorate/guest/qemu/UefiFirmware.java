@@ -20,6 +20,12 @@ public record UefiFirmware(String code, String variables, long bytes) {
   private static final long SMALL = EfiVariables.SMALL_BYTES;
   private static final long LARGE = 528 << 10;
 
+  /** What Debian 13 has for a 2 MB flash, and the remedy. */
+  static final String NO_SMALL_CODE =
+      "no firmware for an efidisk0 without efitype=4m: convert the disk, which keeps its boot"
+          + " entries and keys, with 'qm set VMID --efidisk0"
+          + " STORAGE:0,efitype=4m,import-from=VOLUME'";
+
   /** The firmware for variables that are kept in this drive. */
   public static UefiFirmware of(Drive efidisk) {
     PropertyString properties = efidisk.properties();
@@ -63,12 +69,7 @@ public record UefiFirmware(String code, String variables, long bytes) {
 
   /** The host requirement for this firmware. */
   public HostRequirement need() {
-    String remedy =
-        isSmall()
-            ? ". On Debian 13, that package has no firmware for an efidisk0 without efitype=4m:"
-                + " convert the disk, which keeps its boot entries and keys, with 'qm set VMID"
-                + " --efidisk0 STORAGE:0,efitype=4m,import-from=VOLUME'"
-            : "";
+    String remedy = isSmall() ? ". On Debian 13, that package has " + NO_SMALL_CODE : "";
     return new HostRequirement(
         code, "bios ovmf: '" + code + "' is missing: install the package ovmf" + remedy);
   }

@@ -163,7 +163,7 @@ public record BackupRequest(
   }
 
   /** The requested mode, as in vzdump(1). */
-  String mode() {
+  public String mode() {
     return stopped ? "stop" : files.suspend() ? "suspend" : "snapshot";
   }
 

@@ -30,6 +30,12 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
 
   private static final String ID = "vzdump-cron-";
   private static final List<String> DAYS = List.of("sun", "mon", "tue", "wed", "thu", "fri", "sat");
+  private static final List<String> MONTHS =
+      List.of("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec");
+  private static final Pattern NAME = Pattern.compile("[a-z]+");
+
+  /** Only a range can have a step. */
+  private static final Pattern STEPPED = Pattern.compile("(\\*|\\w+-\\w+)/([1-7])");
 
   /** Five for the time, the user, and the command. */
   private static final int FIELDS = 7;
@@ -139,7 +145,9 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
   }
 
   private static Section job(String id, String line) {
-    String[] fields = DISCARDED_OUTPUT.matcher(line).replaceFirst("").split("\\s+", FIELDS);
+    // cron removes the backslash before the shell sees the command, so also inside quotes.
+    String unescaped = line.replace("\\%", "%");
+    String[] fields = DISCARDED_OUTPUT.matcher(unescaped).replaceFirst("").split("\\s+", FIELDS);
     List<String> command = fields.length == FIELDS ? words(fields[FIELDS - 1]) : List.of();
     if (command.isEmpty()
         || !fields[FIELDS - 2].equals("root")
@@ -215,9 +223,10 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
         (weekday.equals("*") ? "" : weekdays(weekday) + " ")
             + ((day + fields[3]).equals("**")
                 ? ""
-                : "*-" + range(fields[3]) + "-" + range(day) + " ")
+                : "*-" + range(months(fields[3])) + "-" + range(day) + " ")
             + range(fields[1])
             + ":"
+            + (fields[0].matches("[0-9]") ? "0" : "")
             + range(fields[0]);
     var valid = CalendarEvent.parse(schedule);
     return schedule;
@@ -227,13 +236,29 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
     return field.replace("-", "..");
   }
 
+  /** Replaces the names of months with their numbers. */
+  private static String months(String field) {
+    return NAME.matcher(field.toLowerCase(Locale.ROOT))
+        .replaceAll(
+            name -> {
+              int month = MONTHS.indexOf(name.group());
+              if (month < 0) {
+                throw new InvalidInput("'" + Quoted.of(name.group()) + "' is not a month");
+              }
+              return Integer.toString(month + 1);
+            });
+  }
+
   private static String weekdays(String field) {
     Set<Integer> days = new TreeSet<>();
     for (String part : field.toLowerCase(Locale.ROOT).split(",", -1)) {
-      String[] ends = part.split("-", 2);
+      Matcher stepped = STEPPED.matcher(part);
+      boolean hasStep = stepped.matches();
+      int step = hasStep ? Integer.parseInt(stepped.group(2)) : 1;
+      String[] ends = (hasStep ? stepped.group(1).replace("*", "0-7") : part).split("-", 2);
       int first = weekday(ends[0]);
       int last = weekday(ends[ends.length - 1]);
-      for (int day = first; day <= (last < first ? last + DAYS.size() : last); day++) {
+      for (int day = first; day <= (last < first ? last + DAYS.size() : last); day += step) {
         days.add(day % DAYS.size());
       }
     }

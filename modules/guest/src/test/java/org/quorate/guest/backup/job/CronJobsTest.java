@@ -29,7 +29,7 @@ class CronJobsTest {
     assertThat(cron.jobs().getFirst().properties())
         .isEqualTo(
             Map.of(
-                "schedule", "2:0",
+                "schedule", "2:00",
                 "vmid", "100,101",
                 "storage", "nas",
                 "mode", "stop",
@@ -42,7 +42,14 @@ class CronJobsTest {
     String line = "0 2 * * * root vzdump --quiet 100 --remove 0 --mailto a --mailto b";
     assertThat(CronJobs.parse(line).jobs().getFirst().properties())
         .isEqualTo(
-            Map.of("schedule", "2:0", "quiet", "1", "vmid", "100", "remove", "0", "mailto", "a,b"));
+            Map.of(
+                "schedule", "2:00", "quiet", "1", "vmid", "100", "remove", "0", "mailto", "a,b"));
+  }
+
+  @Test
+  void anEscapedPercentSignIsOneEvenInQuotes() {
+    String line = "0 2 * * * root vzdump 100 --notes-template '5\\% of '100\\%";
+    assertThat(CronJobs.parse(line).jobs().getFirst().get("notes-template")).contains("5% of 100%");
   }
 
   @Property(tries = 300)
@@ -57,11 +64,15 @@ class CronJobsTest {
       textBlock =
           """
           30 22 * * 1-3   | mon,tue,wed 22:30
-          0 0 * * 6,7     | sun,sat 0:0
-          0 0 * * fri-sun | sun,fri,sat 0:0
+          0 0 * * 6,7     | sun,sat 0:00
+          0 0 * * fri-sun | sun,fri,sat 0:00
+          0 0 * * */2     | sun,tue,thu,sat 0:00
+          0 0 * * 1-5/2   | mon,wed,fri 0:00
+          0 1-9/4 1 Jan * | *-1-1 1..9/4:00
+          0 0 1 feb-apr,dec * | *-2..4,12-1 0:00
           */15 8-17 * * * | 8..17:*/15
-          @weekly         | sun 0:0
-          5 4 1,15 1-6 *  | *-1..6-1,15 4:5
+          @weekly         | sun 0:00
+          5 4 1,15 1-6 *  | *-1..6-1,15 4:05
           """)
   void timesBecomeSchedules(String time, String schedule) {
     assertThat(CronJobs.parse(time + " root vzdump 100").jobs().getFirst().get("schedule"))
@@ -79,6 +90,9 @@ class CronJobsTest {
         "0 2 1 * 1 root vzdump 100",
         "0 25 * * * root vzdump 100",
         "0 2 * * 8 root vzdump 100",
+        "0 2 * * */0 root vzdump 100",
+        "0 2 * * 1/2 root vzdump 100",
+        "0 2 * janfeb * root vzdump 100",
         "@reboot root vzdump 100",
         "MAILTO=root"
       })

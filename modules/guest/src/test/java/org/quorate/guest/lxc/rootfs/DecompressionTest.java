@@ -1,10 +1,12 @@
 package org.quorate.guest.lxc.rootfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -25,13 +27,37 @@ class DecompressionTest {
         .findAny();
   }
 
-  @Test
-  void theProgramHasNoPrivileges() throws Exception {
+  private static byte[] archive() throws IOException {
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     try (OutputStream out = new GZIPOutputStream(archive)) {
       out.write(new byte[BYTES]);
     }
-    try (InputStream in = Decompression.of(new ByteArrayInputStream(archive.toByteArray()))) {
+    return archive.toByteArray();
+  }
+
+  @Test
+  void aTruncatedArchiveIsCalledSo() throws Exception {
+    try (InputStream in = Decompression.of(new ByteArrayInputStream(archive(), 0, 100))) {
+      assertThatThrownBy(in::readAllBytes)
+          .hasMessageStartingWith("the archive is damaged or truncated, so gzip cannot")
+          .hasMessageEndingWith("Use another copy of it");
+    }
+  }
+
+  @Test
+  void aKilledProgramSaysNothingAboutTheArchive() throws Exception {
+    try (InputStream in = Decompression.of(new ByteArrayInputStream(archive()))) {
+      await().until(DecompressionTest::gzip, Optional::isPresent).orElseThrow().destroyForcibly();
+
+      assertThatThrownBy(in::readAllBytes)
+          .hasMessageContaining("gzip was killed by signal 9")
+          .hasMessageNotContaining("damaged");
+    }
+  }
+
+  @Test
+  void theProgramHasNoPrivileges() throws Exception {
+    try (InputStream in = Decompression.of(new ByteArrayInputStream(archive()))) {
       long pid = await().until(DecompressionTest::gzip, Optional::isPresent).orElseThrow().pid();
 
       assertThat(Files.readString(Path.of("/proc/" + pid + "/status")))
