@@ -58,7 +58,8 @@ record StorageChecks(SiteCopy site) {
     unsupported(storage).ifPresent(draft.reasons::add);
     if (storage.isSupported()) {
       StorageType type = StorageType.defined(storage.type());
-      for (String key : type.needed()) {
+      // The built-in storage 'local' has no section, and needs no options.
+      for (String key : section.isPresent() ? type.needed() : List.<String>of()) {
         draft.check(
             Topic.OPTION,
             () -> {

@@ -130,6 +130,12 @@ class PreflightTest {
   }
 
   @Test
+  void theStorageLocalNeedsNoSection() throws IOException {
+    file("storage.cfg", STORAGES.substring(STORAGES.indexOf("rbd:")));
+    works("local", "daily");
+  }
+
+  @Test
   void theVerdictDependsOnTheRelease() throws IOException {
     file(VM, "machine: pc-q35-9.2+pve1\n");
     works("100");

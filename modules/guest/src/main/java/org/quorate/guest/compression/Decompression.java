@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The expanded bytes of a compressed stream. The format is taken from its first bytes. */
@@ -31,6 +32,10 @@ public final class Decompression extends BlockInput {
           "5.2a4d18", List.of("zstd", "-dcq", "--memory=256MB"),
           "425a683.(314159|177245)", List.of("bzip2", "-dc"),
           "894c5a4f00", List.of("lzop", "-dc"));
+
+  /** How zstd and xz refuse an intact archive that exceeds these limits. */
+  private static final Pattern MEMORY_LIMIT =
+      Pattern.compile("Window size larger than maximum|Memory usage limit reached");
 
   /** Debian gives this ID to no account, and {@code nobody} has other processes. */
   private static final int UNUSED_ID = 65_533;
@@ -137,6 +142,11 @@ public final class Decompression extends BlockInput {
         throw new IOException(
             "cannot decompress the archive: %s was killed by signal %d. Check the node's free memory, and try again"
                 .formatted(program, code - SIGNAL_BASE));
+      }
+      if (code != 0 && process.messages().stream().anyMatch(MEMORY_LIMIT.asPredicate())) {
+        throw new IOException(
+            "cannot decompress the archive: %s would need more than 256 MiB of memory. Decompress it by hand first"
+                .formatted(program));
       }
       if (code != 0) {
         // The program's own words can mislead: at an early end, lzop prints an unrelated errno.

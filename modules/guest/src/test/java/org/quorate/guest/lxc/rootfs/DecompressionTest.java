@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,17 @@ class DecompressionTest {
       assertThatThrownBy(in::readAllBytes)
           .hasMessageStartingWith("the archive is damaged or truncated, so gzip cannot")
           .hasMessageEndingWith("Use another copy of it");
+    }
+  }
+
+  @Test
+  void aWindowAboveTheLimitIsNoDamage() throws Exception {
+    // A valid, empty zstd frame with a window of 2 GiB (RFC 8878).
+    byte[] frame = HexFormat.of().parseHex("28b52ffd00a8010000");
+    try (InputStream in = Decompression.of(new ByteArrayInputStream(frame))) {
+      assertThatThrownBy(in::readAllBytes)
+          .hasMessageContaining("more than 256 MiB")
+          .hasMessageNotContaining("damaged");
     }
   }
 
