@@ -13,7 +13,7 @@ import java.util.TreeSet;
 
 /**
  * Directory indexes for clients that browse the API: each path with child methods and no GET of its
- * own lists the children's names.
+ * own lists the children's names. That includes the root, where Checkmk's agent begins.
  */
 final class Indexes {
   private Indexes() {}
@@ -27,7 +27,7 @@ final class Indexes {
         there.add(PathTemplate.shape(method.path()));
       }
       List<String> parts = Arrays.asList(method.path().substring(1).split("/"));
-      for (int depth = 1; depth < parts.size(); depth++) {
+      for (int depth = 0; depth < parts.size(); depth++) {
         String child = parts.get(depth);
         if (!child.startsWith("{")) {
           String path = "/" + String.join("/", parts.subList(0, depth));

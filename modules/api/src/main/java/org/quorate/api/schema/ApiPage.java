@@ -56,7 +56,7 @@ public final class ApiPage {
     for (String small : List.copyOf(parts.keySet())) {
       List<Method> few = parts.getOrDefault(small, List.of());
       if (few.size() < OWN_TABLE) {
-        String above = "/" + small.split("/")[1];
+        String above = "/" + small.split("/", -1)[1];
         parts.remove(small);
         parts.computeIfAbsent(above, p -> new ArrayList<>()).addAll(few);
       }
@@ -75,7 +75,7 @@ public final class ApiPage {
 
   /** {@code /cluster/ha}, {@code /nodes/{node}/qemu}: what belongs together. */
   private static String part(String path) {
-    String[] segments = path.split("/");
+    String[] segments = path.split("/", -1);
     int depth = path.startsWith("/nodes/{node}/") ? 4 : path.startsWith("/cluster/") ? 3 : 2;
     return String.join("/", List.of(segments).subList(0, Math.min(depth, segments.length)));
   }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.quorate.api.Method;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
@@ -55,7 +56,7 @@ public final class OpenApi {
     Map<String, Object> operation = new LinkedHashMap<>();
     operation.put("operationId", id(method));
     operation.put("summary", method.description());
-    operation.put("tags", List.of(method.path().split("/")[1]));
+    operation.put("tags", Stream.of(method.path().split("/")).skip(1).limit(1).toList());
     Parameters schema = method.parameters();
     boolean body = method.verb() == Verb.POST || method.verb() == Verb.PUT;
     List<Object> inPath = new ArrayList<>();
