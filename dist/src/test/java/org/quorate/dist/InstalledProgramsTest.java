@@ -28,12 +28,12 @@ class InstalledProgramsTest {
         .containsAll(Programs.names());
   }
 
-  /** The daemons do not load the commands at a failover, and the console has no classes. */
+  /** The daemons load neither the commands nor preflight, and the console has no classes. */
   @Test
   void theClassArchiveCoversEveryModuleOfTheDaemons() throws IOException {
     try (Stream<Path> modules = Files.list(Documents.ROOT.resolve("modules"))) {
       assertThat(modules.map(module -> module.getFileName() + ".jar"))
-          .filteredOn(jar -> !jar.equals("cli.jar") && !jar.equals("web.jar"))
+          .filteredOn(jar -> !List.of("cli.jar", "preflight.jar", "web.jar").contains(jar))
           .containsExactlyInAnyOrderElementsOf(ClassPreloader.OURS);
     }
   }
