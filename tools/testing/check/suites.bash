@@ -66,8 +66,7 @@ suite_containers() {
   prepare lab containers
   stage "a Debian template" bin/container-template debian # the tests' own hosts have no network to the outside
   QUORATE_OWN_CGROUPS=1 stage "tests tagged containers" tagged_tests containers -Djvm="$PWD/tools/laboratory/src/test/own-host/bin/java"
-  stage "failover after a power cut and after a partition" test_classes "$(tagged_sources container-power)" \
-    -Dsuite='container-power | container-network' -Dlab.rounds=1
+  stage "failover after a power cut and after a partition" tagged_tests container-failover -Dlab.rounds=1
   stage "containers under cgroup v2, AppArmor and systemd" bin/test-container-kernel "${classes[@]}"
 }
 

@@ -25,6 +25,7 @@ import org.quorate.lab.process.ProcessId;
 import org.quorate.testing.Suite;
 
 /** An HA container on shared storage fails over many times, and never has two writers. */
+@Tag(Suite.CONTAINER_FAILOVER)
 class ContainerFailoverLabTest {
   private static final int ROUNDS = Integer.getInteger("lab.rounds", 20);
 

@@ -41,6 +41,9 @@ public final class Suite {
   /** Containers in real LXC on one host, and their volumes. */
   public static final String CONTAINERS = "containers";
 
+  /** Part of the suite {@code containers}: one round of each of the next two suites. */
+  public static final String CONTAINER_FAILOVER = "container-failover";
+
   /** Repeated failovers of a container after power cuts, in a lab. */
   public static final String CONTAINER_POWER = "container-power";
 
