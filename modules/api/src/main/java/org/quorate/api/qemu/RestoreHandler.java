@@ -61,7 +61,7 @@ record RestoreHandler(
   /** A restored VM has the options of its backup. */
   private static void ignoreOptions(Call call, VmConfig saved) {
     String remedy = "change it after the restore with 'qm set'";
-    for (String key : GuestOptions.given(call).keySet()) {
+    for (String key : GuestOptions.givenAtCreation(call).keySet()) {
       if (call.extra().containsKey(key) || (GUARDS.contains(key) && call.differs(key, "0"))) {
         throw ApiException.parameter(key, "cannot be set during a restore: " + remedy + ".");
       }

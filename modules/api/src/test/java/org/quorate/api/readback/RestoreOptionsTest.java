@@ -34,7 +34,7 @@ class RestoreOptionsTest {
                 ApiException.class,
                 refused -> assertThat(refused.errors()).containsOnlyKeys(guard.getKey()));
       }
-      restore(node, archive, Map.of("protection", "0", "onboot", "0", "memory", "512"));
+      restore(node, archive, Map.of("protection", "0", "onboot", "0", "memory", "512", "net1", ""));
 
       assertThat(node.get("/nodes/node1/qemu/102/config").path("memory").asInt()).isEqualTo(96);
     }

@@ -73,8 +73,8 @@ public final class ContainerStartCheck {
   }
 
   /**
-   * Checks and translates a typical configuration, and writes nothing. The JVM needs a tenth of a
-   * second to link this code, which the first failover to this node would wait for.
+   * Checks and translates a typical configuration, and writes nothing. The JVM must link this code
+   * once, which the first failover to this node would otherwise wait for.
    */
   public void warmUp() throws IOException, InterruptedException {
     VmId vmid = new VmId(100);
