@@ -1,5 +1,5 @@
 // The login session. Only the ticket is stored outside memory.
-import { UNRESTRICTED, type Permissions } from './permissions';
+import { holds, UNRESTRICTED, type Permissions } from './permissions';
 import { ApiError, request, requestWhole, type Verb } from './request';
 import { COOKIE, ticketIn } from './ticket';
 
@@ -35,7 +35,14 @@ export const refused = () => refusal;
 
 export const current = () => session;
 
-export const may = (privilege: string) => session?.may.has(privilege) ?? false;
+/** By path; read at login and when the ticket is renewed. */
+let permissions = $state.raw<Permissions>();
+
+/** Whether the user has the privilege on any path. The ticket omits those of pools. */
+export const may = (privilege: string) => session !== null && (session.may.has(privilege) || session.user === 'root@pam' || Object.values(permissions ?? {}).some(held => privilege in held));
+
+/** Whether the user has the privilege on a path such as /vms/100. The API alone decides. */
+export const mayOn = (path: string, privilege: string) => (permissions ? holds(permissions, path, privilege) : may(privilege));
 
 /**
  * Logs NAME@REALM in with a password or a ticket. @param challenge the previous result; the
@@ -46,13 +53,14 @@ export async function signIn(username: string, password: string, challenge = '')
   if (answer.NeedTFA) {
     return answer.ticket;
   }
-  enter(answer);
+  await enter(answer);
   return '';
 }
 
-function enter(answer: TicketAnswer) {
+async function enter(answer: TicketAnswer) {
   document.cookie = `${COOKIE}=${encodeURIComponent(answer.ticket)}; path=/; secure; samesite=strict`;
   const privileges = new Set(Object.values(answer.cap).flatMap(area => Object.keys(area)));
+  permissions = answer.username === 'root@pam' ? undefined : await request<Permissions>('GET', '/access/permissions', {}, '').catch(() => undefined);
   session = { user: answer.username, csrf: answer.CSRFPreventionToken, cluster: answer.clustername ?? '', may: privileges };
 }
 
@@ -76,7 +84,7 @@ async function comeBack() {
   sessionStorage.removeItem(STATE);
   history.replaceState(null, '', location.pathname + location.hash);
   try {
-    enter(await request<TicketAnswer>('POST', '/access/openid/login', { code: code ?? '', state, 'redirect-url': home() }, ''));
+    await enter(await request<TicketAnswer>('POST', '/access/openid/login', { code: code ?? '', state, 'redirect-url': home() }, ''));
   } catch {
     refusal = true;
   }

@@ -3,18 +3,15 @@
 export interface Route {
   page: string;
   id: string;
+  tab: string;
   query: URLSearchParams;
 }
 
-/** "#/guest/100?find=a" */
+/** "#/guest/100/hardware?find=a" */
 export function parse(hash: string): Route {
   const [path, query = ''] = hash.replace(/^#\/?/, '').split('?');
-  const slash = path.indexOf('/');
-  return {
-    page: slash < 0 ? path : path.slice(0, slash),
-    id: slash < 0 ? '' : decoded(path.slice(slash + 1)),
-    query: new URLSearchParams(query),
-  };
+  const [page, id = '', ...tab] = path.split('/');
+  return { page, id: decoded(id), tab: decoded(tab.join('/')), query: new URLSearchParams(query) };
 }
 
 /** Without %20 and its like; a text that is not encoded stays as it is. */

@@ -10,7 +10,7 @@
   import { TaskLog, type Line } from './log';
   import { nameOf, outcome, parse, pathOf, title } from './tasks';
 
-  const { resources, upid }: { resources: Answer<Resource[]>; upid: string } = $props();
+  const { resources, id: upid }: { resources: Answer<Resource[]>; id: string } = $props();
 
   const LOOK_EVERY_MS = 1000;
 

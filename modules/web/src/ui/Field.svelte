@@ -25,6 +25,8 @@
     label: string;
     value: string;
     hint?: string;
+    /** About a value that is allowed, but probably not intended. */
+    warning?: string;
     type?: 'text' | 'number' | 'password' | 'area';
     min?: number;
     max?: number;
@@ -37,7 +39,7 @@
     mono?: boolean;
   }
 
-  let { name, also = [], label, value = $bindable(), hint, type = 'text', min, max, options, known, placeholder, check, mono }: Properties = $props();
+  let { name, also = [], label, value = $bindable(), hint, warning, type = 'text', min, max, options, known, placeholder, check, mono }: Properties = $props();
 
   const id = $props.id();
   const form = currentForm();
@@ -48,7 +50,7 @@
   let left = $state(false);
   const refused = $derived([name, ...also].map(each => form.errors[each]).find(Boolean));
   const flaw = $derived<Flaw | undefined>(refused ? { text: refused } : left ? check?.(value) : undefined);
-  const common = $derived({ id, name, 'aria-invalid': flaw ? ('true' as const) : undefined, 'aria-describedby': flaw || hint ? `${id}-note` : undefined, onblur: () => (left = true), oninput: () => [name, ...also].forEach(each => form.forget(each)) });
+  const common = $derived({ id, name, 'aria-invalid': flaw ? ('true' as const) : undefined, 'aria-describedby': flaw || warning || hint ? `${id}-note` : undefined, onblur: () => (left = true), oninput: () => [name, ...also].forEach(each => form.forget(each)) });
 </script>
 
 <div class="field">
@@ -65,6 +67,8 @@
   {/if}
   {#if flaw}
     <p class="error" id="{id}-note"><Icon shape="warn" /><span>{flaw.text} {#if flaw.instead}<button type="button" class="link" onclick={() => (value = flaw.instead ?? '')}>{t('Use {value}', { value: flaw.instead })}</button>{/if}</span></p>
+  {:else if warning}
+    <p class="hint" id="{id}-note"><Icon shape="warn" tone="warn" /> {warning}</p>
   {:else if hint}
     <p class="hint" id="{id}-note">{hint}</p>
   {/if}

@@ -4,5 +4,7 @@ export interface Choice {
   hint?: string;
   disabled?: boolean;
   danger?: boolean;
+  /** For a choice that is on or off. */
+  checked?: boolean;
   run?: () => void;
 }

@@ -1,23 +1,13 @@
 // What the API would answer, by method and path.
 import type { FenceDevice, HaRule } from '../../src/ha/rules';
-import { GIB, LOST_AGO, now, type Cluster } from './cluster';
+import { Refusal, type Answers } from './api';
+import { GIB, LOST_AGO, now } from './cluster';
 import { health } from './health';
 import { history } from './history';
 
-export class Refusal extends Error {
-  constructor(
-    message: string,
-    readonly status = 500,
-    readonly errors?: Record<string, string>,
-  ) {
-    super(message);
-  }
-}
-
-type Answer = (cluster: Cluster, ids: string[], parameters: Record<string, string>) => unknown;
-
 const STAMP = 'Fri Dec 18 10:42:07 2026';
 const PRIVILEGES = [
+  ...['VM.Audit', 'VM.Config.HWType', 'VM.Config.Cloudinit', 'VM.GuestAgent.Audit', 'Datastore.Audit', 'Pool.Allocate', 'Pool.Audit', 'Realm.Allocate', 'Realm.AllocateUser', 'Mapping.Audit', 'Mapping.Modify', 'Mapping.Use', 'SDN.Audit', 'Sys.AccessNetwork', 'Sys.Incoming'],
   ...['Allocate', 'Clone', 'Console', 'Migrate', 'PowerMgmt', 'Replicate', 'Snapshot', 'Snapshot.Rollback', 'Backup'].map(name => `VM.${name}`),
   ...['CDROM', 'CPU', 'Disk', 'Memory', 'Network', 'Options'].map(name => `VM.Config.${name}`),
   ...['Sys.Audit', 'Sys.Console', 'Sys.Modify', 'Sys.PowerMgmt', 'Sys.Syslog', 'Datastore.Allocate', 'Datastore.AllocateSpace', 'Datastore.AllocateTemplate', 'SDN.Use', 'User.Modify', 'Group.Allocate', 'Permissions.Modify'],
@@ -42,13 +32,15 @@ const isAnswer = (kind: string, credential = '{}') => {
 /** Who may only look. */
 const READER = 'reader@pve';
 
+const privilegesOf = (user: string) => Object.fromEntries((user === READER ? ['Sys.Audit', 'VM.Audit', 'Datastore.Audit'] : PRIVILEGES).map(name => [name, 1]));
+
 /** Counters since the guest started. */
 const traffic = (vmid: number) => {
   const seconds = Date.now() / 1000;
   return { netin: seconds * vmid * 2e4, netout: seconds * 1e6, diskread: seconds * 6e6 + 4.5e7 * Math.sin(seconds / 9), diskwrite: seconds * 2e6 };
 };
 
-const TABLE: Record<string, Answer> = {
+export const general: Answers = {
   'GET /access/domains': () => [
     { realm: 'pam', comment: 'Linux PAM standard authentication' },
     { realm: 'pve', comment: 'Proxmox VE authentication server' },
@@ -74,7 +66,7 @@ const TABLE: Record<string, Answer> = {
     if (password === 'wrong') {
       throw new Refusal('authentication failure', 401);
     }
-    return { username, ticket: `PVE:${username}:${now().toString(16).toUpperCase()}::bW9jaw==`, CSRFPreventionToken: 'mock', clustername: 'lyon', cap: { vms: Object.fromEntries((username === READER ? ['Sys.Audit'] : PRIVILEGES).map(name => [name, 1])) } };
+    return { username, ticket: `PVE:${username}:${now().toString(16).toUpperCase()}::bW9jaw==`, CSRFPreventionToken: 'mock', clustername: 'lyon', cap: { vms: privilegesOf(username) } };
   },
   'GET /cluster/resources': ({ guests, nodes, storages }) => [
     ...guests.map(guest => ({ ...guest, ...(guest.status === 'running' ? traffic(guest.vmid) : {}) })),
@@ -198,7 +190,7 @@ const TABLE: Record<string, Answer> = {
   'GET /cluster/options': ({ options }) => options,
   'PUT /cluster/options': ({ options }, _, wanted) => void Object.assign(options, wanted),
   'PUT /pools': (cluster, _, { poolid, vms, delete: out }) => void (cluster.guest(vms).pool = out ? undefined : poolid),
-  'GET /access/permissions': () => ({ '/': Object.fromEntries(PRIVILEGES.map(name => [name, 1])) }),
+  'GET /access/permissions': ({ user }) => ({ '/': privilegesOf(user) }),
   'GET /pools': ({ guests }) => [...new Set(guests.flatMap(guest => guest.pool ?? []))].map(poolid => ({ poolid })),
   'POST /pools': () => undefined,
   'GET /cluster/log': () => [
@@ -295,5 +287,3 @@ const TABLE: Record<string, Answer> = {
   },
   'POST /nodes/\\w+/qemu/(\\d+)/migrate': (cluster, [id], { target }) => cluster.start('qmigrate', id, () => (cluster.guest(id).node = target)),
 };
-
-export const answers = Object.entries(TABLE).map(([pattern, answer]): [RegExp, Answer] => [new RegExp(`^${pattern}$`), answer]);

@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { extname, join } from 'node:path';
-import { answers, Refusal } from './answers';
+import type { Refusal } from './api';
+import { answers } from './areas';
 import { Cluster } from './cluster';
 import { console as serveConsole } from './console';
 
@@ -40,6 +41,8 @@ export function serve(cluster: Cluster, port: number): Promise<Server> {
     }
     const parameters = Object.fromEntries([...url.searchParams, ...new URLSearchParams(body)]);
     const wanted = `${request.method} ${url.pathname.slice('/api2/json'.length)}`;
+    cluster.requests.push({ call: wanted, parameters });
+    cluster.user = wanted === 'POST /access/ticket' ? parameters.username : cluster.user;
     const reply = (status: number, content: unknown) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(content));
     for (const [pattern, answer] of answers) {
       const match = pattern.exec(wanted);

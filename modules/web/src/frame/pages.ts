@@ -1,0 +1,49 @@
+// The console's pages. Each one's code is fetched when it is first shown.
+import type { Answer } from '../api/live.svelte';
+import { may, mayOn } from '../api/session.svelte';
+import type { Resource } from '../guests/guests';
+import type { Loader } from '../ui/Lazy.svelte';
+import { t } from '../ui/words';
+
+/** What every page is given; it declares what it uses. */
+export interface PageProperties {
+  resources: Answer<Resource[]>;
+  /** "#/guest/100/hardware" has the id 100 and the tab hardware. */
+  id: string;
+  tab: string;
+  query: URLSearchParams;
+}
+
+export interface Page {
+  load: Loader<PageProperties> | Loader<Record<string, never>>;
+  /** The name of its tab in the cluster's tabs. */
+  label?: () => string;
+  /** Whether the user may use it; its tab is hidden otherwise. */
+  allowed?: () => boolean;
+  /** The cluster's tab that it belongs to. A page with neither this nor a label has tabs of its own. */
+  under?: string;
+}
+
+const audits = () => mayOn('/', 'Sys.Audit');
+
+/** By the first part of the address, in the order of the tabs. */
+export const PAGES: Record<string, Page> = {
+  '': { label: () => t('Overview'), allowed: audits, load: () => import('../overview/Overview.svelte') },
+  'what-if': { label: () => t('What if'), allowed: audits, load: () => import('../overview/WhatIf.svelte') },
+  incidents: { label: () => t('Incidents'), allowed: audits, load: () => import('../incidents/Incidents.svelte') },
+  incident: { under: 'incidents', load: () => import('../incidents/IncidentPage.svelte') },
+  guests: { label: () => t('Guests'), load: () => import('../guests/GuestList.svelte') },
+  guest: { load: () => import('../guests/GuestPage.svelte') },
+  console: { load: () => import('../console/ConsolePage.svelte') },
+  node: { load: () => import('../nodes/NodePage.svelte') },
+  shell: { load: () => import('../console/ShellPage.svelte') },
+  ha: { label: () => t('High availability'), allowed: audits, load: () => import('../ha/HaPage.svelte') },
+  storage: { label: () => t('Storage'), allowed: () => may('Datastore.Audit') || may('Datastore.AllocateSpace'), load: () => import('../storage/Storages.svelte') },
+  ceph: { label: () => 'Ceph', allowed: audits, load: () => import('../ceph/CephPage.svelte') },
+  backup: { label: () => t('Backup'), allowed: audits, load: () => import('../backup/BackupPage.svelte') },
+  replication: { label: () => t('Replication'), allowed: () => audits() || may('VM.Replicate'), load: () => import('../replication/ReplicationPage.svelte') },
+  access: { label: () => t('Access'), load: () => import('../access/AccessPage.svelte') },
+  options: { label: () => t('Options'), allowed: audits, load: () => import('../options/OptionsPage.svelte') },
+  tasks: { label: () => t('Tasks'), load: () => import('../tasks/Tasks.svelte') },
+  task: { under: 'tasks', load: () => import('../tasks/TaskPage.svelte') },
+};

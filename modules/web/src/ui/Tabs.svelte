@@ -1,0 +1,25 @@
+<script lang="ts" module>
+  export interface Tab {
+    /** The last part of the address; empty for the first tab. */
+    id: string;
+    label: string;
+    /** A single-letter shortcut. */
+    key?: string;
+  }
+</script>
+
+<script lang="ts">
+  // Links to the parts of a page.
+  const { base, tabs, current, label }: { base: string; tabs: Tab[]; current: string; label: string } = $props();
+
+  const href = (id: string) => `#/${[base, id].filter(Boolean).join('/')}`;
+
+  /** On a phone not all tabs are seen at once. */
+  function reveal(bar: HTMLElement, id: string) {
+    bar.children[tabs.findIndex(tab => tab.id === id)]?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
+  }
+</script>
+
+<nav class="tabs" aria-label={label} {@attach bar => reveal(bar, current)}>
+  {#each tabs as tab (tab.id)}<a href={href(tab.id)} data-key={tab.key} aria-current={tab.id === current ? 'page' : undefined}>{tab.label}</a>{/each}
+</nav>

@@ -1,0 +1,9 @@
+// The answers of each area of the console. The first pattern that matches a request answers it.
+import { general } from './answers';
+import type { Answer } from './api';
+
+const AREAS = [
+  general,
+];
+
+export const answers = AREAS.flatMap(area => Object.entries(area)).map(([pattern, answer]): [RegExp, Answer] => [new RegExp(`^${pattern}$`), answer]);
