@@ -1,0 +1,33 @@
+// A node's menu, on its page and in the tree. The dialogs are fetched when they are needed.
+import { lookAgain, type Answer } from '../api/live.svelte';
+import { call, current, mayOn } from '../api/session.svelte';
+import { openLazily } from '../frame/dialogs.svelte';
+import { attempt } from '../frame/messages.svelte';
+import { guestsIn, type NodeRow, type Resource } from '../guests/guests';
+import type { Choice } from '../ui/choice';
+import { t } from '../ui/words';
+
+export const exitMaintenance = (node: string) =>
+  attempt(t('Could not exit maintenance mode on {node}', { node }), async () => {
+    await call('POST', `/cluster/ha/quorate/node-maintenance/${encodeURIComponent(node)}`, { action: 'disable' });
+    lookAgain(/ha|resources|health/);
+  });
+
+/** What the user may do with the node in its present state. */
+export function nodeActions(row: NodeRow, resources: Answer<Resource[]>, inMaintenance: boolean): Choice[] {
+  const { node } = row;
+  const guests = guestsIn(resources.data).filter(guest => guest.node === node);
+  const online = row.status === 'online';
+  const powers = mayOn(`/nodes/${node}`, 'Sys.PowerMgmt');
+  const managesHa = mayOn('/', 'Sys.Console');
+  const power = (command: 'reboot' | 'shutdown') => () => openLazily(() => import('./Power.svelte'), { node, command, guests });
+  const offered: [boolean, Choice][] = [
+    [online && mayOn(`/nodes/${node}`, 'Sys.Console'), { label: t('Shell'), run: () => (location.hash = `#/node/${encodeURIComponent(node)}/shell`) }],
+    [online && managesHa && !inMaintenance, { label: t('Enter maintenance mode…'), run: () => openLazily(() => import('./Maintenance.svelte'), { node, guests }) }],
+    [managesHa && inMaintenance, { label: t('Exit maintenance mode'), run: () => exitMaintenance(node) }],
+    [online && powers, { label: t('Reboot…'), run: power('reboot') }],
+    [online && powers, { label: t('Shut down…'), danger: true, run: power('shutdown') }],
+    [!online && current()?.user === 'root@pam', { label: t('Remove from cluster…'), danger: true, run: () => openLazily(() => import('./RemoveNode.svelte'), { node }) }],
+  ];
+  return offered.flatMap(([allowed, choice]) => (allowed ? [choice] : []));
+}
