@@ -6,6 +6,8 @@
   import TaskTable from '../tasks/TaskTable.svelte';
   import { merged, type Task } from '../tasks/tasks';
   import Awaited from '../ui/Awaited.svelte';
+  import Lazy from '../ui/Lazy.svelte';
+  import Tabs from '../ui/Tabs.svelte';
   import Section from '../ui/Section.svelte';
   import { t } from '../ui/words';
   import Changes from './Changes.svelte';
@@ -16,9 +18,10 @@
   import Inside from './Inside.svelte';
   import Notes from './Notes.svelte';
   import Snapshots from './Snapshots.svelte';
+  import { tabsOf } from './tabs';
   import Why, { type Reasons } from './Why.svelte';
 
-  const { resources, id }: { resources: Answer<Resource[]>; id: string } = $props();
+  const { resources, id, tab }: { resources: Answer<Resource[]>; id: string; tab: string } = $props();
 
   const TASKS = 10;
 
@@ -37,7 +40,11 @@
   <Awaited of={resources} rows={8} />
   {#if resources.data}<p class="empty">{t('Guest {id} does not exist, or you do not have permission to view it.', { id })} <a href="#/guests">{t('All guests')}</a></p>{/if}
 {:else}
+  {@const tabs = tabsOf(guest)}
+  {@const shown = tabs.find(each => each.id === tab)}
   <Head {guest} />
+  <Tabs base="guest/{id}" label={guest.name} current={tab} tabs={[{ id: '', label: t('Summary') }, ...tabs.map(each => ({ id: each.id, label: each.label() }))]} />
+  {#if shown}<Lazy load={shown.load} properties={{ guest, resources }} />{:else}
   {#each now as task (task.upid)}<Running {task} name={guest.name} />{/each}
   {#if isVm && !guest.template}<Charts id={guest.id} path="{node}/qemu/{id}" total={guest.maxmem} busy={guest.status === 'running'} />{/if}
   <div class="columns c-2">
@@ -65,4 +72,5 @@
     <Awaited of={here} />
     {#if here.data}<TaskTable tasks={merged(here.data, everywhere.data ?? [], id).slice(0, TASKS)} {resources} />{/if}
   </Section>
+  {/if}
 {/if}

@@ -49,6 +49,15 @@ export interface Guest {
 
 export type Resource = NodeRow | StorageRow | Guest | { id: string; type: 'pool' | 'sdn' | 'network' };
 
+/** The guest's path in the API. */
+export const pathOf = (guest: Pick<Guest, 'node' | 'type' | 'vmid'>) => `/nodes/${guest.node}/${guest.type}/${guest.vmid}`;
+
+/** The guest's ID as an HA resource. */
+export const sidOf = (guest: Pick<Guest, 'type' | 'vmid'>) => `${guest.type === 'lxc' ? 'ct' : 'vm'}:${guest.vmid}`;
+
+/** The guest in a sentence: "web-01 (100)". */
+export const label = (guest: Pick<Guest, 'name' | 'vmid'>) => (guest.name ? `${guest.name} (${guest.vmid})` : String(guest.vmid));
+
 /** By VMID. */
 export const guestsIn = (rows: Resource[] | undefined): Guest[] =>
   (rows ?? [])
