@@ -1,8 +1,10 @@
 // The answers of each area of the console. The first pattern that matches a request answers it.
 import { general } from './answers';
 import type { Answer } from './api';
+import { containers } from './containers';
 
 const AREAS = [
+  containers,
   general,
 ];
 
