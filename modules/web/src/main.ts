@@ -11,7 +11,7 @@ async function translate() {
   const wanted = navigator.language;
   if (wanted.startsWith('fr')) {
     document.documentElement.lang = 'fr';
-    const [own, api] = await Promise.all([import('./ui/fr.json'), import('./ui/api-fr.json')]);
+    const [own, api] = await Promise.all([import('./ui/fr.json'), import('./ui/api-fr/index')]);
     speak(wanted, own.default, api.default);
   } else if (wanted.startsWith('en')) {
     speak(wanted, {});

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import api from '../src/ui/api-fr.json';
+import api from '../src/ui/api-fr/placement.json';
 import french from '../src/ui/fr.json';
 import { duration, percent, sizeOf } from '../src/ui/units';
 import { n, speak, t, told } from '../src/ui/words';

@@ -3,7 +3,7 @@
   import { live } from '../api/live.svelte';
   import { open } from '../frame/dialogs.svelte';
   import type { Guest } from '../guests/guests';
-  import type { HaRow } from '../overview/health';
+  import type { HaRow } from '../overview/rows';
   import Awaited from '../ui/Awaited.svelte';
   import Icon from '../ui/Icon.svelte';
   import Section from '../ui/Section.svelte';

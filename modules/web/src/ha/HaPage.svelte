@@ -6,7 +6,7 @@
   import { attempt } from '../frame/messages.svelte';
   import { guestsIn, nodesIn, type Resource } from '../guests/guests';
   import Checks from '../overview/Checks.svelte';
-  import type { HaRow } from '../overview/health';
+  import type { HaRow } from '../overview/rows';
   import Service from '../overview/Service.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import Icon from '../ui/Icon.svelte';

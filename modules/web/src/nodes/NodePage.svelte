@@ -6,7 +6,7 @@
   import { open } from '../frame/dialogs.svelte';
   import { attempt } from '../frame/messages.svelte';
   import { guestsIn, nodesIn, sign, type Resource } from '../guests/guests';
-  import type { HaRow } from '../overview/health';
+  import type { HaRow } from '../overview/rows';
   import TaskTable from '../tasks/TaskTable.svelte';
   import type { Task } from '../tasks/tasks';
   import Awaited from '../ui/Awaited.svelte';

@@ -5,7 +5,7 @@
   import Section from '../ui/Section.svelte';
   import { t } from '../ui/words';
   import { checks } from './checks';
-  import type { HaRow } from './health';
+  import type { HaRow } from './rows';
 
   const { status }: { status: Answer<HaRow[]> } = $props();
 </script>

@@ -1,6 +1,6 @@
 // The status of the HA components, one line each; nodes with the same status share a line.
 import { t } from '../ui/words';
-import type { HaRow } from './health';
+import type { HaRow } from './rows';
 
 const CHECKS: [type: string, name: (node: string) => string][] = [
   ['quorum', () => t('Quorum')],

@@ -1,73 +1,10 @@
 // Presents the server's health report: a one-sentence summary, and the findings.
-import type { Shape } from '../ui/shapes';
 import { capital, list, n, t } from '../ui/words';
+import { sign, type Finding, type Check, type Report, type Status } from './report';
+import type { Capacity, StatusRow } from './rows';
 
-/** A row of /cluster/status. */
-export interface StatusRow {
-  type: 'cluster' | 'node';
-  name: string;
-  quorate?: number;
-  online?: number;
-  /** Whether it is the responding node. */
-  local?: number;
-}
-
-/** A row of /cluster/ha/status/current. */
-export interface HaRow {
-  type: string;
-  node: string;
-  status: string;
-  id?: string;
-  sid?: string;
-  state?: string;
-  quorate?: number;
-  healthy?: number;
-  warning?: string;
-  'armed-state'?: string;
-  /** Seconds since 1970; absent = until an operator ends it. */
-  'armed-again'?: number;
-}
-
-export interface Capacity {
-  /** The number of node failures that the cluster tolerates. */
-  absorbs: number;
-  kept?: number;
-  text: string;
-}
-
-/** `unknown` = it could not be checked, or not on every node. */
-export type Status = 'ok' | 'unknown' | 'warning' | 'critical';
-
-export interface Check {
-  name: string;
-  status: Status;
-  summary: string;
-  /** Seconds since its run began. */
-  age: number;
-}
-
-export interface Finding {
-  id: string;
-  check: string;
-  status: Status;
-  title: string;
-  remedy: string;
-  /** The titles of the findings that this one explains. */
-  effects: string[];
-  node?: string;
-  storage?: string;
-  vmid?: string;
-}
-
-/** The response of /cluster/quorate/health. */
-export interface Report {
-  status: Status;
-  checks: Check[];
-  /** The worst first. */
-  findings: Finding[];
-  /** The number of further findings, which the user may not see. */
-  hidden: number;
-}
+export * from './report';
+export * from './rows';
 
 /** Each is undefined while it loads, or if its request failed. */
 export interface Known {
@@ -100,21 +37,8 @@ const nodesOf = (known: Known) => (known.status ?? []).filter(row => row.type ==
 
 const quorate = (online: number, all: number) => n(all, 'The cluster is quorate with {online} of {n} node.', 'The cluster is quorate with {online} of {n} nodes.', { online });
 
-export function sign(status: Status): { shape: Shape; tone: string; word: string } {
-  switch (status) {
-    case 'ok':
-      return { shape: 'ok', tone: 'ok', word: t('OK') };
-    case 'warning':
-      return { shape: 'warn', tone: 'warn', word: t('Warning') };
-    case 'critical':
-      return { shape: 'warn', tone: 'bad', word: t('Critical') };
-    default:
-      return { shape: 'unknown', tone: 'warn', word: t('Could not be checked') };
-  }
-}
-
 /** Only the server's status `ok` is presented as healthy. */
-function sentence({ report, capacity }: Known): string {
+function headline({ report, capacity }: Known): string {
   if (!report) {
     return t('The cluster’s health is unknown.');
   }
@@ -143,7 +67,7 @@ function membership(known: Known): string {
   return [quorate(online, nodes.length), tolerance, alone].filter(Boolean).join(' ');
 }
 
-export const verdict = (known: Known): Verdict => ({ sentence: sentence(known), detail: membership(known), online: nodesOf(known).map(node => node.online === 1) });
+export const verdict = (known: Known): Verdict => ({ sentence: headline(known), detail: membership(known), online: nodesOf(known).map(node => node.online === 1) });
 
 /** The page that deals with a finding, by the finding's ID. */
 const PLACES: [id: RegExp, href: string][] = [

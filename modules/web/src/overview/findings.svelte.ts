@@ -1,0 +1,80 @@
+// The live health report, for every page that shows a verdict.
+import { createSubscriber } from 'svelte/reactivity';
+import { live, lookAgain, type Answer } from '../api/live.svelte';
+import { mayOn } from '../api/session.svelte';
+import { select, type Check, type Finding, type Report, type Selection } from './report';
+import type { StatusRow } from './rows';
+
+export { sentence, sign, type Check, type Finding, type Report, type Selection, type Status } from './report';
+
+const EVERY_SECONDS = 5;
+
+/** Four polls. */
+const OLD_MS = 20_000;
+
+const ticking = createSubscriber(update => {
+  const clock = setInterval(update, 1000);
+  return () => clearInterval(clock);
+});
+
+/** The time in ms since 1970; what reads it is updated every second. */
+export function now() {
+  ticking();
+  return Date.now();
+}
+
+/** The online nodes in the last response. */
+let members: string | undefined;
+
+/** When a change of them was seen. An older answer describes another cluster. */
+let changed = $state(0);
+
+export const membershipChanged = () => changed;
+
+export interface Health {
+  /** Whether the user may read the report; nothing is requested otherwise. */
+  readonly allowed: boolean;
+  /** For `Awaited`. Its data may be outdated. */
+  readonly answer: Answer<Report>;
+  /** Undefined while it loads, after a failed request, when it is old, and from a change of membership to the next answer. */
+  readonly report: Report | undefined;
+  /** The number of findings; undefined as the report is. */
+  readonly count: number | undefined;
+  check(name: string): Check | undefined;
+  /** Empty also if there is no report: only the status `ok` of a check means that all is well. */
+  findings(selection?: Selection): Finding[];
+}
+
+/** Call it while a component initialises. All callers share one request. */
+export function health(): Health {
+  const allowed = $derived(mayOn('/', 'Sys.Audit'));
+  const answer = live<Report>(() => (allowed ? '/cluster/quorate/health' : ''), EVERY_SECONDS);
+  const status = live<StatusRow[]>(() => (allowed ? '/cluster/status' : ''), 3);
+
+  $effect(() => {
+    const online = status.data?.filter(row => row.online || row.quorate).map(row => row.name).join();
+    if (online !== undefined && online !== members) {
+      if (members !== undefined) {
+        changed = Date.now();
+        lookAgain(/quorate\/(health|forecast|capacity)/);
+      }
+      members = online;
+    }
+  });
+
+  const report = $derived(!answer.error && answer.at >= changed && now() - answer.at < OLD_MS ? answer.data : undefined);
+  return {
+    answer,
+    get allowed() {
+      return allowed;
+    },
+    get report() {
+      return report;
+    },
+    get count() {
+      return report && report.findings.length + report.hidden;
+    },
+    check: name => report?.checks.find(check => check.name === name),
+    findings: (selection = {}) => (report ? select(report, selection) : []),
+  };
+}

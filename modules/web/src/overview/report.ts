@@ -1,0 +1,77 @@
+// The server's health report: its shape, and selections from it. The console adds no verdict of its own.
+import type { Shape } from '../ui/shapes';
+import { capital, t, told } from '../ui/words';
+
+/** `unknown` = it could not be checked, or not on every node. */
+export type Status = 'ok' | 'unknown' | 'warning' | 'critical';
+
+export interface Check {
+  name: string;
+  status: Status;
+  summary: string;
+  /** Seconds since its run began. */
+  age: number;
+  /** 1 = there is nothing to check, such as Ceph in a cluster without it. */
+  unused?: number;
+}
+
+export interface Finding {
+  /** `CHECK/KEY` */
+  id: string;
+  check: string;
+  status: Status;
+  title: string;
+  remedy: string;
+  /** The titles of the findings that this one explains. */
+  effects: string[];
+  /** Those findings. */
+  explains?: Finding[];
+  node?: string;
+  storage?: string;
+  vmid?: string;
+  'job-id'?: string;
+}
+
+/** The response of /cluster/quorate/health. */
+export interface Report {
+  status: Status;
+  checks: Check[];
+  /** One for each cause, the worst first. */
+  findings: Finding[];
+  /** The number of further findings, which the user may not see. */
+  hidden: number;
+}
+
+/** A finding must match all that is given. */
+export interface Selection {
+  check?: string | string[];
+  node?: string;
+  storage?: string;
+  vmid?: string | number;
+  job?: string;
+}
+
+function matches(finding: Finding, { check, node, storage, vmid, job }: Selection): boolean {
+  const is = (wanted: string | number | undefined, value: string | undefined) => wanted === undefined || String(wanted) === value;
+  return (!check || [check].flat().includes(finding.check)) && is(node, finding.node) && is(storage, finding.storage) && is(vmid, finding.vmid) && is(job, finding['job-id']);
+}
+
+/** The matching causes, and the matching effects of other causes. */
+export const select = (report: Report, selection: Selection): Finding[] =>
+  report.findings.flatMap(cause => (matches(cause, selection) ? [cause] : (cause.explains ?? []).filter(effect => matches(effect, selection))));
+
+/** A title or summary of the server as a sentence. One that begins with an identifier, such as vm:100, keeps its case. */
+export const sentence = (text: string) => told(text).replace(/^[\p{Ll}’]+ /u, capital);
+
+export function sign(status: Status): { shape: Shape; tone: string; word: string } {
+  switch (status) {
+    case 'ok':
+      return { shape: 'ok', tone: 'ok', word: t('OK') };
+    case 'warning':
+      return { shape: 'warn', tone: 'warn', word: t('Warning') };
+    case 'critical':
+      return { shape: 'warn', tone: 'bad', word: t('Critical') };
+    default:
+      return { shape: 'unknown', tone: 'warn', word: t('Could not be checked') };
+  }
+}

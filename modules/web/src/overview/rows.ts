@@ -1,0 +1,34 @@
+// The rows of the cluster's and HA's status.
+
+/** A row of /cluster/status. */
+export interface StatusRow {
+  type: 'cluster' | 'node';
+  name: string;
+  quorate?: number;
+  online?: number;
+  /** Whether it is the responding node. */
+  local?: number;
+}
+
+/** A row of /cluster/ha/status/current. */
+export interface HaRow {
+  type: string;
+  node: string;
+  status: string;
+  id?: string;
+  sid?: string;
+  state?: string;
+  quorate?: number;
+  healthy?: number;
+  warning?: string;
+  'armed-state'?: string;
+  /** Seconds since 1970; absent = until an operator ends it. */
+  'armed-again'?: number;
+}
+
+export interface Capacity {
+  /** The number of node failures that the cluster tolerates. */
+  absorbs: number;
+  kept?: number;
+  text: string;
+}
