@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import api from '../src/ui/api-fr/placement.json';
 import french from '../src/ui/fr.json';
 import { duration, percent, sizeOf } from '../src/ui/units';
-import { n, speak, t, told } from '../src/ui/words';
+import { list, n, speak, t, told } from '../src/ui/words';
 import { sentences } from './keys';
 
 const values = (text: string) => (text.match(/\{\w+\}/g) ?? []).sort().join();
@@ -40,7 +40,10 @@ test('what the API says is translated as it says it', () => {
 test('figures and numbers as French people write them', () => {
   speak('fr-FR', french);
   try {
-    assert.deepEqual([percent(0.18), duration(90000), sizeOf(2 ** 30, 2 ** 32)], ['18\u00a0%', '1\u00a0jour', '1 sur 4\u00a0GiB']);
+    assert.deepEqual([percent(0.18), duration(90000), sizeOf(2 ** 30, 2 ** 32)], ['18\u00a0%', '1\u00a0jour', '1 sur 4\u00a0Gio']);
+    assert.deepEqual([sizeOf(3.8 * 2 ** 30, 24 * 2 ** 30), t('{n}%', { n: 0.5 }), list(['a', 'b', 'c'])], ['3,8 sur 24\u00a0Gio', '0,5\u00a0%', 'a, b et c']);
+    assert.deepEqual([0, 1, 2].map(count => n(count, '{n} one', '{n} many')), ['0 one', '1 one', '2 many']);
+    assert.equal(n(0, 'a single one', '{n} many'), '0 many');
     assert.equal(n(2, '{n} node selected.', '{n} nodes selected.'), '2 nœuds choisis.');
     assert.equal(t('Could not start {guest}', { guest: '{x} (100)' }), 'Impossible de démarrer {x} (100)');
   } finally {

@@ -9,6 +9,9 @@ const KEPT = 100;
 /** A page that is reopened within this time uses the cached response. */
 const FRESH_MS = 1000;
 
+/** A refresh that takes longer makes its data stale: with a poll every 3 s, the data is then 10 s old. */
+export const OVERDUE_MS = 7000;
+
 export interface Answer<T> {
   /** The latest response; undefined = none yet. */
   readonly data: T | undefined;
@@ -16,20 +19,39 @@ export interface Answer<T> {
   readonly error: Error | undefined;
   /** When the data was requested, in ms since 1970. */
   readonly at: number;
+  /** Whether the refresh of the data failed or is overdue. */
+  readonly stale?: boolean;
+  /** When the pending request was sent, in ms since 1970; 0 = none is pending. */
+  readonly waitingSince?: number;
+  /** Refreshes the data now. */
+  readonly retry?: () => void;
 }
+
+/** The sources whose pending request is overdue. */
+let overdue = $state.raw<Source[]>([]);
 
 class Source implements Answer<unknown> {
   data = $state.raw<unknown>();
   error = $state.raw<Error>();
   at = $state(0);
-  /** The number of subscribers. */
-  shown = 0;
-  private everyMs = 0;
+  waitingSince = $state(0);
+  /** Each subscriber's interval in ms; the shortest applies. */
+  private readonly intervals: number[] = [];
   private timer = 0;
   private busy = false;
   private again = false;
 
   constructor(readonly path: string) {}
+
+  readonly retry = () => void this.ask();
+
+  get shown() {
+    return this.intervals.length > 0;
+  }
+
+  get stale(): boolean {
+    return this.error !== undefined || overdue.includes(this);
+  }
 
   get idle() {
     return !this.shown && !this.busy;
@@ -40,8 +62,7 @@ class Source implements Answer<unknown> {
    * unsubscribes
    */
   show(everyMs: number) {
-    this.everyMs = everyMs;
-    this.shown++;
+    this.intervals.push(everyMs);
     if (!this.busy) {
       if (Date.now() - this.at > FRESH_MS) {
         this.ask();
@@ -50,7 +71,7 @@ class Source implements Answer<unknown> {
       }
     }
     return () => {
-      this.shown--;
+      this.intervals.splice(this.intervals.indexOf(everyMs), 1);
       if (!this.shown) {
         this.stop();
       }
@@ -68,6 +89,8 @@ class Source implements Answer<unknown> {
       this.busy = true;
       const at = Date.now();
       const asker = current();
+      this.waitingSince = at;
+      const patience = setTimeout(() => (overdue = [...overdue, this]), this.patienceMs());
       try {
         const data = await call('GET', this.path);
         if (asker?.user === current()?.user) {
@@ -78,6 +101,11 @@ class Source implements Answer<unknown> {
       } catch (error) {
         this.error = error as Error;
       }
+      clearTimeout(patience);
+      if (overdue.includes(this)) {
+        overdue = overdue.filter(each => each !== this);
+      }
+      this.waitingSince = 0;
       this.busy = false;
     }
     if (this.shown) {
@@ -85,9 +113,15 @@ class Source implements Answer<unknown> {
     }
   }
 
+  /** Data that is old already, from an earlier visit of its page, becomes stale sooner. */
+  private patienceMs() {
+    const left = this.at + Math.min(...this.intervals) + OVERDUE_MS - Date.now();
+    return this.at ? Math.max(FRESH_MS, Math.min(OVERDUE_MS, left)) : OVERDUE_MS;
+  }
+
   private plan() {
     this.stop();
-    this.timer = window.setTimeout(() => this.ask(), this.again ? 0 : this.everyMs);
+    this.timer = window.setTimeout(() => this.ask(), this.again ? 0 : Math.min(...this.intervals));
   }
 
   stop() {
@@ -130,6 +164,13 @@ export function live<T>(path: () => string, everySeconds: number): Answer<T> {
     get at() {
       return shown.at;
     },
+    get stale() {
+      return shown.stale;
+    },
+    get waitingSince() {
+      return shown.waitingSince;
+    },
+    retry: () => shown.retry(),
   };
 }
 
@@ -149,6 +190,9 @@ export function liveEach<T>(paths: () => string[], everySeconds: number): { read
     },
   };
 }
+
+/** The shown data whose refresh is overdue. */
+export const overdueData = (): (Answer<unknown> & { path: string })[] => overdue.filter(each => each.shown && each.data !== undefined);
 
 /** Immediately refreshes the shown data that may have changed. */
 export function lookAgain(paths = /resources|tasks|why|config|snapshot/) {

@@ -12,6 +12,14 @@ let aheadMs = 0;
 /** Converts browser time to node time; both in ms since 1970. */
 export const nodesTime = (ms = Date.now()) => ms + aheadMs;
 
+/** When the node last answered any request, in ms since 1970. */
+let heardAt = 0;
+
+export const lastHeard = () => heardAt;
+
+/** What a reverse proxy answers for a node that does not respond. */
+const GATEWAY = [502, 503, 504];
+
 export type Verb = 'GET' | 'POST' | 'PUT' | 'DELETE';
 
 export class ApiError extends Error {
@@ -44,6 +52,8 @@ export function refusal(status: number, body: Refusal | null): string {
   return (fields.length ? fields.join('; ') : message) || t('This node returned status {status} without a message: see the quorate-api log.', { status });
 }
 
+const silence = (verb: Verb) => new ApiError(0, verb === 'GET' ? t('The node is not responding.') : t('The node did not respond. Check whether the action took effect before you repeat it.'));
+
 /** @param path below /api2/json */
 export const request = async <T>(verb: Verb, path: string, parameters: Record<string, string>, csrf: string): Promise<T> => (await requestWhole<{ data: T }>(verb, path, parameters, csrf))?.data as T;
 
@@ -65,10 +75,14 @@ export async function requestWhole<T>(verb: Verb, path: string, parameters: Reco
     if (Math.abs(told - nodesTime()) > CLOCK_DOUBT_MS) {
       aheadMs = told - Date.now();
     }
-    body = await response.json().catch(() => null);
+    body = await (response.ok ? response.json() : response.json().catch(() => null));
   } catch {
-    throw new ApiError(0, t('This node is not responding and may be restarting. The console keeps retrying.'));
+    throw silence(verb);
   }
+  if (body === null && GATEWAY.includes(response.status)) {
+    throw silence(verb);
+  }
+  heardAt = Date.now();
   if (!response.ok) {
     throw new ApiError(response.status, refusal(response.status, body), body?.errors);
   }

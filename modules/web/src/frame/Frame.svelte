@@ -12,6 +12,7 @@
   import Lazy, { type Loader } from '../ui/Lazy.svelte';
   import Tabs from '../ui/Tabs.svelte';
   import { t } from '../ui/words';
+  import { watchCluster } from './clusterState.svelte';
   import { close, dialog, open, openLazily } from './dialogs.svelte';
   import Keys from './Keys.svelte';
   import { press } from './keys';
@@ -28,6 +29,7 @@
   const tab = $derived(page?.under ?? route.page);
   const tabs = $derived(Object.entries(PAGES).flatMap(([id, { label, allowed }]) => (label && (allowed?.() ?? true) ? [{ id, label: label(), key: id === 'tasks' ? 't' : undefined }] : [])));
   onMount(follow);
+  watchCluster(resources);
   $effect(() => see((resources.data ?? []) as Measured[], resources.at));
 
   const title = $derived(tabs.find(({ id }) => id === tab)?.label ?? route.id);

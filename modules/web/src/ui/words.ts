@@ -4,6 +4,7 @@ export type Dictionary = Record<string, string>;
 
 let dictionary: Dictionary = {};
 let locale = 'en-GB';
+let plurals = new Intl.PluralRules(locale);
 
 /** Patterns of the API's messages, each with its translation. */
 let known: [RegExp, string][] = [];
@@ -13,6 +14,7 @@ let known: [RegExp, string][] = [];
  */
 export function speak(language: string, words: Dictionary, api: Dictionary = {}) {
   locale = language;
+  plurals = new Intl.PluralRules(locale);
   dictionary = words;
   known = Object.entries(api).map(([english, translated]) => [new RegExp(`^${english.replace(/[.*+?^$()|[\]\\]/g, '\\$&').replace(/\{(\w+)\}/g, '(?<$1>.+?)')}$`), translated]);
 }
@@ -34,17 +36,24 @@ export const told = (text: string) =>
 
 export const language = () => locale;
 
+/** With the language's decimal sign, and exactly this many digits after it: "3.8", "3,8". */
+export const decimal = (value: number, digits = 1) => (locale.startsWith('fr') ? value.toFixed(digits).replace('.', ',') : value.toFixed(digits));
+
+const written = (value: string | number) => (typeof value === 'number' && locale.startsWith('fr') ? String(value).replace('.', ',') : String(value));
+
 /** A sentence; `{name}` in it is replaced by the value of that name. */
 export function t(text: string, values: Record<string, string | number> = {}): string {
-  return (dictionary[text] ?? text).replace(/\{(\w+)\}/g, (whole, name: string) => String(values[name] ?? whole));
+  return (dictionary[text] ?? text).replace(/\{(\w+)\}/g, (whole, name: string) => written(values[name] ?? whole));
 }
 
 /** One or many: `n(2, '{n} guest selected', '{n} guests selected')`. */
 export function n(count: number, one: string, many: string, values: Record<string, string | number> = {}): string {
-  return t(count === 1 ? one : many, { n: count, ...values });
+  // French uses the singular for 0 and 1.5 too, which a sentence without {n} cannot say.
+  const singular = count === 1 || (plurals.select(count) === 'one' && one.includes('{n}'));
+  return t(singular ? one : many, { n: count, ...values });
 }
 
 /** "a, b and c" */
-export const list = (names: string[]) => (names.length < 2 ? names.join('') : t('{names} and {last}', { names: names.slice(0, -1).join(', '), last: names.at(-1) ?? '' }));
+export const list = (names: string[]) => new Intl.ListFormat(locale.startsWith('en') ? 'en-GB' : locale).format(names);
 
 export const capital = (sentence: string) => sentence.charAt(0).toUpperCase() + sentence.slice(1);

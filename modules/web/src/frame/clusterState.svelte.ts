@@ -1,0 +1,77 @@
+// What every page may need to know: the connection, the quorum, and the nodes in maintenance.
+import { live, OVERDUE_MS, type Answer } from '../api/live.svelte';
+import { ApiError, lastHeard } from '../api/request';
+import { mayOn } from '../api/session.svelte';
+import { nodesIn, type Resource } from '../guests/guests';
+import { ticking } from '../ui/clock';
+
+/** A row of /cluster/status. */
+interface Member {
+  type: 'cluster' | 'node';
+  name: string;
+  quorate?: number;
+  ip?: string;
+  /** Whether it is the responding node. */
+  local?: number;
+}
+
+export interface ClusterState {
+  /** Whether the node that serves this console responds. */
+  readonly connected: boolean;
+  /** Undefined = not known. A standalone node is quorate. */
+  readonly quorate: boolean | undefined;
+  /** The nodes in HA's maintenance mode. */
+  readonly maintenance: string[];
+  /** The node that serves this console; empty = not known. */
+  readonly node: string;
+  /** The other nodes, as last reported. */
+  readonly others: { name: string; ip?: string }[];
+}
+
+/** Set while the frame is shown. */
+let watched = $state.raw<{ resources: Answer<Resource[]>; members: Answer<Member[]> }>();
+
+/** A request that hangs counts as failed, unless the node answers others meanwhile. */
+function responds({ error, stale, waitingSince }: Answer<unknown>): boolean {
+  if (error instanceof ApiError && error.status === 0) {
+    return false;
+  }
+  return !stale || !waitingSince || ticking() - Math.max(waitingSince, lastHeard()) < OVERDUE_MS;
+}
+
+const connected = $derived(!watched || responds(watched.resources));
+const members = $derived(watched?.members.data);
+const nodes = $derived(nodesIn(watched?.resources.data));
+const quorate = $derived(connected && members && !watched?.members.stale ? members.every(row => row.type !== 'cluster' || row.quorate === 1) : undefined);
+const maintenance = $derived(nodes.filter(row => 'hastate' in row && row.hastate === 'maintenance').map(row => row.node));
+const node = $derived(members?.find(row => row.local)?.name ?? '');
+const others = $derived(members?.filter(row => row.type === 'node' && !row.local) ?? nodes.map(row => ({ name: row.node })));
+
+const state: ClusterState = {
+  get connected() {
+    return connected;
+  },
+  get quorate() {
+    return quorate;
+  },
+  get maintenance() {
+    return maintenance;
+  },
+  get node() {
+    return node;
+  },
+  get others() {
+    return others;
+  },
+};
+
+export const cluster = () => state;
+
+/** Keeps {@link cluster} current while the calling component is shown. */
+export function watchCluster(resources: Answer<Resource[]>) {
+  const status = live<Member[]>(() => (mayOn('/', 'Sys.Audit') ? '/cluster/status' : ''), 3);
+  $effect(() => {
+    watched = { resources, members: status };
+    return () => (watched = undefined);
+  });
+}
