@@ -5,7 +5,7 @@ import { mayOn } from '../api/session.svelte';
 import { select, type Check, type Finding, type Report, type Selection } from './report';
 import type { StatusRow } from './rows';
 
-export { sentence, sign, type Check, type Finding, type Report, type Selection, type Status } from './report';
+export { sentence, sign, signOf, type Check, type Finding, type Report, type Selection, type Status } from './report';
 
 const EVERY_SECONDS = 5;
 

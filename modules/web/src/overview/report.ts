@@ -13,6 +13,8 @@ export interface Check {
   age: number;
   /** 1 = there is nothing to check, such as Ceph in a cluster without it. */
   unused?: number;
+  /** 1 = some objects are unprotected, such as guests without a backup, which is no finding. */
+  partial?: number;
 }
 
 export interface Finding {
@@ -26,6 +28,9 @@ export interface Finding {
   effects: string[];
   /** Those findings. */
   explains?: Finding[];
+  /** The guests that it affects, and what they have in common. */
+  guests?: { vmid: number; name: string; type: 'qemu' | 'lxc' }[];
+  'guests-title'?: string;
   node?: string;
   storage?: string;
   vmid?: string;
@@ -53,7 +58,8 @@ export interface Selection {
 
 function matches(finding: Finding, { check, node, storage, vmid, job }: Selection): boolean {
   const is = (wanted: string | number | undefined, value: string | undefined) => wanted === undefined || String(wanted) === value;
-  return (!check || [check].flat().includes(finding.check)) && is(node, finding.node) && is(storage, finding.storage) && is(vmid, finding.vmid) && is(job, finding['job-id']);
+  const affected = finding.guests?.some(guest => String(guest.vmid) === String(vmid));
+  return (!check || [check].flat().includes(finding.check)) && is(node, finding.node) && is(storage, finding.storage) && (affected || is(vmid, finding.vmid)) && is(job, finding['job-id']);
 }
 
 /** The matching causes, and the matching effects of other causes. */
@@ -74,4 +80,12 @@ export function sign(status: Status): { shape: Shape; tone: string; word: string
     default:
       return { shape: 'unknown', tone: 'warn', word: t('Could not be checked') };
   }
+}
+
+/** A check that found nothing is green only if it has verified everything. */
+export function signOf(check: Check): ReturnType<typeof sign> {
+  if (check.status === 'ok' && check.unused) {
+    return { shape: 'none', tone: 'off', word: t('Not in use') };
+  }
+  return check.status === 'ok' && check.partial ? { shape: 'dot', tone: 'off', word: t('Partly protected') } : sign(check.status);
 }

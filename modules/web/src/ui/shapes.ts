@@ -12,6 +12,7 @@ export const SHAPES = {
   down: 'm4.5 6.5 3.5 3.5 3.5-3.5',
   close: 'm4 4 8 8M12 4l-8 8',
   add: 'M8 3v10M3 8h10',
+  none: 'M5 8h6',
   dot: 'M7 8a1 1 0 1 0 2 0 1 1 0 0 0-2 0',
 } as const;
 

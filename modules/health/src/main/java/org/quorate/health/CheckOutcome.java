@@ -15,14 +15,34 @@ import org.quorate.model.NodeName;
  * @param failed whether it knows nothing at all; the summary then says why
  */
 public record CheckOutcome(
-    String summary, List<Finding> findings, SortedSet<NodeName> unchecked, boolean failed) {
+    String summary,
+    List<Finding> findings,
+    SortedSet<NodeName> unchecked,
+    boolean failed,
+    Coverage coverage) {
+  /** What the summary stands for. It has no effect on the status. */
+  public enum Coverage {
+    /** It is true only if there is no finding. */
+    VERIFIED,
+    /** It counts the objects by their state, and is true whatever was found. */
+    COUNTED,
+    /** As {@link #COUNTED}; some objects are unprotected, which is no finding. */
+    PARTIAL,
+    /** The cluster does not use what the check is about. */
+    UNUSED
+  }
+
   public CheckOutcome {
     findings = List.copyOf(findings);
     unchecked = Collections.unmodifiableSortedSet(new TreeSet<>(unchecked));
   }
 
   public static CheckOutcome of(String summary, List<Finding> findings) {
-    return new CheckOutcome(summary, findings, new TreeSet<>(), false);
+    return new CheckOutcome(summary, findings, new TreeSet<>(), false, Coverage.VERIFIED);
+  }
+
+  public static CheckOutcome unused(String summary) {
+    return ok(summary).with(Coverage.UNUSED);
   }
 
   public static CheckOutcome ok(String summary) {
@@ -30,11 +50,16 @@ public record CheckOutcome(
   }
 
   public static CheckOutcome unknown(String reason) {
-    return new CheckOutcome("could not be checked: " + reason, List.of(), new TreeSet<>(), true);
+    return new CheckOutcome(
+        "could not be checked: " + reason, List.of(), new TreeSet<>(), true, Coverage.VERIFIED);
+  }
+
+  public CheckOutcome with(Coverage covered) {
+    return new CheckOutcome(summary, findings, unchecked, failed, covered);
   }
 
   public CheckOutcome without(Collection<NodeName> nodes) {
-    return new CheckOutcome(summary, findings, new TreeSet<>(nodes), failed);
+    return new CheckOutcome(summary, findings, new TreeSet<>(nodes), failed, coverage);
   }
 
   public HealthStatus status() {
@@ -47,13 +72,15 @@ public record CheckOutcome(
 
   /** One line that agrees with the status. */
   public String text() {
-    String found = findings.isEmpty() ? summary : Words.count(findings.size(), "problem");
+    boolean counted = coverage == Coverage.COUNTED || coverage == Coverage.PARTIAL;
+    String found =
+        findings.isEmpty() || counted ? summary : Words.count(findings.size(), "problem");
     if (unchecked.isEmpty()) {
       return found;
     }
     return "not checked on "
         + Words.list(unchecked)
         + "; "
-        + (findings.isEmpty() ? "no problem on the other nodes" : found);
+        + (findings.isEmpty() && !counted ? "no problem on the other nodes" : found);
   }
 }

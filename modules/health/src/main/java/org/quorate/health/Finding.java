@@ -24,7 +24,8 @@ public record Finding(
     String remedy,
     Map<String, String> subject,
     List<String> causes,
-    Optional<Duration> notifyAfter) {
+    Optional<Duration> notifyAfter,
+    AffectedGuests affected) {
   public static final String NODE = "node";
   public static final String STORAGE = "storage";
   public static final String VMID = "vmid";
@@ -48,7 +49,15 @@ public record Finding(
   }
 
   public static Finding of(HealthStatus status, String id, String title, String remedy) {
-    return new Finding(id, status, title, remedy, Map.of(), List.of(), Optional.of(USUAL_DELAY));
+    return new Finding(
+        id,
+        status,
+        title,
+        remedy,
+        Map.of(),
+        List.of(),
+        Optional.of(USUAL_DELAY),
+        AffectedGuests.NONE);
   }
 
   /** The name of its check. */
@@ -59,7 +68,12 @@ public record Finding(
   public Finding about(String label, Object value) {
     Map<String, String> more = new HashMap<>(subject);
     more.put(label, value.toString());
-    return new Finding(id, status, title, remedy, more, causes, notifyAfter);
+    return new Finding(id, status, title, remedy, more, causes, notifyAfter, affected);
+  }
+
+  public Finding affecting(String what, List<AffectedGuests.Guest> guests) {
+    return new Finding(
+        id, status, title, remedy, subject, causes, notifyAfter, new AffectedGuests(what, guests));
   }
 
   public Finding causedBy(String... ids) {
@@ -70,15 +84,16 @@ public record Finding(
         remedy,
         subject,
         Stream.concat(causes.stream(), Stream.of(ids)).toList(),
-        notifyAfter);
+        notifyAfter,
+        affected);
   }
 
   public Finding notifiedAfter(Duration delay) {
-    return new Finding(id, status, title, remedy, subject, causes, Optional.of(delay));
+    return new Finding(id, status, title, remedy, subject, causes, Optional.of(delay), affected);
   }
 
   public Finding notNotified() {
-    return new Finding(id, status, title, remedy, subject, causes, Optional.empty());
+    return new Finding(id, status, title, remedy, subject, causes, Optional.empty(), affected);
   }
 
   /** Whether one of its possible causes is that finding. */

@@ -88,17 +88,23 @@ public final class HealthReport {
   /**
    * The report as the API returns it.
    *
-   * @param shown which findings the caller may read; the others count for the status only
+   * @param shown which subjects the caller may read; findings about others count for the status
+   *     only
    */
-  public Map<String, Object> data(Predicate<Finding> shown) {
+  public Map<String, Object> data(Predicate<Map<String, String>> shown) {
+    List<Finding> readable = readable(findings(), shown);
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("status", status().word());
     data.put("exit-code", status().exitCode());
     data.put("checks", checks.stream().map(HealthReport::row).toList());
-    data.put(
-        "findings", findings().stream().filter(shown).map(finding -> row(finding, shown)).toList());
-    data.put("hidden", findings().stream().filter(shown.negate()).count());
+    data.put("findings", readable.stream().map(finding -> row(finding, shown)).toList());
+    data.put("hidden", (long) causes.size() - readable.size());
     return data;
+  }
+
+  private static List<Finding> readable(
+      List<Finding> findings, Predicate<Map<String, String>> shown) {
+    return findings.stream().filter(finding -> shown.test(finding.subject())).toList();
   }
 
   private static Map<String, Object> row(Entry entry) {
@@ -107,10 +113,15 @@ public final class HealthReport {
     row.put("status", entry.outcome().status().word());
     row.put("summary", entry.outcome().text());
     row.put("age", entry.age().toSeconds());
+    switch (entry.outcome().coverage()) {
+      case UNUSED -> row.put("unused", 1);
+      case PARTIAL -> row.put("partial", 1);
+      case VERIFIED, COUNTED -> {}
+    }
     return row;
   }
 
-  private Map<String, Object> row(Finding finding, Predicate<Finding> shown) {
+  private Map<String, Object> row(Finding finding, Predicate<Map<String, String>> shown) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("id", finding.id());
     row.put("check", finding.check());
@@ -118,7 +129,15 @@ public final class HealthReport {
     row.put("title", finding.title());
     row.put("remedy", finding.remedy());
     row.putAll(new TreeMap<>(finding.subject()));
-    row.put("effects", effects(finding).stream().filter(shown).map(Finding::title).toList());
+    AffectedGuests affected =
+        finding.affected().only(guest -> shown.test(Map.of(Finding.VMID, guest.vmid().toString())));
+    if (!affected.guests().isEmpty()) {
+      row.put("guests-title", affected.title());
+      row.put("guests", affected.guests().stream().map(AffectedGuests.Guest::data).toList());
+    }
+    List<Finding> effects = readable(effects(finding), shown);
+    row.put("effects", effects.stream().map(Finding::title).toList());
+    row.put("explains", effects.stream().map(effect -> row(effect, shown)).toList());
     return row;
   }
 }

@@ -45,7 +45,7 @@ public final class HealthMethods implements MethodSet {
         read(
             "/cluster/quorate/health",
             "Run the health checks, and list their findings with a remedy for each.",
-            call -> monitor.current().data(finding -> maySee(call, finding.subject()))),
+            call -> monitor.current().data(subject -> maySee(call, subject))),
         read(
             "/cluster/quorate/incidents",
             "List the node failures, newest first, with their evidence, phases and guest downtimes.",

@@ -69,6 +69,9 @@ public final class HealthCommands {
         effects.forEach(
             effect -> out.append("          As a result: ").append(effect).append('\n'));
       }
+      if (finding.containsKey("guests")) {
+        out.append("          ").append(guests(finding)).append('\n');
+      }
       out.append("          ").append(Rows.text(finding, "remedy")).append("\n\n");
     }
     out.append("%-14s %-8s %6s  %s\n".formatted("CHECK", "STATUS", "AGE", "RESULT"));
@@ -86,6 +89,12 @@ public final class HealthCommands {
           "\nA node that is offline cannot be checked, and one that has just started takes up to a minute.\nIf a check stays unknown, see 'journalctl -u quorate-api' on the node.\n");
     }
     return out.toString();
+  }
+
+  private static String guests(Map<?, ?> finding) {
+    return Rows.of(finding.get("guests")).stream()
+        .map(guest -> Rows.text(guest, "name") + " (" + Rows.number(guest, "vmid") + ")")
+        .collect(Collectors.joining(", ", Rows.text(finding, "guests-title") + ": ", ""));
   }
 
   private static String status(Map<?, ?> row) {

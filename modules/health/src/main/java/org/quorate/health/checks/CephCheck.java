@@ -63,7 +63,7 @@ public record CephCheck(Callable<Optional<List<org.quorate.ceph.Health>>> health
           .map(
               checks ->
                   CheckOutcome.of("HEALTH_OK", checks.stream().map(CephCheck::finding).toList()))
-          .orElse(CheckOutcome.ok("the nodes run no Ceph"));
+          .orElse(CheckOutcome.unused("the nodes run no Ceph"));
     } catch (IOException silent) {
       // It counts as failed, because the earlier findings are not known to be resolved.
       return new CheckOutcome(
@@ -75,7 +75,8 @@ public record CephCheck(Callable<Optional<List<org.quorate.ceph.Health>>> health
                       "Without a quorum of monitors, all guest I/O on Ceph stops. Start the monitors with 'pveceph start --service mon', and see 'ceph -s'.")
                   .notifiedAfter(Duration.ofMinutes(1))),
           new TreeSet<>(),
-          true);
+          true,
+          CheckOutcome.Coverage.VERIFIED);
     }
   }
 

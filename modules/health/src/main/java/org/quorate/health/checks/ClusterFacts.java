@@ -14,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.quorate.cluster.status.ClusterResources;
 import org.quorate.clusterfs.client.ClusterInfo;
@@ -23,6 +24,8 @@ import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.OperatorOff;
 import org.quorate.ha.shutdown.Phase;
+import org.quorate.ha.status.RequestedState;
+import org.quorate.health.AffectedGuests;
 import org.quorate.health.node.NodeReport;
 import org.quorate.health.node.ReportingNodes;
 import org.quorate.model.NodeName;
@@ -89,6 +92,24 @@ public record ClusterFacts(
     return resources.storageRows().stream()
         .filter(row -> current.contains(row.get("node")))
         .toList();
+  }
+
+  /** The guests whose configuration is on a node, and whose row of /cluster/resources matches. */
+  List<AffectedGuests.Guest> guestsOn(NodeName node, Predicate<Map<String, Object>> matches) {
+    return resources.guestRows().stream()
+        .filter(row -> node.value().equals(row.get("node")) && matches.test(row))
+        .map(AffectedGuests.Guest::of)
+        .toList();
+  }
+
+  /** Whether HA is asked to keep the guest of a row of /cluster/resources running. */
+  Predicate<Map<String, Object>> startedByHa() throws IOException {
+    Set<String> ids =
+        ha.resources().managed().entrySet().stream()
+            .filter(service -> service.getValue().requested() == RequestedState.STARTED)
+            .map(service -> service.getKey().name())
+            .collect(Collectors.toSet());
+    return row -> ids.contains(String.valueOf(row.get("vmid")));
   }
 
   public String corosyncConf() throws IOException {

@@ -8,10 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.health.CheckOutcome;
+import org.quorate.health.CheckOutcome.Coverage;
 import org.quorate.health.Finding;
 import org.quorate.health.Words;
 import org.quorate.health.backup.BackupRecord;
@@ -27,6 +32,9 @@ public record DataProtectionChecks(
   /** A node's jobs run one after the other, and their results are recorded when each ends. */
   private static final Duration BACKUP_GRACE = Duration.ofHours(12);
 
+  /** A run that has not begun by then, on a node without another backup, was missed. */
+  private static final Duration START_GRACE = Duration.ofMinutes(15);
+
   /** A guest outside all jobs gets no further backup that would clear its failure. */
   private static final Duration MANUAL_FAILURE_SHOWN = Duration.ofDays(1);
 
@@ -39,14 +47,14 @@ public record DataProtectionChecks(
     Instant now = cluster.clock().instant();
     ZoneId zone = ZoneId.systemDefault();
     List<Finding> findings = new ArrayList<>();
+    Set<NodeName> idle = withoutRecentBackupTask(now);
     int current = 0;
+    int failed = 0;
+    int overdue = 0;
     int first = 0;
     int uncovered = 0;
     for (Map<String, Object> row : cluster.resources().guestRows()) {
-      GuestType type =
-          GuestType.CONTAINER.apiName().equals(row.get("type"))
-              ? GuestType.CONTAINER
-              : GuestType.VM;
+      GuestType type = GuestType.ofRow(row);
       VmId vmid = VmId.parse(String.valueOf(row.get("vmid")));
       NodeName node = new NodeName(String.valueOf(row.get("node")));
       BackupRecord record = results.getOrDefault(vmid, BackupRecord.NONE);
@@ -62,10 +70,12 @@ public record DataProtectionChecks(
       if (record.failed()
           && (due.isPresent()
               || now.getEpochSecond() - record.failure() < MANUAL_FAILURE_SHOWN.toSeconds())) {
+        failed++;
         findings.add(failed(type, vmid, record));
       } else if (due.isEmpty()) {
         uncovered++;
-      } else if (now.isAfter(due.get().plus(BACKUP_GRACE))) {
+      } else if (now.isAfter(due.get().plus(idle.contains(node) ? START_GRACE : BACKUP_GRACE))) {
+        overdue++;
         findings.add(overdue(type, vmid, node, record, due.get(), now));
       } else if (record.success() == 0) {
         first++;
@@ -73,10 +83,35 @@ public record DataProtectionChecks(
         current++;
       }
     }
-    return CheckOutcome.of(
-        "%s with a current backup, %d without a recorded one yet, %d in no backup job"
-            .formatted(Words.count(current, "guest"), first, uncovered),
-        findings);
+    int all = current + failed + overdue + first + uncovered;
+    if (all == uncovered) {
+      return CheckOutcome.unused("no guest is in a backup job");
+    }
+    String summary =
+        "%d of %s with a current backup".formatted(current, Words.count(all, "guest"))
+            + part(failed, "failed")
+            + part(overdue, "overdue")
+            + part(first, "without a recorded backup yet")
+            + part(uncovered, "in no backup job");
+    return CheckOutcome.of(summary, findings)
+        .with(current == all ? Coverage.COUNTED : Coverage.PARTIAL);
+  }
+
+  private static String part(int count, String state) {
+    return count == 0 ? "" : "; " + count + " " + state;
+  }
+
+  /** The nodes that are known to run no backup, and whose last one has had time to be recorded. */
+  private Set<NodeName> withoutRecentBackupTask(Instant now) {
+    PublishedStatus published = new PublishedStatus(cluster.view());
+    long recent = now.minus(START_GRACE).getEpochSecond();
+    Predicate<Map<String, Object>> busy =
+        task ->
+            "vzdump".equals(task.get("type"))
+                && (!task.containsKey("endtime") || ClusterFacts.number(task, "endtime") > recent);
+    return cluster.publishing(PublishedStatus.TASKS).stream()
+        .filter(node -> published.tasks(node).stream().noneMatch(busy))
+        .collect(Collectors.toSet());
   }
 
   /** The backup itself has sent a notification. */
@@ -112,6 +147,7 @@ public record DataProtectionChecks(
         cluster.reported(NodeReport::replication);
     long now = cluster.clock().instant().getEpochSecond();
     List<Finding> findings = new ArrayList<>();
+    Set<NodeName> offline = cluster.except(cluster.members());
     long oldest = now;
     int count = 0;
     int unsynced = 0;
@@ -121,7 +157,7 @@ public record DataProtectionChecks(
           count++;
           unsynced += job.lastSync() == 0 ? 1 : 0;
           oldest = job.lastSync() == 0 ? oldest : Math.min(oldest, job.lastSync());
-          problem(job, now)
+          problem(job, offline, now)
               .ifPresent(
                   finding ->
                       findings.add(
@@ -133,19 +169,24 @@ public record DataProtectionChecks(
         }
       }
     }
+    if (count == 0) {
+      return CheckOutcome.unused("no replication job is enabled")
+          .without(cluster.except(reported.keySet()));
+    }
     String summary =
-        count == 0
-            ? "no replication job is enabled"
-            : unsynced > 0
-                ? "%s; %d without a replica yet".formatted(Words.count(count, "job"), unsynced)
-                : "%s; the oldest replica is %s old"
-                    .formatted(
-                        Words.count(count, "job"),
-                        Words.duration(Duration.ofSeconds(now - oldest)));
-    return CheckOutcome.of(summary, findings).without(cluster.except(reported.keySet()));
+        Words.count(count, "replication job")
+            + part(findings.size(), "with a problem")
+            + (unsynced > 0
+                ? part(unsynced, "without a replica yet")
+                : "; the oldest replica is %s old"
+                    .formatted(Words.duration(Duration.ofSeconds(now - oldest))));
+    return CheckOutcome.of(summary, findings)
+        .with(unsynced > 0 ? Coverage.PARTIAL : Coverage.COUNTED)
+        .without(cluster.except(reported.keySet()));
   }
 
-  private static Optional<Finding> problem(NodeReport.ReplicationStatus job, long now) {
+  private static Optional<Finding> problem(
+      NodeReport.ReplicationStatus job, Set<NodeName> offline, long now) {
     String id = "replication/" + job.id();
     String subject = "replication job %s to node %s".formatted(job.id(), job.target());
     String age =
@@ -154,6 +195,10 @@ public record DataProtectionChecks(
             : "A failover would lose the writes of the last %s."
                 .formatted(Words.duration(Duration.ofSeconds(now - job.lastSync())));
     String remedy = age + " See 'pvesr status' on the guest's node.";
+    if (NodeName.of(job.target()).filter(offline::contains).isPresent()) {
+      return Optional.of(
+          Finding.warning(id, subject + " cannot run: its target is offline", remedy));
+    }
     if (job.failures() > 0) {
       return Optional.of(Finding.warning(id, subject + " failed: " + job.problem(), remedy));
     }

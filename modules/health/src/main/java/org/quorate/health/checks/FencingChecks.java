@@ -18,10 +18,10 @@ import org.quorate.model.NodeName;
 public record FencingChecks(ClusterFacts cluster) {
   public CheckOutcome watchdogs() throws IOException {
     if (cluster.ha().resources().managed().isEmpty()) {
-      return CheckOutcome.ok("not needed: no guest is managed by HA");
+      return CheckOutcome.unused("not needed: no guest is managed by HA");
     }
     if (!cluster.info().clustered()) {
-      return CheckOutcome.ok("not needed: standalone node");
+      return CheckOutcome.unused("not needed: standalone node");
     }
     FenceStates devices = FenceStates.read(cluster.ha());
     List<NodeName> checked = new ArrayList<>();
@@ -85,10 +85,8 @@ public record FencingChecks(ClusterFacts cluster) {
                 });
       }
     }
-    return CheckOutcome.of(
-        count == 0
-            ? "no fence device is configured"
-            : Words.count(count, "connection") + " passed the last check",
-        findings);
+    return count == 0
+        ? CheckOutcome.unused("no fence device is configured")
+        : CheckOutcome.of(Words.count(count, "connection") + " passed the last check", findings);
   }
 }

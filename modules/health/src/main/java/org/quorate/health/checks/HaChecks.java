@@ -47,33 +47,24 @@ public record HaChecks(
 
   private static final Pattern STORAGE = Pattern.compile("storage '([^']+)'");
 
-  private static final Duration MAINTENANCE_TIME = Duration.ofHours(12);
-
   public CheckOutcome ha() throws Exception {
     long managed =
         cluster.ha().resources().managed().values().stream()
             .filter(service -> service.requested() != RequestedState.IGNORED)
             .count();
     if (managed == 0) {
-      return CheckOutcome.ok("no guest is managed by HA");
+      return CheckOutcome.unused("no guest is managed by HA");
     }
+    List<Map<String, Object>> rows = status.call();
     Map<String, Finding> findings = new LinkedHashMap<>();
     Set<String> members =
         cluster.members().stream().map(NodeName::value).collect(Collectors.toSet());
-    for (Map<String, Object> row : status.call()) {
+    for (Map<String, Object> row : rows) {
       finding(row, members).ifPresent(finding -> findings.put(finding.id(), finding));
     }
-    for (NodeName node : cluster.ha().managerStatus().maintenanceRequests()) {
-      Finding finding =
-          Finding.warning(
-                  "ha/maintenance:" + node,
-                  "node %s is in maintenance mode".formatted(node),
-                  "When the work is done, run 'ha-manager crm-command node-maintenance disable %s'."
-                      .formatted(node))
-              .about(Finding.NODE, node)
-              .notifiedAfter(MAINTENANCE_TIME);
-      findings.put(finding.id(), finding);
-    }
+    new MaintenanceFindings(cluster)
+        .of(rows)
+        .forEach(finding -> findings.put(finding.id(), finding));
     return CheckOutcome.of(
         "HA is armed and manages " + Words.count(managed, "guest"), List.copyOf(findings.values()));
   }
@@ -184,7 +175,7 @@ public record HaChecks(
 
   public CheckOutcome failover() throws Exception {
     if (cluster.ha().resources().managed().isEmpty()) {
-      return CheckOutcome.ok("no guest is managed by HA");
+      return CheckOutcome.unused("no guest is managed by HA");
     }
     if (cluster.nodes().size() == 1) {
       return CheckOutcome.of(

@@ -49,7 +49,7 @@ public record LinkCheck(ClusterFacts cluster) {
 
   public CheckOutcome run() {
     if (cluster.nodes().size() == 1) {
-      return CheckOutcome.ok("there is no other node");
+      return CheckOutcome.unused("there is no other node");
     }
     SortedMap<Integer, List<Path>> links =
         paths().stream()

@@ -1,21 +1,27 @@
 package org.quorate.health.checks;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.stream.Collectors;
 import org.quorate.cluster.status.ClusterResources;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.corosync.conf.Votes;
+import org.quorate.health.AffectedGuests;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
 import org.quorate.health.Words;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.Flag;
 
@@ -35,23 +41,11 @@ public record QuorumChecks(ClusterFacts cluster) {
   public CheckOutcome quorum() throws IOException {
     ClusterInfo info = cluster.info();
     if (!info.clustered()) {
-      return CheckOutcome.ok("standalone node");
+      return CheckOutcome.unused("standalone node");
     }
     SortedSet<NodeName> members = cluster.members();
     if (!info.quorate()) {
-      SortedSet<NodeName> missing = cluster.except(members);
-      return CheckOutcome.of(
-          "",
-          List.of(
-              Finding.critical(
-                      "quorum/lost",
-                      "node %s has no quorum%s"
-                          .formatted(
-                              info.node(),
-                              missing.isEmpty() ? "" : ": it cannot reach " + Words.list(missing)),
-                      "No guest can be started and no setting changed here. Bring the other nodes online, or repair the cluster links; see 'pvecm status'.")
-                  .about(Finding.NODE, info.node())
-                  .notifiedAfter(Duration.ofSeconds(10))));
+      return CheckOutcome.of("", List.of(lost(info.node(), cluster.except(members))));
     }
     if (witness().isPresent() && withoutWitness().isEmpty() && !witnessVotes()) {
       return CheckOutcome.unknown("quorate, but not every node has reported the QDevice's vote");
@@ -75,6 +69,35 @@ public record QuorumChecks(ClusterFacts cluster) {
                     "Add a third vote: another node, or a QDevice with 'pvecm qdevice setup ADDRESS'.")
                 .causedBy(offline("*"), "qdevice/*")
                 .notifiedAfter(PLANNED_ABSENCE))); // a cluster grows node by node
+  }
+
+  private Finding lost(NodeName node, SortedSet<NodeName> missing) {
+    String title =
+        missing.isEmpty()
+            ? "node %s has no quorum".formatted(node)
+            : "node %s has no quorum: it cannot reach %s".formatted(node, Words.list(missing));
+    List<AffectedGuests.Guest> stopped = stoppedHaGuests(node);
+    String why =
+        stopped.isEmpty()
+            ? ""
+            : "A node without quorum stops its HA guests, because other nodes may take them over. ";
+    return Finding.critical(
+            "quorum/lost",
+            title,
+            why
+                + "No guest can be started and no setting changed here. Bring the other nodes online, or repair the cluster links; see 'pvecm status'.")
+        .about(Finding.NODE, node)
+        .affecting("HA guests that are stopped on this node", stopped)
+        .notifiedAfter(Duration.ofSeconds(10));
+  }
+
+  private List<AffectedGuests.Guest> stoppedHaGuests(NodeName node) {
+    try {
+      return cluster.guestsOn(
+          node, cluster.startedByHa().and(row -> "stopped".equals(row.get("status"))));
+    } catch (IOException | UncheckedIOException | InvalidInput unreadable) {
+      return List.of(); // the loss of quorum must be reported all the same
+    }
   }
 
   /** How many more nodes can fail, whichever they are, before quorum is lost. */
@@ -145,14 +168,28 @@ public record QuorumChecks(ClusterFacts cluster) {
   }
 
   private Finding offlineFinding(NodeName node) throws IOException {
-    String remedy =
-        "Power it on, or check its cluster links. If it is gone permanently, run 'pvecm delnode %s'."
-            .formatted(node);
     if (cluster.leftOnPurpose(node)) {
-      return Finding.warning(offline(node), "node %s was shut down".formatted(node), remedy)
+      return Finding.warning(
+              offline(node),
+              "node %s was shut down".formatted(node),
+              "Power it on when the work is done.")
           .notifiedAfter(PLANNED_ABSENCE);
     }
-    Finding failed = Finding.critical(offline(node), "node %s is offline".formatted(node), remedy);
+    // A guest that has failed over belongs to its new node.
+    Set<String> ran =
+        new PublishedStatus(cluster.view())
+            .guests(node).entrySet().stream()
+                .filter(guest -> "running".equals(guest.getValue().get("status")))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    Finding failed =
+        Finding.critical(
+                offline(node),
+                "node %s is offline".formatted(node),
+                "Check its power and its cluster links.")
+            .affecting(
+                "Guests that ran there and have not failed over",
+                cluster.guestsOn(node, row -> ran.contains(String.valueOf(row.get("vmid")))));
     // The failure of a running node is reported as an incident.
     return cluster.hasRun(node)
         ? failed.notNotified()
@@ -171,7 +208,7 @@ public record QuorumChecks(ClusterFacts cluster) {
   public CheckOutcome qdevice() throws IOException {
     Optional<String> host = witness();
     if (host.isEmpty()) {
-      return CheckOutcome.ok("no QDevice is configured");
+      return CheckOutcome.unused("no QDevice is configured");
     }
     List<NodeName> known =
         cluster.reporting().reports().keySet().stream()

@@ -29,6 +29,7 @@ public record StorageChecks(ClusterFacts cluster) {
 
   public CheckOutcome storages() {
     SortedMap<String, SortedSet<String>> unavailable = new TreeMap<>();
+    Map<String, String> reasons = new TreeMap<>();
     Set<Object> available = new HashSet<>();
     for (Map<String, Object> row : cluster.storages()) {
       String storage = String.valueOf(row.get("storage"));
@@ -36,6 +37,9 @@ public record StorageChecks(ClusterFacts cluster) {
         unavailable
             .computeIfAbsent(storage, _ -> new TreeSet<>())
             .add(String.valueOf(row.get("node")));
+        if (row.get("reason") instanceof String reason) { // earlier releases publish none
+          reasons.putIfAbsent(storage, ": " + reason);
+        }
       } else if ("available".equals(row.get("status"))) {
         available.add(storage);
       }
@@ -46,10 +50,12 @@ public record StorageChecks(ClusterFacts cluster) {
           Finding finding =
               Finding.critical(
                       "storages/" + storage,
-                      "storage '%s' is unavailable on %s".formatted(storage, Words.list(nodes)),
+                      "storage '%s' is unavailable on %s%s"
+                          .formatted(storage, Words.list(nodes), reasons.getOrDefault(storage, "")),
                       "Run 'pvesm status' there, and check the storage's directory, or its server and network. If a node should not use it, set 'nodes' in its definition.")
                   .about(Finding.STORAGE, storage)
                   .notifiedAfter(Duration.ofMinutes(1)); // mounts take a while after a boot
+          finding = nodes.size() == 1 ? finding.about(Finding.NODE, nodes.first()) : finding;
           findings.add(isCeph(storage) ? finding.causedBy("ceph/*") : finding);
         });
     return CheckOutcome.of(Words.count(available.size(), "storage") + " available", findings)

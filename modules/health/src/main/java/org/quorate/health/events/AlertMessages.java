@@ -61,7 +61,7 @@ record AlertMessages(NodeName node, HealthReport report, Instant now) {
       report
           .effects(finding)
           .forEach(effect -> text.append("As a result, ").append(effect.title()).append(".\n"));
-      text.append(finding.remedy()).append("\n\n");
+      text.append(finding.affected().line()).append(finding.remedy()).append("\n\n");
     }
     text.append("Run 'quorate doctor' for the current state.\n");
     List<Alert> alerts = group.stream().map(Alerts.Raised::alert).toList();

@@ -141,6 +141,101 @@ class ChecksTest {
     is("quorum", OK);
   }
 
+  private Finding only(String check) throws Exception {
+    List<Finding> findings = outcome(check).findings();
+    assertThat(findings).hasSize(1);
+    return findings.getFirst();
+  }
+
+  @Test
+  void aNodeWithoutQuorumNamesTheHaGuestsThatItHasStopped() throws Exception {
+    cluster.write("nodes/node1/qemu-server/200.conf", "name: db\n");
+    cluster.write("nodes/node1/qemu-server/201.conf", "name: plain\n");
+    cluster.write("ha/resources.cfg", "vm: 100\n\tstate started\n\nvm: 200\n\tstate started\n");
+    cluster.publish(1, PublishedStatus.GUESTS, "{\"200\":{\"status\":\"running\"}}");
+    cluster.quorate = cluster.host(2).member = cluster.host(3).member = false;
+    assertThat(only("quorum").affected().guests()).isEmpty();
+    cluster.publish(1, PublishedStatus.GUESTS, "{}");
+    assertThat(only("quorum").affected().line())
+        .isEqualTo("HA guests that are stopped on this node: VM 200 (db).\n");
+    assertThat(only("quorum").remedy()).startsWith("A node without quorum stops its HA guests");
+  }
+
+  @Test
+  void anOfflineNodeNamesItsGuestsToThoseWhoMaySeeThem() throws Exception {
+    cluster.write("nodes/node2/lxc/200.conf", "hostname: was-stopped\n");
+    cluster.host(2).member = false;
+    assertThat(only("nodes").affected().line()).endsWith("not failed over: VM 100 (web).\n");
+    assertThat(only("nodes").remedy()).doesNotContain("delnode");
+    HealthReport report = cluster.check("nodes");
+    assertThat(report.data(_ -> true).toString()).contains("name=web");
+    assertThat(report.data(subject -> !subject.containsKey(Finding.VMID)).toString())
+        .contains("node2 is offline")
+        .doesNotContain("web");
+    cluster.tree.remove("nodes/node2/qemu-server/100.conf");
+    cluster.write("nodes/node1/qemu-server/100.conf", "name: web\n");
+    assertThat(only("nodes").affected().guests()).isEmpty();
+  }
+
+  @Test
+  void maintenanceIsStuckOnAGuest() throws Exception {
+    cluster.guest("lock: backup\n");
+    cluster.write("nodes/node2/qemu-server/200.conf", "name: plain\n");
+    cluster.publish(
+        2,
+        PublishedStatus.GUESTS,
+        "{\"100\":{\"status\":\"running\"},\"200\":{\"status\":\"running\"}}");
+    cluster.manager(
+        "started",
+        "\"node_status\":{\"node1\":\"online\",\"node2\":\"maintenance\",\"node3\":\"online\"},\"node_request\":{\"node2\":{\"maintenance\":1}},");
+    List<Finding> findings = outcome("ha").findings();
+    assertThat(findings)
+        .extracting(Finding::id)
+        .containsExactly("ha/maintenance-stuck:vm:100", "ha/maintenance:node2");
+    assertThat(findings.getFirst().title())
+        .startsWith("vm:100 blocks the maintenance of node node2: it is locked (backup)");
+    assertThat(findings.getFirst().subject()).isEqualTo(Map.of("vmid", "100", "node", "node2"));
+    assertThat(findings.getLast().affected().line()).endsWith("still run there: VM 200 (plain).\n");
+    cluster.guest("");
+    assertThat(only("ha").id()).isEqualTo("ha/maintenance:node2");
+  }
+
+  @Test
+  void anUnavailableStorageIsReportedWithItsReason() throws Exception {
+    cluster.storages(3, ABSENT + ",\"reason\":\"it does not respond\"", 10);
+    assertThat(only("storages").title())
+        .isEqualTo("storage 'nas' is unavailable on node3: it does not respond");
+    assertThat(only("storages").subject()).isEqualTo(Map.of("storage", "nas", "node", "node3"));
+  }
+
+  @Test
+  void aJobIsNoBackupAndAMissedRunIsReportedUnlessABackupRuns() throws Exception {
+    cluster.write("nodes/node1/qemu-server/200.conf", "name: db\n");
+    assertThat(outcome("backups").coverage()).isEqualTo(CheckOutcome.Coverage.UNUSED);
+    cluster.write("jobs.cfg", DAILY.replace("02:00", "hourly") + "\texclude 100\n");
+    cluster.module.saveBackups();
+    assertThat(outcome("backups").coverage()).isEqualTo(CheckOutcome.Coverage.PARTIAL);
+    assertThat(outcome("backups").text())
+        .isEqualTo(
+            "0 of 2 guests with a current backup; 1 without a recorded backup yet; 1 in no backup job");
+    cluster.pass(Duration.ofMinutes(80));
+    cluster.publish(1, PublishedStatus.TASKS, "[{\"type\":\"vzdump\"}]");
+    is("backups", OK);
+    cluster.publish(1, PublishedStatus.TASKS, "[]");
+    assertThat(only("backups").title()).endsWith("did not finish; none is recorded");
+    assertThat(outcome("backups").text()).contains("; 1 overdue;");
+  }
+
+  @Test
+  void aReplicationCannotRunWhileItsTargetIsOffline() throws Exception {
+    replication(0, 0, "");
+    cluster.host(3).member = false;
+    assertThat(only("replication").title()).endsWith("cannot run: its target is offline");
+    assertThat(outcome("replication").text())
+        .startsWith("not checked on node3; 1 replication job; 1 with a problem");
+    assertThat(causes()).containsExactly("nodes/offline:node3");
+  }
+
   @Test
   void twoNodesNeedAQDeviceThatIsKnownToVote() throws Throwable {
     twoNodes();
@@ -653,7 +748,7 @@ class ChecksTest {
   void aDamagedBackupRecordCountsAsEmpty() throws Exception {
     for (String text : List.of("", "{}", "null", "[", "{\"guests\":{\"x\":1}}")) {
       cluster.write("priv/health/backups-node2.json", text);
-      assertThat(outcome("backups").text()).startsWith("0 guests with a current backup");
+      assertThat(outcome("backups").text()).isEqualTo("no guest is in a backup job");
     }
   }
 
@@ -669,7 +764,8 @@ class ChecksTest {
   void aReplicationFailsOrIsOverdue() throws Throwable {
     cluster.host(2).replication =
         List.of(new NodeReport.ReplicationStatus("100-0", "node3", 0, 0, 1, 0, 0, ""));
-    assertThat(outcome("replication").text()).isEqualTo("1 job; 1 without a replica yet");
+    assertThat(outcome("replication").text())
+        .isEqualTo("1 replication job; 1 without a replica yet");
     comesAndGoes(
         "replication/100-0",
         WARNING,

@@ -1,0 +1,50 @@
+package org.quorate.health;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.quorate.model.GuestType;
+import org.quorate.model.VmId;
+
+/**
+ * The guests that a finding affects. They are not in its title, because a reader may be allowed to
+ * see only some of them.
+ *
+ * @param title what they have in common
+ */
+public record AffectedGuests(String title, List<Guest> guests) {
+  public static final AffectedGuests NONE = new AffectedGuests("", List.of());
+
+  /** One guest. */
+  public record Guest(GuestType type, VmId vmid, String name) {
+    /** Converts a row of {@code /cluster/resources}. */
+    public static Guest of(Map<String, Object> row) {
+      return new Guest(
+          GuestType.ofRow(row),
+          VmId.parse(String.valueOf(row.get("vmid"))),
+          String.valueOf(row.get("name")));
+    }
+
+    Map<String, Object> data() {
+      return Map.of("type", type.apiName(), "vmid", vmid.value(), "name", name);
+    }
+
+    @Override
+    public String toString() {
+      return type.label(vmid) + " (" + name + ")";
+    }
+  }
+
+  public AffectedGuests {
+    guests = List.copyOf(guests);
+  }
+
+  AffectedGuests only(Predicate<Guest> shown) {
+    return new AffectedGuests(title, guests.stream().filter(shown).toList());
+  }
+
+  /** A line for a message; empty without guests. */
+  public String line() {
+    return guests.isEmpty() ? "" : Words.sentence(title + ": " + Words.list(guests)) + "\n";
+  }
+}
