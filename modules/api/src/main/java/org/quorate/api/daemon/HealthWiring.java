@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.UserEntry;
 import org.quorate.api.MethodSet;
+import org.quorate.api.health.BackupResultMethods;
 import org.quorate.api.health.HealthMethods;
 import org.quorate.api.health.NotificationMethods;
 import org.quorate.api.host.ProductVersion;
@@ -73,6 +74,7 @@ final class HealthWiring {
             health.monitor(),
             health.incidents(),
             health.metrics(ProductVersion.row(), configs::config)),
+        new BackupResultMethods(health::backupResults),
         new NotificationMethods(
             new NotificationEditor(node.tree(), node.lock()),
             health.sender(),

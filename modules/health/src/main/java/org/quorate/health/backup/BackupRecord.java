@@ -1,13 +1,29 @@
 package org.quorate.health.backup;
 
+import java.util.Objects;
+
 /**
  * What is known about one guest's backups. Times are seconds since 1970, or 0 for never.
  *
  * @param coveredSince when a backup job was first seen to select the guest
  * @param error the reason of the last failure
+ * @param task the UPID of the last attempt; empty text if it is unknown
  */
-public record BackupRecord(long coveredSince, long success, long failure, String error) {
+public record BackupRecord(
+    long coveredSince, long success, long failure, String error, String task) {
   public static final BackupRecord NONE = new BackupRecord(0, 0, 0, "");
+
+  public BackupRecord {
+    task = Objects.requireNonNullElse(task, ""); // older files have none
+  }
+
+  public BackupRecord(long coveredSince, long success, long failure, String error) {
+    this(coveredSince, success, failure, error, "");
+  }
+
+  private long lastAttempt() {
+    return Math.max(success, failure);
+  }
 
   /** Whether the last attempt failed. */
   public boolean failed() {
@@ -24,6 +40,7 @@ public record BackupRecord(long coveredSince, long success, long failure, String
         since,
         Math.max(success, other.success),
         Math.max(failure, other.failure),
-        other.failure > failure ? other.error : error);
+        other.failure > failure ? other.error : error,
+        other.lastAttempt() > lastAttempt() ? other.task : task);
   }
 }

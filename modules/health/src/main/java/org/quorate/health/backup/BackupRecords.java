@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.guest.backup.job.BackupCoverage;
@@ -15,16 +16,21 @@ import org.quorate.guest.backup.job.BackupReport;
 import org.quorate.health.run.JsonFile;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Section;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.schedule.JobSchedule;
+import org.quorate.operations.tasks.CurrentTask;
 
 /** {@code priv/health/backups-NODE.json}: the results of the backups that each node has made. */
 public final class BackupRecords {
   private static final int ERROR_MAX = 200;
 
-  /** The file's content, by VMID. */
-  record Content(Map<Integer, BackupRecord> guests) {
+  /** The file's content, by VMID and by job ID. */
+  record Content(Map<Integer, BackupRecord> guests, Map<String, JobRecord> jobs) {
     Content {
       guests = Collections.unmodifiableMap(new TreeMap<>(guests));
+      // Older files have no jobs.
+      jobs = Collections.unmodifiableMap(new TreeMap<>(Objects.requireNonNullElse(jobs, Map.of())));
     }
   }
 
@@ -35,6 +41,9 @@ public final class BackupRecords {
   /** Results that are not in the file yet; emptied by {@link #save}. */
   private final Map<VmId, BackupRecord> unsaved = new ConcurrentHashMap<>();
 
+  /** The same for the runs of jobs, by job ID. */
+  private final Map<String, JobRecord.Run> unsavedRuns = new ConcurrentHashMap<>();
+
   public BackupRecords(Tree tree, NodeName node, InstantSource clock) {
     this.tree = tree;
     this.node = node;
@@ -43,7 +52,10 @@ public final class BackupRecords {
 
   private JsonFile<Content> file(NodeName of) {
     return new JsonFile<>(
-        tree, "priv/health/backups-" + of + ".json", Content.class, new Content(Map.of()));
+        tree,
+        "priv/health/backups-" + of + ".json",
+        Content.class,
+        new Content(Map.of(), Map.of()));
   }
 
   public Map<VmId, BackupRecord> all(Collection<NodeName> nodes) throws IOException {
@@ -57,28 +69,49 @@ public final class BackupRecords {
     return all;
   }
 
+  /** A node's part in each job, by job ID. */
+  Map<String, JobRecord> jobs(NodeName of) throws IOException {
+    Map<String, JobRecord> jobs = new HashMap<>(file(of).read().jobs());
+    if (of.equals(node)) {
+      unsavedRuns.forEach(
+          (id, run) -> jobs.put(id, jobs.getOrDefault(id, JobRecord.NONE).after(run)));
+    }
+    return jobs;
+  }
+
+  private static String shortened(String error) {
+    return error.substring(0, Math.min(error.length(), ERROR_MAX));
+  }
+
+  /** Call from the backup's task, which is recorded with the results. */
   public void add(BackupReport report) {
     long now = clock.instant().getEpochSecond();
+    String task = CurrentTask.upid().map(Object::toString).orElse("");
+    int failed = (int) report.guests().stream().filter(BackupReport.GuestResult::failed).count();
+    JobRecord.Run run =
+        new JobRecord.Run(now, task, report.guests().size(), failed, shortened(report.error()));
+    report.recipients().jobId().ifPresent(id -> unsavedRuns.put(id, run));
     for (BackupReport.GuestResult guest : report.guests()) {
-      String error = guest.error().substring(0, Math.min(guest.error().length(), ERROR_MAX));
+      String error = shortened(guest.error());
       unsaved.put(
           guest.vmid(),
           unsaved
               .getOrDefault(guest.vmid(), BackupRecord.NONE)
               .merged(
                   guest.failed()
-                      ? new BackupRecord(0, 0, now, error)
-                      : new BackupRecord(0, now, 0, "")));
+                      ? new BackupRecord(0, 0, now, error, task)
+                      : new BackupRecord(0, now, 0, "", task)));
     }
   }
 
   /**
-   * Writes this node's file, without the guests that no longer exist.
+   * Writes this node's file, without the guests and jobs that no longer exist.
    *
    * @param guests all guests of the cluster, with their nodes
    */
   public void save(Map<VmId, NodeName> guests, BackupCoverage jobs) throws IOException {
     Map<VmId, BackupRecord> added = Map.copyOf(unsaved);
+    Map<String, JobRecord.Run> addedRuns = Map.copyOf(unsavedRuns);
     Content before = file(node).read();
     LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());
     Map<Integer, BackupRecord> records = new TreeMap<>();
@@ -99,15 +132,40 @@ public final class BackupRecords {
                     jobs.nextRun(vmid, home, now).isPresent() ? since : 0,
                     record.success(),
                     record.failure(),
-                    record.error());
+                    record.error(),
+                    record.task());
           }
           if (!record.equals(BackupRecord.NONE)) {
             records.put(vmid.value(), record);
           }
         });
-    if (!records.equals(before.guests())) {
-      file(node).write(new Content(records));
+    Content after = new Content(records, currentJobs(guests, jobs, now));
+    if (!after.equals(before)) {
+      file(node).write(after);
     }
     added.forEach(unsaved::remove);
+    addedRuns.forEach(unsavedRuns::remove);
+  }
+
+  private Map<String, JobRecord> currentJobs(
+      Map<VmId, NodeName> guests, BackupCoverage jobs, LocalDateTime now) throws IOException {
+    Map<String, JobRecord> known = jobs(node);
+    Map<String, JobRecord> current = new TreeMap<>();
+    for (Section job : jobs.all()) {
+      boolean expected =
+          JobSchedule.next(job, now).isPresent()
+              && guests.entrySet().stream()
+                  .anyMatch(
+                      guest ->
+                          guest.getValue().equals(node) && jobs.selects(job, guest.getKey(), node));
+      JobRecord record = known.getOrDefault(job.id(), JobRecord.NONE);
+      current.put(
+          job.id(),
+          expected
+              ? record.expected(JobSchedule.schedule(job), clock.instant().getEpochSecond())
+              : record.notExpected());
+    }
+    current.values().removeIf(JobRecord.NONE::equals);
+    return current;
   }
 }

@@ -22,6 +22,7 @@ import org.quorate.guest.backup.job.BackupReport;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.health.backup.BackupNotifications;
 import org.quorate.health.backup.BackupRecords;
+import org.quorate.health.backup.BackupResults;
 import org.quorate.health.checks.CephCheck;
 import org.quorate.health.checks.ClusterFacts;
 import org.quorate.health.checks.ConfigurationChecks;
@@ -222,17 +223,26 @@ public final class HealthModule {
   /** Records this node's backup results in {@code /etc/pve}. */
   public void saveBackups() throws Exception {
     if (!cluster.reporting().quorate().isEmpty()) {
-      Map<VmId, NodeName> guests = new HashMap<>();
-      sources
-          .resources()
-          .guestRows()
-          .forEach(
-              row ->
-                  guests.put(
-                      VmId.parse(String.valueOf(row.get("vmid"))),
-                      new NodeName(String.valueOf(row.get("node")))));
-      backups.save(guests, sources.backupJobs().call());
+      backups.save(guests(), sources.backupJobs().call());
     }
+  }
+
+  private Map<VmId, NodeName> guests() {
+    Map<VmId, NodeName> guests = new HashMap<>();
+    sources
+        .resources()
+        .guestRows()
+        .forEach(
+            row ->
+                guests.put(
+                    VmId.parse(String.valueOf(row.get("vmid"))),
+                    new NodeName(String.valueOf(row.get("node")))));
+    return guests;
+  }
+
+  public BackupResults backupResults() throws Exception {
+    return new BackupResults(
+        backups, sources.backupJobs().call(), cluster.nodes(), guests(), node.clock().instant());
   }
 
   /** Records and notifies the result of a backup. */

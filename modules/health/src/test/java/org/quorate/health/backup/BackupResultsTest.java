@@ -71,6 +71,56 @@ class BackupResultsTest {
   }
 
   @Test
+  void aJobHasAResultForEachNodeAndAMissedRunIsDue() throws IOException {
+    try (Tree tree = new Tree(directory, Duration.ofMinutes(1))) {
+      tree.write("jobs.cfg", "vzdump: often\n\tschedule *:*\n\tall 1\n");
+      tree.directories("priv/health");
+      tree.write(
+          "priv/health/backups-node2.json",
+          "{\"guests\":{\"101\":{\"coveredSince\":0,\"success\":900,\"failure\":0,\"error\":\"\"}}}");
+      BackupCoverage jobs =
+          new BackupCoverage(
+              BackupJobList.read(new SectionFile(tree, (_, edit) -> edit.call(), "jobs.cfg")),
+              _ -> List.of());
+      Map<VmId, NodeName> guests = Map.of(VM, NODE1, new VmId(101), NODE2);
+      BackupRecords first = new BackupRecords(tree, NODE1, () -> now);
+      BackupRecords second = new BackupRecords(tree, NODE2, () -> now);
+      second.save(guests, jobs);
+      now = Instant.ofEpochSecond(1060);
+      first.add(report("no space", Map.of("job-id", "often")));
+      first.save(guests, jobs);
+      BackupResults results = new BackupResults(second, jobs, List.of(NODE1, NODE2), guests, now);
+      assertThat(results.data(_ -> true).get("jobs"))
+          .isEqualTo(
+              List.of(
+                  Map.of(
+                      "id",
+                      "often",
+                      "nodes",
+                      List.of(
+                          Map.of("node", "node1", "endtime", 1060L, "guests", 1, "failed", 1),
+                          Map.of("node", "node2", "due", 1020L)))));
+      assertThat(results.data(VM::equals).get("guests"))
+          .isEqualTo(
+              List.of(
+                  Map.of(
+                      "vmid",
+                      100,
+                      "failure",
+                      1060L,
+                      "error",
+                      "no space",
+                      "jobs",
+                      List.of("often"))));
+      assertThat(results.data(vmid -> !vmid.equals(VM)).get("guests"))
+          .as("from a file of an earlier version")
+          .isEqualTo(
+              List.of(
+                  Map.of("vmid", 101, "success", 900L, "due", 1020L, "jobs", List.of("often"))));
+    }
+  }
+
+  @Test
   void aFailedJobGoesToTheMatchers() {
     Notification message = notified("no space", Map.of("job-id", "daily"));
     assertThat(message.title()).isEqualTo("backup job 'daily' on node node1 failed for VM 100");

@@ -71,8 +71,8 @@ public final class JobSchedule {
     }
   }
 
-  /** Older jobs have days and a time instead. */
-  private static String schedule(Section job) {
+  /** A job's schedule; older jobs have days and a time instead. */
+  public static String schedule(Section job) {
     return job.get("schedule")
         .orElseGet(() -> job.get("dow").orElse("") + " " + job.get("starttime").orElse("00:00"));
   }

@@ -32,6 +32,9 @@ public final class StorageCapacities {
   /** Querying a storage takes at most 1/SHARE of the time. */
   private static final long SHARE = 50;
 
+  /** A reason is published to all nodes with every status. */
+  private static final int REASON_MAX = 200;
+
   /** Queries a storage. */
   public interface Source {
     public Storage.Space of(StorageDefinition storage) throws IOException;
@@ -55,6 +58,9 @@ public final class StorageCapacities {
 
   /** The duration of each storage's last query; set by the query threads. */
   private final Map<StorageId, Long> tookNanos = new ConcurrentHashMap<>();
+
+  /** Why each storage's last query found no space; set and removed by the query threads. */
+  private final Map<StorageId, String> failures = new ConcurrentHashMap<>();
 
   private final Map<StorageId, Reading> readings = new ConcurrentHashMap<>();
 
@@ -95,6 +101,12 @@ public final class StorageCapacities {
     return Duration.ofNanos(now - seen.getOrDefault(storage, now));
   }
 
+  /** Why an unavailable storage is unavailable. */
+  public String reason(StorageId storage) {
+    String reason = failures.getOrDefault(storage, "it is not responding");
+    return reason.substring(0, Math.min(reason.length(), REASON_MAX));
+  }
+
   private Reading ask(StorageDefinition storage, @Nullable Reading last) {
     seen.putIfAbsent(storage.id(), System.nanoTime());
     CompletableFuture<Storage.Space> space = new CompletableFuture<>();
@@ -109,9 +121,13 @@ public final class StorageCapacities {
                 tookNanos.put(storage.id(), System.nanoTime() - began);
                 if (answer.total() > 0) {
                   seen.put(storage.id(), System.nanoTime());
+                  failures.remove(storage.id());
+                } else {
+                  failures.put(storage.id(), "its pool, volume group or device was not found");
                 }
                 space.complete(answer);
               } catch (IOException | RuntimeException failed) {
+                failures.put(storage.id(), String.valueOf(failed.getMessage()));
                 space.completeExceptionally(failed);
               }
             });

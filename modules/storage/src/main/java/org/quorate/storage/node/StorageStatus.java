@@ -1,10 +1,15 @@
 package org.quorate.storage.node;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.model.NodeName;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
@@ -15,10 +20,33 @@ public final class StorageStatus {
   private final NodeName node;
   private final StorageCapacities spaces;
 
+  /** The local directories that have been set up or found; added by the query threads. */
+  private final Set<Path> activated = ConcurrentHashMap.newKeySet();
+
   public StorageStatus(Storages storages, NodeName node) {
     this.storages = storages;
     this.node = node;
-    spaces = new StorageCapacities(storages::space);
+    spaces = new StorageCapacities(this::query);
+  }
+
+  /**
+   * Only the node that adds a local directory storage creates its directory then; the others do at
+   * their first query. One that disappears later is not created again, but reported.
+   */
+  private Storage.Space query(StorageDefinition storage) throws IOException {
+    Optional<String> refusal = storage.refusal(node);
+    if (refusal.isPresent()) {
+      throw new IOException(refusal.get());
+    }
+    if (storage.isDirectory() && !storage.shared() && !activated.contains(storage.directory())) {
+      storages.createBasePath(storage);
+      activated.add(storage.directory());
+    }
+    Storage.Space space = storages.space(storage);
+    if (space.total() == 0 && storage.isDirectory() && Files.notExists(storage.directory())) {
+      throw new IOException("directory '" + storage.directory() + "' does not exist");
+    }
+    return space;
   }
 
   /** Whether the target node has the same volumes on this storage as this node. */
@@ -83,11 +111,15 @@ public final class StorageStatus {
     return out;
   }
 
-  /** A storage that hangs or fails is reported with the seconds since it was last available. */
+  /**
+   * A storage that hangs or fails is reported with the reason, and the seconds since it was last
+   * available.
+   */
   private void tellAbsence(
       StorageDefinition storage, Storage.Space space, Map<String, Object> row) {
     if (space.total() == 0 && !storage.disabled()) {
       row.put("absent", spaces.absence(storage.id()).toSeconds());
+      row.put("reason", spaces.reason(storage.id()));
     }
   }
 

@@ -587,15 +587,20 @@ public final class Storages {
     if (definition.refusal(node).isPresent()) {
       return;
     }
+    createBasePath(definition);
+    if (storage(definition).space().total() == 0) {
+      throw new IOException(
+          "storage '" + definition.id() + "' is not online on node '" + node + "'");
+    }
+  }
+
+  /** Creates the directory of a file-based storage, unless its definition forbids that. */
+  void createBasePath(StorageDefinition definition) throws IOException {
     if (hasFiles(definition)) {
       mounts.require(definition);
       if (definition.flag("create-base-path", definition.flag("mkdir", true))) {
         Files.createDirectories(definition.directory());
       }
-    }
-    if (storage(definition).space().total() == 0) {
-      throw new IOException(
-          "storage '" + definition.id() + "' is not online on node '" + node + "'");
     }
   }
 

@@ -24,6 +24,11 @@ public final class BackupCoverage {
     this.pools = pools;
   }
 
+  /** All jobs, also the disabled ones. */
+  public List<Section> all() {
+    return jobs.all();
+  }
+
   /**
    * Whether a job selects the guest and can run on its node.
    *

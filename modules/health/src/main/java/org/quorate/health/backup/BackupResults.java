@@ -1,0 +1,147 @@
+package org.quorate.health.backup;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.quorate.guest.backup.job.BackupCoverage;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Section;
+import org.quorate.operations.schedule.JobSchedule;
+
+/**
+ * The last result of each backup job and of each guest. Times are seconds since 1970; {@code due}
+ * is the time of a scheduled run that has no result, because it was missed or has not ended.
+ *
+ * @param guests all guests of the cluster, with their nodes
+ */
+public record BackupResults(
+    BackupRecords records,
+    BackupCoverage jobs,
+    Collection<NodeName> nodes,
+    Map<VmId, NodeName> guests,
+    Instant now) {
+  /** The scheduler looks every ten seconds. */
+  private static final Duration START_DELAY = Duration.ofSeconds(30);
+
+  /** The answer of the API. */
+  public Map<String, Object> data(Predicate<VmId> visible) throws IOException {
+    Map<NodeName, Map<String, JobRecord>> byNode = new HashMap<>();
+    for (NodeName node : nodes) {
+      byNode.put(node, records.jobs(node));
+    }
+    Map<VmId, BackupRecord> results = records.all(nodes);
+    Map<VmId, List<String>> selectedBy = new HashMap<>();
+    List<Map<String, Object>> jobRows = new ArrayList<>();
+    for (Section job : jobs.all()) {
+      Set<NodeName> concerned = new HashSet<>();
+      guests.forEach(
+          (vmid, node) -> {
+            if (jobs.selects(job, vmid, node)) {
+              concerned.add(node);
+              selectedBy.computeIfAbsent(vmid, _ -> new ArrayList<>()).add(job.id());
+            }
+          });
+      Map<NodeName, JobRecord> parts = new TreeMap<>();
+      byNode.forEach((node, own) -> parts.put(node, own.getOrDefault(job.id(), JobRecord.NONE)));
+      jobRows.add(Map.of("id", job.id(), "nodes", nodeRows(job, parts, concerned)));
+    }
+    List<Map<String, Object>> guestRows = new ArrayList<>();
+    new TreeMap<>(guests)
+        .forEach(
+            (vmid, node) -> {
+              if (visible.test(vmid)) {
+                Map<String, Object> row =
+                    guestRow(vmid, node, results.getOrDefault(vmid, BackupRecord.NONE));
+                row.put("jobs", selectedBy.getOrDefault(vmid, List.of()));
+                guestRows.add(row);
+              }
+            });
+    return Map.of("jobs", jobRows, "guests", guestRows);
+  }
+
+  private List<Map<String, Object>> nodeRows(
+      Section job, Map<NodeName, JobRecord> parts, Set<NodeName> concerned) {
+    long latest = parts.values().stream().mapToLong(part -> part.last().end()).max().orElse(0);
+    List<Map<String, Object>> rows = new ArrayList<>();
+    parts.forEach(
+        (node, part) -> {
+          JobRecord.Run run = part.last();
+          long from = Math.max(run.end(), part.expectedSince());
+          Optional<Long> next = next(from, after -> JobSchedule.next(job, after));
+          // The result of a node that its guests have left counts until the job's next run.
+          boolean outdated = run.end() == 0 || next.filter(time -> time <= latest).isPresent();
+          if (outdated && !concerned.contains(node)) {
+            return;
+          }
+          Map<String, Object> row = new LinkedHashMap<>();
+          row.put("node", node.value());
+          if (run.end() != 0) {
+            row.put("endtime", run.end());
+            row.put("guests", run.guests());
+            row.put("failed", run.failed());
+            putText(row, "error", run.error());
+            putText(row, "upid", run.task());
+          }
+          if (concerned.contains(node)
+              && part.expectedSince() != 0
+              && part.schedule().equals(JobSchedule.schedule(job))) {
+            next.filter(this::hasPassed).ifPresent(time -> row.put("due", time));
+          }
+          rows.add(row);
+        });
+    return rows;
+  }
+
+  private Map<String, Object> guestRow(VmId vmid, NodeName node, BackupRecord record) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("vmid", vmid.value());
+    if (record.success() != 0) {
+      row.put("success", record.success());
+    }
+    if (record.failed()) {
+      row.put("failure", record.failure());
+      row.put("error", record.error());
+    }
+    putText(row, "upid", record.task());
+    if (record.coveredSince() != 0) {
+      long from = Math.max(Math.max(record.success(), record.failure()), record.coveredSince());
+      next(from, after -> jobs.nextRun(vmid, node, after))
+          .filter(this::hasPassed)
+          .ifPresent(time -> row.put("due", time));
+    }
+    return row;
+  }
+
+  private static Optional<Long> next(
+      long after, Function<LocalDateTime, Optional<LocalDateTime>> schedule) {
+    ZoneId zone = ZoneId.systemDefault();
+    return schedule
+        .apply(LocalDateTime.ofInstant(Instant.ofEpochSecond(after), zone))
+        .map(time -> time.atZone(zone).toEpochSecond());
+  }
+
+  private boolean hasPassed(long time) {
+    return now.isAfter(Instant.ofEpochSecond(time).plus(START_DELAY));
+  }
+
+  private static void putText(Map<String, Object> row, String key, String text) {
+    if (!text.isEmpty()) {
+      row.put(key, text);
+    }
+  }
+}
