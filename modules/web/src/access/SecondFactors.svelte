@@ -1,96 +1,92 @@
 <script lang="ts">
-  // A user's two-factor authentication.
-  import { live, lookAgain } from '../api/live.svelte';
+  // A user's second factors, and the form for another one.
+  import { live } from '../api/live.svelte';
   import { makeKey } from '../api/securityKeys';
-  import { call, current } from '../api/session.svelte';
-  import { attempt } from '../frame/messages.svelte';
+  import { call } from '../api/session.svelte';
+  import { open } from '../frame/dialogs.svelte';
   import Awaited from '../ui/Awaited.svelte';
+  import Confirm from '../ui/Confirm.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
   import { t } from '../ui/words';
+  import { named, refresh } from './access';
   import { newSecret, otpauth } from './apps';
+  import { factorLabel, factorTypes, ownPassword, typeWord, type Factor } from './factors';
+  import OwnPassword from './OwnPassword.svelte';
   import QrCode from './QrCode.svelte';
+  import RemoveFactor from './RemoveFactor.svelte';
 
-  const { userid, close }: { userid: string; close: () => void } = $props();
+  /** With `users`, another of them can be chosen. */
+  const { userid: first, users = [], close }: { userid: string; users?: string[]; close: () => void } = $props();
 
-  interface Factor {
-    id: string;
-    type: string;
-    description: string;
-    enable: number;
-  }
-
-  const ROOT = 'root@pam';
-  // The dialog is about one user as long as it is open.
   // svelte-ignore state_referenced_locally
-  const path = `/access/tfa/${encodeURIComponent(userid)}`;
-  const factors = live<Factor[]>(() => path, 60);
-  const confirms = current()?.user !== ROOT;
-  const secret = newSecret();
-
+  let userid = $state(first);
   let kind = $state('webauthn');
   let description = $state('');
   let code = $state('');
   let own = $state('');
   let codes = $state<string[]>([]);
+  let replacing = $state(false);
 
-  const kinds = [
-    { value: 'webauthn', label: t('Security key') },
-    { value: 'totp', label: t('Authenticator app (TOTP)') },
-    { value: 'recovery', label: t('Recovery keys') },
-  ];
-  const word = (type: string) => kinds.find(each => each.value === type)?.label ?? type;
-  const password = (): Record<string, string> => (confirms ? { password: own } : {});
-  // svelte-ignore state_referenced_locally
-  const address = otpauth(userid, secret);
+  const path = $derived(`/access/tfa/${encodeURIComponent(userid)}`);
+  const factors = live<Factor[]>(() => path, 60);
+  const secret = newSecret();
+  const address = $derived(otpauth(userid, secret));
 
   async function add() {
-    const wish = { type: kind, ...password() };
+    const wish = { type: kind, ...ownPassword(own) };
     if (kind === 'webauthn') {
       const { challenge } = await call<{ challenge: string }>('POST', path, wish);
       await call('POST', path, { ...wish, challenge, description, value: await makeKey(challenge) });
     } else if (kind === 'totp') {
       await call('POST', path, { ...wish, description, totp: address, value: code.replace(/\s/g, '') });
+    } else if (!replacing && (await call<Factor[]>('GET', path)).some(factor => factor.type === 'recovery')) {
+      replacing = true;
     } else {
       codes = (await call<{ recovery: string[] }>('POST', path, wish)).recovery;
     }
-    lookAgain(/access/);
-    return codes.length === 0;
+    refresh();
+    return kind !== 'recovery';
   }
 
-  const remove = (factor: Factor) =>
-    attempt(t('Could not remove {what}', { what: word(factor.type) }), async () => {
-      await call('DELETE', `${path}/${encodeURIComponent(factor.id)}`, password());
-      lookAgain(/access/);
-    });
+  const title = $derived(t('Two-factor authentication for {user}', { user: userid }));
 </script>
 
-<Dialog title={t('Two-factor authentication for {user}', { user: userid })} action={codes.length ? undefined : t('Add')} run={add} {close}>
-  {#if codes.length}
+{#if codes.length}
+  <Dialog {title} {close}>
     <p><b>{t('Print or copy the recovery keys now: they are shown only once.')}</b> {t('Each key is valid for one login.')}</p>
     <pre class="log">{codes.join('\n')}</pre>
-  {:else}
+  </Dialog>
+{:else if replacing}
+  <Confirm title={t('Replace the recovery keys of {user}', { user: userid })} text={t('The previous recovery keys stop working at once.')} action={t('Replace')} run={add} {close}>
+    <OwnPassword bind:value={own} />
+  </Confirm>
+{:else}
+  <Dialog {title} action={t('Add')} run={add} {close}>
+    {#if users.length > 1}<Field name="userid" label={t('User')} options={named(users)} bind:value={userid} />{/if}
     <Awaited of={factors} rows={1} />
-    {#if factors.data?.length === 0}<p class="dim">{t('Two-factor authentication is not set up: only the password is required.')}</p>{/if}
-    <ul class="lines">
-      {#each factors.data ?? [] as factor (factor.id)}
-        <li class="rule">
-          <span><b>{word(factor.type)}</b> <span class="dim">{factor.description}</span></span>
-          <button type="button" class="link" aria-label="{t('Remove')}: {word(factor.type)} {factor.description}" onclick={() => remove(factor)}>{t('Remove')}</button>
-        </li>
-      {/each}
-    </ul>
-    <Field name="type" label={t('Add')} options={kinds} bind:value={kind} />
+    {#if factors.data?.length === 0}<p class="dim">{t('Two-factor authentication is not set up.')}</p>{/if}
+    {#if factors.data?.length}
+      <ul class="lines">
+        {#each factors.data as factor (factor.id)}
+          <li class="rule">
+            <span><b>{typeWord(factor.type)}</b> <span class="dim">{factor.description}</span> {#if !factor.enable}<span class="badge">{t('disabled')}</span>{/if}</span>
+            <button type="button" class="link" aria-label="{t('Remove')}: {factorLabel(factor)}" onclick={() => open(RemoveFactor, { userid, factor })}>{t('Remove…')}</button>
+          </li>
+        {/each}
+      </ul>
+    {/if}
+    <Field name="type" label={t('New second factor')} options={factorTypes()} bind:value={kind} />
     {#if kind === 'webauthn'}
       <Field name="description" label={t('Description')} bind:value={description} placeholder={t('USB key')} hint={t('A USB or NFC key, or the authenticator built into this computer or phone. The browser prompts for it next.')} also={['value', 'challenge']} />
     {:else if kind === 'totp'}
       <Field name="description" label={t('Description')} bind:value={description} placeholder={t('phone')} />
       <QrCode text={address} />
-      <p class="dim">{t('Scan this code with the app, or enter the secret {secret}.', { secret })}</p>
+      <p class="dim written">{t('Scan this code with the app, or enter the secret {secret}.', { secret })}</p>
       <Field name="value" label={t('Verification code')} bind:value={code} also={['totp']} />
     {:else}
       <p class="dim">{t('Ten single-use keys for when no other factor is available. They replace any previous recovery keys.')}</p>
     {/if}
-    {#if confirms}<Field name="password" label={t('Your current password')} type="password" bind:value={own} />{/if}
-  {/if}
-</Dialog>
+    <OwnPassword bind:value={own} />
+  </Dialog>
+{/if}

@@ -1,3 +1,17 @@
+// Users, groups, tokens, roles and permissions, as the API lists them.
+import { lookAgain } from '../api/live.svelte';
+import { call } from '../api/session.svelte';
+import type { Option } from '../ui/Field.svelte';
+import { t } from '../ui/words';
+
+export interface Token {
+  tokenid: string;
+  comment?: string;
+  /** Seconds since 1970; 0 = never. */
+  expire?: number;
+  privsep?: number;
+}
+
 export interface User {
   userid: string;
   enable?: number;
@@ -6,8 +20,9 @@ export interface User {
   lastname?: string;
   email?: string;
   comment?: string;
+  /** Comma-separated names. */
   groups?: string;
-  tokens?: { tokenid: string; comment?: string }[];
+  tokens?: Token[];
 }
 
 export interface Acl {
@@ -20,7 +35,9 @@ export interface Acl {
 
 export interface Role {
   roleid: string;
+  /** Comma-separated names. */
   privs?: string;
+  /** 1 = built in. */
   special?: number;
 }
 
@@ -30,3 +47,22 @@ export interface Group {
   /** Comma-separated names. */
   users?: string;
 }
+
+export const REFRESH_SECONDS = 15;
+
+export const namesIn = (text = '') => text.split(',').filter(Boolean);
+
+export const named = (names: string[]): Option[] => names.map(name => ({ value: name, label: name }));
+
+export const yesNo = (on: unknown) => (on ? t('Yes') : t('No'));
+
+export const refresh = () => lookAgain(/access|pools|realm-sync|resources/);
+
+/** Waits for a change, then refreshes the lists that show it. */
+export async function saved<T>(change: Promise<T>): Promise<T> {
+  const answer = await change;
+  refresh();
+  return answer;
+}
+
+export const changeUser = (userid: string, values: Record<string, string>) => saved(call('PUT', `/access/users/${encodeURIComponent(userid)}`, values));

@@ -1,4 +1,5 @@
 // The console's pages. Each one's code is fetched when it is first shown.
+import { seesAccess } from '../access/rights';
 import type { Answer } from '../api/live.svelte';
 import { may, mayOn } from '../api/session.svelte';
 import type { Resource } from '../guests/guests';
@@ -42,7 +43,7 @@ export const PAGES: Record<string, Page> = {
   ceph: { label: () => 'Ceph', allowed: audits, load: () => import('../ceph/CephPage.svelte') },
   backup: { label: () => t('Backup'), allowed: audits, load: () => import('../backup/BackupPage.svelte') },
   replication: { label: () => t('Replication'), allowed: () => audits() || may('VM.Replicate'), load: () => import('../replication/ReplicationPage.svelte') },
-  access: { label: () => t('Access'), load: () => import('../access/AccessPage.svelte') },
+  access: { label: () => t('Access'), allowed: seesAccess, load: () => import('../access/AccessPage.svelte') },
   options: { label: () => t('Options'), allowed: audits, load: () => import('../options/OptionsPage.svelte') },
   tasks: { label: () => t('Tasks'), load: () => import('../tasks/Tasks.svelte') },
   task: { under: 'tasks', load: () => import('../tasks/TaskPage.svelte') },

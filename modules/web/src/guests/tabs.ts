@@ -40,7 +40,7 @@ const TABS: GuestTab[] = [
 
   { id: 'snapshots', label: () => t('Snapshots'), noTemplates: true, load: () => import('./Snapshots.svelte') },
 
-  // Permissions
+  { id: 'permissions', label: () => t('Permissions'), privileges: ['Permissions.Modify', 'VM.Allocate'], offline: true, load: () => import('../access/GuestPermissions.svelte') },
 ];
 
 export const tabsOf = (guest: Guest) =>

@@ -27,7 +27,7 @@
     hint?: string;
     /** About a value that is allowed, but probably not intended. */
     warning?: string;
-    type?: 'text' | 'number' | 'password' | 'area';
+    type?: 'text' | 'number' | 'password' | 'date' | 'area';
     min?: number;
     max?: number;
     /** To choose from; the value is one of them. */

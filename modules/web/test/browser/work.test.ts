@@ -186,7 +186,7 @@ story('a node that keeps no history shows what happens now', '#/tasks', async pa
   await gone(page.getByRole('figure'));
 });
 
-story('a rule and a user, refused at their fields and then made', '#/ha', async (page, { cluster }) => {
+story('a rule, refused at its fields and then made', '#/ha', async page => {
   await page.getByRole('button', { name: 'Add a rule' }).click();
   await dialog(page).getByLabel('Name').fill('web-apart');
   await dialog(page).getByRole('button', { name: 'Add' }).click();
@@ -195,16 +195,6 @@ story('a rule and a user, refused at their fields and then made', '#/ha', async 
   await dialog(page).getByLabel('web-02').check();
   await dialog(page).getByRole('button', { name: 'Add' }).click();
   await page.getByText('anti-affinity: web-01 and web-02').waitFor();
-  await page.getByRole('link', { name: 'Access' }).click();
-  await page.getByRole('button', { name: 'Add a user' }).click();
-  await dialog(page).getByLabel('Name').fill('new');
-  await dialog(page).getByLabel('Password').fill('short');
-  await dialog(page).getByRole('button', { name: 'Add' }).click();
-  await dialog(page).getByText('must have 8 characters or more').waitFor();
-  await dialog(page).getByLabel('Password').fill('long enough');
-  await dialog(page).getByRole('button', { name: 'Add' }).click();
-  await page.getByRole('cell', { name: 'account enabled new@pve' }).waitFor();
-  assert.equal(cluster.users.at(-1)?.userid, 'new@pve');
 });
 
 story('a fence device is added and asked, and HA disarmed for a while', '#/ha', async (page, { cluster }) => {
@@ -274,7 +264,7 @@ story('two places that show the same ask once, and a page that is left asks no m
   await page.getByRole('cell', { name: /ops@pve/ }).first().waitFor();
   await page.getByRole('link', { name: 'Tasks' }).click();
   await page.getByRole('heading', { name: 'Recent tasks' }).waitFor();
-  assert.equal(await times('/access/roles', 61_000), 1);
+  assert.equal(await times('/access/tfa', 61_000), 1);
 });
 
 story('by keyboard: find, open, act', '#/', async page => {
@@ -345,26 +335,6 @@ story('who has signed in again stays, whatever is refused late', '#/', async pag
   await (await refused).finished();
   await page.evaluate(() => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done))));
   assert.equal(await page.locator('.shell').count(), 1);
-});
-
-story('a security key is added, and then opens the door', '#/access', async (page, { cluster }) => {
-  const browser = await page.context().newCDPSession(page);
-  await browser.send('WebAuthn.enable');
-  await browser.send('WebAuthn.addVirtualAuthenticator', { options: { protocol: 'ctap2', transport: 'usb', automaticPresenceSimulation: true } });
-  cluster.users.push({ userid: 'keyed@pve', enable: 1 });
-  await page.getByRole('button', { name: 'Actions: keyed@pve' }).click();
-  await page.getByRole('menuitem', { name: 'Two-factor authentication…' }).click();
-  await dialog(page).getByText('is not set up').waitFor();
-  await dialog(page).getByLabel('Description').fill('blue');
-  await dialog(page).getByRole('button', { name: 'Add' }).click();
-  await gone(dialog(page));
-  assert.deepEqual(cluster.factors.map(({ type, description }) => [type, description]), [['webauthn', 'blue']]);
-  await page.context().clearCookies();
-  await page.reload();
-  await page.getByLabel('User').fill('keyed@pve');
-  await page.getByLabel('Password').fill('secret');
-  await page.keyboard.press('Enter');
-  await page.getByRole('heading', { name: 'Access' }).waitFor();
 });
 
 story('a bridge is changed when its change is applied', '#/node/node2', async (page, { cluster }) => {

@@ -4,6 +4,7 @@ import { Refusal, type Answers } from './api';
 import { GIB, LOST_AGO, now } from './cluster';
 import { health } from './health';
 import { history } from './history';
+import { CHALLENGE, isAnswer } from './securityKeys';
 
 const STAMP = 'Fri Dec 18 10:42:07 2026';
 const PRIVILEGES = [
@@ -19,16 +20,6 @@ const CAREFUL = 'careful@pve';
 /** Who has a security key besides codes. */
 const KEYED = 'keyed@pve';
 
-/** As long as a real one. */
-const CHALLENGE = 'A'.repeat(43);
-
-/** Whether a browser's key answered the challenge. */
-const isAnswer = (kind: string, credential = '{}') => {
-  const { clientDataJSON = '' } = JSON.parse(credential).response ?? {};
-  const told = JSON.parse(Buffer.from(clientDataJSON, 'base64url').toString() || '{}');
-  return told.type === `webauthn.${kind}` && told.challenge === CHALLENGE;
-};
-
 /** Who may only look. */
 const READER = 'reader@pve';
 
@@ -41,10 +32,6 @@ const traffic = (vmid: number) => {
 };
 
 export const general: Answers = {
-  'GET /access/domains': () => [
-    { realm: 'pam', comment: 'Linux PAM standard authentication' },
-    { realm: 'pve', comment: 'Proxmox VE authentication server' },
-  ],
   'POST /access/ticket': ({ factors }, __, { username, password, 'tfa-challenge': challenge }) => {
     if (username === KEYED && !password.startsWith('PVE:') && factors.length) {
       const keys = factors.filter(each => each.credential).map(each => ({ type: 'public-key', id: each.credential }));
@@ -189,10 +176,7 @@ export const general: Answers = {
     (devices.find(each => each.device === name)?.nodes ?? []).map(node => (name === 'pdu' ? { node, power: 'unknown', detail: 'exit code 1: Unable to connect/login to fencing device' } : { node, power: 'on', detail: '' })),
   'GET /cluster/options': ({ options }) => options,
   'PUT /cluster/options': ({ options }, _, wanted) => void Object.assign(options, wanted),
-  'PUT /pools': (cluster, _, { poolid, vms, delete: out }) => void (cluster.guest(vms).pool = out ? undefined : poolid),
   'GET /access/permissions': ({ user }) => ({ '/': privilegesOf(user) }),
-  'GET /pools': ({ guests }) => [...new Set(guests.flatMap(guest => guest.pool ?? []))].map(poolid => ({ poolid })),
-  'POST /pools': () => undefined,
   'GET /cluster/log': () => [
     { uid: 3, time: now() - 900, pri: 6, node: 'node2', tag: 'quorate-api', user: 'ops@pve', msg: 'end task UPID:node2:qmigrate:104: OK' },
     { uid: 2, time: now() - 1300, pri: 3, node: 'node2', tag: 'quorate-ha', user: 'root@pam', msg: 'vm:107 failed to start on node2: its state is error now' },
@@ -218,29 +202,6 @@ export const general: Answers = {
     rules.push(wanted as unknown as HaRule);
   },
   'DELETE /cluster/ha/rules/([\\w-]+)': ({ rules }, [rule]) => void rules.splice(rules.findIndex(each => each.rule === rule), 1),
-  'GET /access/users': ({ users }) => users,
-  'POST /access/users': ({ users }, _, { userid, password, comment }) => {
-    if ((password ?? '').length < 8) {
-      throw new Refusal('Parameter verification failed.', 400, { password: 'must have 8 characters or more' });
-    }
-    users.push({ userid, comment, enable: 1 });
-  },
-  'GET /access/tfa/(.+)': ({ factors }) => factors,
-  'POST /access/tfa/(.+)': ({ factors }, [userid], { type, value, description }) => {
-    if (type === 'recovery') {
-      return { id: 'recovery', recovery: Array.from({ length: 10 }, (_, n) => `1f0${n}-77aa-0c3e-9b21`) };
-    }
-    if (type === 'webauthn' && !value) {
-      const user = { id: 'dXNlcg', name: userid, displayName: userid };
-      return { challenge: JSON.stringify({ publicKey: { rp: { name: 'Quorate' }, user, challenge: CHALLENGE, pubKeyCredParams: [{ type: 'public-key', alg: -7 }] } }) };
-    }
-    if (type === 'webauthn' && !isAnswer('create', value)) {
-      throw new Refusal('Parameter verification failed.', 400, { value: 'this key cannot be taken' });
-    }
-    factors.push({ id: `f${factors.length}`, type, description, enable: 1, credential: type === 'webauthn' ? JSON.parse(value).id : undefined });
-    return { id: 'f0' };
-  },
-  'DELETE /access/tfa/.+/(\\w+)': ({ factors }, [id]) => void factors.splice(factors.findIndex(each => each.id === id), 1),
   'GET /cluster/ha/quorate/sites': () => [
     { site: 'lyon', nodes: 'node1,node2' },
     { site: 'paris', nodes: 'node3' },
@@ -248,15 +209,6 @@ export const general: Answers = {
   'PUT /nodes/\\w+/network/(\\w+)': (cluster, [iface], { cidr }) => void (cluster.prepared = `--- /etc/network/interfaces\n+++ /etc/network/interfaces.new\n iface ${iface} inet static\n+\taddress ${cidr}\n`),
   'PUT /nodes/\\w+/network': cluster => cluster.start('srvreload', 'networking', () => (cluster.prepared = '')),
   'DELETE /nodes/\\w+/network': cluster => void (cluster.prepared = ''),
-  'GET /access/groups': () => [{ groupid: 'admins', users: 'ops@pve', comment: 'day and night' }],
-  'GET /access/acl': () => [
-    { path: '/', type: 'user', ugid: 'ops@pve', roleid: 'PVEAdmin', propagate: 1 },
-    { path: '/vms/100', type: 'group', ugid: 'developers', roleid: 'PVEVMUser', propagate: 1 },
-  ],
-  'GET /access/roles': () => [
-    { roleid: 'PVEAdmin', privs: 'VM.Allocate,VM.Audit', special: 1 },
-    { roleid: 'PVEAuditor', privs: 'VM.Audit,Sys.Audit,Datastore.Audit', special: 1 },
-  ],
   'POST /cluster/ha/resources': (cluster, _, { sid }) => void (cluster.guest(sid.replace('vm:', '')).hastate = 'started'),
   'DELETE /cluster/ha/resources/vm:(\\d+)': (cluster, [id]) => void delete cluster.guest(id).hastate,
   'GET /nodes/\\w+/qemu/(\\d+)/migrate': () => ({

@@ -1,9 +1,11 @@
 // The answers of each area of the console. The first pattern that matches a request answers it.
+import { access } from './access';
 import { general } from './answers';
 import type { Answer } from './api';
 import { containers } from './containers';
 
 const AREAS = [
+  access,
   containers,
   general,
 ];

@@ -1,0 +1,57 @@
+<script lang="ts">
+  // The second factors of all users whom the caller may see.
+  import { live } from '../api/live.svelte';
+  import { current } from '../api/session.svelte';
+  import { open } from '../frame/dialogs.svelte';
+  import type { Column } from '../ui/columns';
+  import { t } from '../ui/words';
+  import { REFRESH_SECONDS, yesNo, type User } from './access';
+  import EditFactor from './EditFactor.svelte';
+  import { dateText } from './expiry';
+  import { typeWord, type Factor, type UserFactors } from './factors';
+  import Listing from './Listing.svelte';
+  import RemoveFactor from './RemoveFactor.svelte';
+  import { mayEquip } from './rights';
+  import SecondFactors from './SecondFactors.svelte';
+
+  interface Row {
+    userid: string;
+    factor: Factor;
+  }
+
+  const factors = live<UserFactors[]>(() => '/access/tfa', REFRESH_SECONDS);
+  const users = live<User[]>(() => '/access/users?full=1', REFRESH_SECONDS);
+  const rows = $derived((factors.data ?? []).flatMap(({ userid, entries }) => entries.map(factor => ({ userid, factor }))));
+  const owners = $derived((users.data ?? []).filter(mayEquip).map(user => user.userid));
+
+  const columns: Column<Row>[] = [
+    { id: 'userid', label: t('User'), text: row => row.userid },
+    { id: 'type', label: t('Type'), text: row => typeWord(row.factor.type) },
+    { id: 'description', label: t('Description'), text: row => row.factor.description },
+    { id: 'enable', label: t('Enabled'), text: row => yesNo(row.factor.enable) },
+    { id: 'created', label: t('Created'), text: ({ factor }) => (factor.created ? dateText(factor.created) : ''), order: row => row.factor.created ?? 0 },
+  ];
+
+  const actions = (row: Row) =>
+    owners.includes(row.userid)
+      ? [
+          { label: t('Edit…'), run: () => open(EditFactor, row) },
+          { label: t('Remove…'), danger: true, run: () => open(RemoveFactor, row) },
+        ]
+      : [];
+</script>
+
+{#snippet userid(row: Row)}<span class="name">{row.userid}</span>{/snippet}
+
+<Listing
+  name="second-factors"
+  label={t('Two-factor authentication')}
+  of={factors}
+  {rows}
+  key={row => `${row.userid} ${row.factor.id}`}
+  {columns}
+  cells={{ userid }}
+  {actions}
+  empty={t('No second factors. With one, a login needs a security key or a code as well as the password.')}
+  add={{ label: t('Add a second factor'), run: () => open(SecondFactors, { userid: current()?.user ?? '', users: owners }) }}
+/>

@@ -1,0 +1,48 @@
+<script lang="ts">
+  import { live } from '../api/live.svelte';
+  import { call, mayOn } from '../api/session.svelte';
+  import { confirm, open } from '../frame/dialogs.svelte';
+  import type { Column } from '../ui/columns';
+  import { t } from '../ui/words';
+  import { namesIn, REFRESH_SECONDS, saved, type Group } from './access';
+  import EditGroup from './EditGroup.svelte';
+  import Listing from './Listing.svelte';
+
+  const groups = live<Group[]>(() => '/access/groups', REFRESH_SECONDS);
+  const allocates = $derived(mayOn('/access/groups', 'Group.Allocate'));
+
+  const columns: Column<Group>[] = [
+    { id: 'groupid', label: t('Group'), text: group => group.groupid },
+    { id: 'users', label: t('Members'), text: group => namesIn(group.users).join(', ') || t('no members') },
+    { id: 'comment', label: t('Comment'), text: group => group.comment ?? '' },
+  ];
+
+  const remove = ({ groupid, users }: Group) =>
+    confirm({
+      title: t('Remove the group {group}', { group: groupid }),
+      text: t('The group and its permissions are deleted. Its members keep their accounts, but lose the roles granted to the group.'),
+      lines: namesIn(users),
+      action: t('Remove'),
+      run: () => saved(call('DELETE', `/access/groups/${encodeURIComponent(groupid)}`)),
+    });
+
+  const actions = (group: Group) => [
+    { label: t('Edit…'), run: () => open(EditGroup, { group }) },
+    { label: t('Remove…'), danger: true, run: () => remove(group) },
+  ];
+</script>
+
+{#snippet groupid(group: Group)}<span class="name">{group.groupid}</span>{/snippet}
+
+<Listing
+  name="groups"
+  label={t('Groups')}
+  of={groups}
+  rows={groups.data ?? []}
+  key={group => group.groupid}
+  {columns}
+  cells={{ groupid }}
+  actions={allocates ? actions : undefined}
+  empty={t('No groups. Use a group to grant roles to several users at once.')}
+  add={allocates && { label: t('Add a group'), run: () => open(EditGroup, {}) }}
+/>

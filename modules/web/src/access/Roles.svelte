@@ -1,0 +1,53 @@
+<script lang="ts">
+  import { live } from '../api/live.svelte';
+  import { call, mayOn } from '../api/session.svelte';
+  import { confirm, open } from '../frame/dialogs.svelte';
+  import type { Choice } from '../ui/choice';
+  import type { Column } from '../ui/columns';
+  import { t } from '../ui/words';
+  import { namesIn, REFRESH_SECONDS, saved, yesNo, type Role } from './access';
+  import EditRole from './EditRole.svelte';
+  import Listing from './Listing.svelte';
+
+  const roles = live<Role[]>(() => '/access/roles', REFRESH_SECONDS);
+  const modifies = $derived(mayOn('/access', 'Sys.Modify'));
+  const rows = $derived((roles.data ?? []).toSorted((a, b) => (a.special ?? 0) - (b.special ?? 0)));
+  /** The built-in role Administrator has them all. */
+  const privileges = $derived([...new Set(rows.flatMap(role => namesIn(role.privs)))].sort());
+
+  const columns: Column<Role>[] = [
+    { id: 'roleid', label: t('Role'), text: role => role.roleid },
+    { id: 'special', label: t('Built-in'), text: role => yesNo(role.special) },
+    { id: 'privs', label: t('Privileges'), text: role => namesIn(role.privs).join(', ') || t('no privileges') },
+  ];
+
+  const remove = ({ roleid }: Role) =>
+    confirm({
+      title: t('Remove the role {role}', { role: roleid }),
+      text: t('The role is deleted, and so is every permission that grants it.'),
+      action: t('Remove'),
+      run: () => saved(call('DELETE', `/access/roles/${encodeURIComponent(roleid)}`)),
+    });
+
+  const actions = (role: Role): Choice[] =>
+    [
+      !role.special && { label: t('Edit…'), run: () => open(EditRole, { privileges, roleid: role.roleid, privs: role.privs }) },
+      { label: t('Copy…'), run: () => open(EditRole, { privileges, privs: role.privs }) },
+      !role.special && { label: t('Remove…'), danger: true, run: () => remove(role) },
+    ].filter(choice => choice !== false);
+</script>
+
+{#snippet roleid(role: Role)}<span class="name">{role.roleid}</span>{/snippet}
+
+<Listing
+  name="roles"
+  label={t('Roles')}
+  of={roles}
+  {rows}
+  key={role => role.roleid}
+  {columns}
+  cells={{ roleid }}
+  actions={modifies ? actions : undefined}
+  empty={t('No roles.')}
+  add={modifies && rows.length > 0 && { label: t('Add a role'), run: () => open(EditRole, { privileges }) }}
+/>

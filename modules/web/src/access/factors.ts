@@ -1,0 +1,33 @@
+// Second factors, as the API lists them.
+import type { Option } from '../ui/Field.svelte';
+import { t } from '../ui/words';
+import { isRoot } from './rights';
+
+export interface Factor {
+  id: string;
+  type: string;
+  description: string;
+  /** Seconds since 1970. */
+  created?: number;
+  enable: number;
+}
+
+export interface UserFactors {
+  userid: string;
+  entries: Factor[];
+  /** After too many wrong codes, on the node that answers. */
+  'tfa-locked-until'?: number;
+}
+
+export const factorTypes = (): Option[] => [
+  { value: 'webauthn', label: t('Security key') },
+  { value: 'totp', label: t('Authenticator app (TOTP)') },
+  { value: 'recovery', label: t('Recovery keys') },
+];
+
+export const typeWord = (type: string) => factorTypes().find(each => each.value === type)?.label ?? type;
+
+export const factorLabel = ({ type, description }: Factor) => (description ? `${typeWord(type)} (${description})` : typeWord(type));
+
+/** The API asks everyone but root@pam for their own password again. */
+export const ownPassword = (password: string): Record<string, string> => (isRoot() ? {} : { password });

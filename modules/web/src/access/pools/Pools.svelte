@@ -1,0 +1,56 @@
+<script lang="ts">
+  import { live, type Answer } from '../../api/live.svelte';
+  import { call, may } from '../../api/session.svelte';
+  import { confirm, open } from '../../frame/dialogs.svelte';
+  import { guestsIn, type Resource } from '../../guests/guests';
+  import type { Column } from '../../ui/columns';
+  import { t } from '../../ui/words';
+  import { REFRESH_SECONDS, saved } from '../access';
+  import Listing from '../Listing.svelte';
+  import AddMembers from './AddMembers.svelte';
+  import EditPool from './EditPool.svelte';
+  import { mayAllocate, poolAddress, type Pool } from './pools';
+
+  const { resources }: { resources: Answer<Resource[]> } = $props();
+
+  const pools = live<Pool[]>(() => '/pools', REFRESH_SECONDS);
+  const guests = $derived(guestsIn(resources.data));
+
+  const columns: Column<Pool>[] = [
+    { id: 'poolid', label: t('Pool'), text: pool => pool.poolid },
+    { id: 'guests', label: t('Guests'), text: pool => (resources.data ? String(guests.filter(guest => guest.pool === pool.poolid).length) : '') },
+    { id: 'comment', label: t('Comment'), text: pool => pool.comment ?? '' },
+  ];
+
+  const remove = ({ poolid }: Pool) =>
+    confirm({
+      title: t('Remove the pool {pool}', { pool: poolid }),
+      text: t('The pool and the permissions on it are deleted. Only a pool without members and nested pools can be removed.'),
+      action: t('Remove'),
+      run: () => saved(call('DELETE', '/pools', { poolid })),
+    });
+
+  const actions = (pool: Pool) =>
+    mayAllocate(pool.poolid)
+      ? [
+          { label: t('Edit…'), run: () => open(EditPool, { pool }) },
+          { label: t('Add members…'), run: () => open(AddMembers, { poolid: pool.poolid, resources }) },
+          { label: t('Remove…'), danger: true, run: () => remove(pool) },
+        ]
+      : [];
+</script>
+
+{#snippet poolid(pool: Pool)}<a href={poolAddress(pool.poolid)}><b>{pool.poolid}</b></a>{/snippet}
+
+<Listing
+  name="pools"
+  label={t('Pools')}
+  of={pools}
+  rows={pools.data ?? []}
+  key={pool => pool.poolid}
+  {columns}
+  cells={{ poolid }}
+  {actions}
+  empty={t('No pools. A pool groups guests and storages, so that one permission covers them all.')}
+  add={may('Pool.Allocate') && { label: t('Add a pool'), run: () => open(EditPool, {}) }}
+/>

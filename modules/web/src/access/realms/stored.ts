@@ -1,0 +1,6 @@
+import { call, mayOn } from '../../api/session.svelte';
+import type { Settings } from './realms';
+
+/** A realm's settings; none for a user who may sync it, but not read it. */
+export const settingsOf = async (realm: string): Promise<Settings> =>
+  mayOn('/access/realm', 'Realm.Allocate') || mayOn('/access/realm', 'Sys.Audit') ? call<Settings>('GET', `/access/domains/${encodeURIComponent(realm)}`) : {};
