@@ -1,7 +1,7 @@
 <script lang="ts">
   // The server's findings as notices, with their buttons. Nothing is shown without a current report.
   import { t } from '../ui/words';
-  import { health } from './findings.svelte';
+  import { health } from './health.svelte';
   import Notice from './Notice.svelte';
   import type { Finding, Selection } from './report';
 
