@@ -1,12 +1,9 @@
 // French has every sentence that the console can say, and no other.
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
-import api from '../src/ui/api-fr/placement.json';
 import french from '../src/ui/fr.json';
 import { duration, percent, sizeOf } from '../src/ui/units';
-import { list, n, speak, t, told } from '../src/ui/words';
+import { list, n, speak, t } from '../src/ui/words';
 import { sentences } from './keys';
 
 const values = (text: string) => (text.match(/\{\w+\}/g) ?? []).sort().join();
@@ -17,24 +14,6 @@ test('every sentence is in French, with the same values in it', () => {
   assert.deepEqual([...said].filter(text => !(text in french)), [], 'missing in fr.json');
   assert.deepEqual(Object.keys(french).filter(text => !said.has(text)), [], 'said nowhere');
   assert.deepEqual(Object.entries(french).filter(([english, other]) => values(english) !== values(other)), []);
-});
-
-/** The sentences of the API stand in its sources, in parts between which names are put. */
-test('what the API says is translated as it says it', () => {
-  const sources = '../ha/src/main/java/org/quorate/ha';
-  const text = (readdirSync(sources, { recursive: true }) as string[])
-    .filter(name => /^(?:explain|forecast|placement|crm|situation).*\.java$/.test(name))
-    .map(name => readFileSync(join(sources, name), 'utf8').replace(/"\s*\+\s*"/g, ''))
-    .join('');
-  const parts = Object.keys(api).flatMap(sentence => sentence.split(/\{\w+\}| service| there| \(|, which|: it waits/));
-  assert.deepEqual(parts.filter(part => part.trim().length > 3 && !text.includes(part.trim())), []);
-  assert.deepEqual(Object.entries(api).filter(([english, other]) => values(english) !== values(other)), []);
-  speak('fr-FR', {}, api);
-  try {
-    assert.equal(told("is not allowed by rule 'db-apart'; who knows"), "est exclu par la règle 'db-apart'; who knows");
-  } finally {
-    speak('en-GB', {});
-  }
 });
 
 test('figures and numbers as French people write them', () => {

@@ -1,4 +1,5 @@
 // The console's sentences in the browser's language. English is the key; fr.json has the French.
+import { Patterns } from './patterns';
 
 export type Dictionary = Record<string, string>;
 
@@ -7,7 +8,7 @@ let locale = 'en-GB';
 let plurals = new Intl.PluralRules(locale);
 
 /** Patterns of the API's messages, each with its translation. */
-let known: [RegExp, string][] = [];
+let known = new Patterns({});
 
 /**
  * Call before anything is shown. @param api the API's messages, with `{name}` for variable parts
@@ -16,23 +17,11 @@ export function speak(language: string, words: Dictionary, api: Dictionary = {})
   locale = language;
   plurals = new Intl.PluralRules(locale);
   dictionary = words;
-  known = Object.entries(api).map(([english, translated]) => [new RegExp(`^${english.replace(/[.*+?^$()|[\]\\]/g, '\\$&').replace(/\{(\w+)\}/g, '(?<$1>.+?)')}$`), translated]);
+  known = new Patterns(api);
 }
 
 /** A sentence of the API; one that nobody translated stays English. */
-export const told = (text: string) =>
-  text
-    .split('; ')
-    .map(part => {
-      for (const [english, translated] of known) {
-        const found = english.exec(part);
-        if (found) {
-          return translated.replace(/\{(\w+)\}/g, (_, name: string) => found.groups?.[name] ?? '');
-        }
-      }
-      return part;
-    })
-    .join('; ');
+export const told = (text: string) => known.translate(text);
 
 export const language = () => locale;
 

@@ -1,6 +1,12 @@
-// French for the API's messages, one file for each area. `told` in ../words.ts describes the patterns.
+// French for the API's messages, one file for each area. ../patterns.ts describes the patterns.
+import health from './health.json';
 import placement from './placement.json';
+import status from './status.json';
+import units from './units.json';
 
 export default {
+  ...health,
   ...placement,
+  ...status,
+  ...units,
 };
