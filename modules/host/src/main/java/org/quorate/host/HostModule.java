@@ -62,7 +62,7 @@ public final class HostModule {
   }
 
   public ServiceUnits services() {
-    return new ServiceUnits(commands);
+    return new ServiceUnits(ROOT, commands);
   }
 
   public SystemLog log() {

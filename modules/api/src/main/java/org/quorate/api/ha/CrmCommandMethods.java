@@ -68,6 +68,11 @@ public final class CrmCommandMethods implements MethodSet {
                     "Shutdown timeout in seconds before the guest is stopped by force; 0 stops it immediately")
                 .build(),
             this::stop),
+        HaMethod.read(
+            HaMethod.OWN + "/node-maintenance/{node}",
+            "Preview maintenance mode: which of a node's running guests would stay, and why.",
+            Parameters.none(),
+            this::preview),
         HaMethod.write(
             Verb.POST,
             HaMethod.OWN + "/node-maintenance/{node}",
@@ -118,6 +123,15 @@ public final class CrmCommandMethods implements MethodSet {
   private @Nullable Object stop(Call call) throws IOException {
     commands.orderStop(commands.resolve(call.path("sid")), call.integer("timeout", 0));
     return null;
+  }
+
+  private Object preview(Call call) throws IOException {
+    NodeName node = new NodeName(call.path("node"));
+    return Map.of(
+        "guests",
+        commands.runningOn(node).stream().map(Evacuation.Guest::data).toList(),
+        "ceph-obstacle",
+        disks.obstacle(node).orElse(""));
   }
 
   private @Nullable Object maintenance(Call call) throws IOException {

@@ -2,6 +2,7 @@ package org.quorate.api.options;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -27,6 +28,14 @@ public final class WakeMethods implements MethodSet {
   public List<Method> methods() {
     return List.of(
         new Method(
+            Verb.GET,
+            "/nodes/{node}/wakeonlan",
+            "Check whether a node has the 'wakeonlan' option, also while it is offline.",
+            Parameters.none(),
+            Permission.on("/nodes/{node}", "Sys.PowerMgmt"),
+            Target.ANY_NODE,
+            call -> Map.of("configured", option(call).isEmpty() ? 0 : 1)),
+        new Method(
             Verb.POST,
             "/nodes/{node}/wakeonlan",
             "Wake a node with Wake-on-LAN, using its 'wakeonlan' option.",
@@ -37,8 +46,10 @@ public final class WakeMethods implements MethodSet {
   }
 
   private Object wake(Call call) throws IOException {
-    String option =
-        options.read(OptionStore.pathOf(call.node())).values().getOrDefault("wakeonlan", "");
-    return wakeOnLan.wake(call.node(), option);
+    return wakeOnLan.wake(call.node(), option(call));
+  }
+
+  private String option(Call call) throws IOException {
+    return options.read(OptionStore.pathOf(call.node())).values().getOrDefault("wakeonlan", "");
   }
 }

@@ -66,6 +66,15 @@ class EvacuationTest extends HaStory {
   }
 
   @Test
+  void thePreviewNamesEveryGuestAndOrdersNothing() {
+    assertThat(row(call(Verb.GET, ENABLE, Map.of())).get("guests").toString())
+        .contains("{sid=vm:201, reason=is about to migrate, stays=0}")
+        .contains("{sid=vm:202, reason=is not managed by HA, stays=1}")
+        .contains("eject it first, stays=1}");
+    assertThat(directory.resolve("ha/crm_commands")).doesNotExist();
+  }
+
+  @Test
   void theOrderNamesWhoWillNotLeave() throws IOException {
     Map<String, Object> answer = row(call(Verb.POST, ENABLE, Map.of("action", "enable")));
     assertThat(answer.get("staying").toString())

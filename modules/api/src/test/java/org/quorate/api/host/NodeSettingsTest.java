@@ -53,7 +53,7 @@ class NodeSettingsTest {
         new MethodTable(
             List.of(
                 new HostMethods(new HostStatus(root.resolve("proc"), root), InstantSource.system()),
-                new ServiceMethods(new ServiceUnits(host)),
+                new ServiceMethods(new ServiceUnits(root, host)),
                 new LogMethods(new SystemLog(host)),
                 new NetworkMethods(
                     new NetworkStatus(root, new NetworkFiles(root)), new NetworkFiles(root)),
@@ -85,6 +85,13 @@ class NodeSettingsTest {
                 + "# by hand\noptions rotate\n");
     assertThatThrownBy(() -> call(Verb.PUT, "dns", "search", "a\nnameserver 192.0.2.9"))
         .isInstanceOf(ApiException.class);
+  }
+
+  @Test
+  void aFailingSystemctlIsAnErrorOnlyWhereSystemdRuns() throws IOException {
+    assertThat(call(Verb.GET, "services")).isEqualTo(List.of());
+    Files.createDirectories(root.resolve("run/systemd/system"));
+    assertThatThrownBy(() -> call(Verb.GET, "services")).hasMessageContaining("systemctl");
   }
 
   @Test

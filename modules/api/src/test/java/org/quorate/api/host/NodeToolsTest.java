@@ -60,11 +60,15 @@ class NodeToolsTest {
       MethodTable node = table(argv -> "", card.getLocalPort());
       assertThatThrownBy(() -> node.answer(Verb.POST, "/nodes/node2/wakeonlan", Map.of(), NONE))
           .hasMessageContaining("No wake on LAN MAC address defined for 'node2'");
+      assertThat(node.answer(Verb.GET, "/nodes/node2/wakeonlan", Map.of(), NONE))
+          .isEqualTo(Map.of("configured", 0));
       String how = "mac=BC:24:11:00:00:0F,broadcast-address=127.0.0.1";
       Files.createDirectories(root.resolve("etc/pve/nodes/node2"));
       Files.writeString(root.resolve("etc/pve/nodes/node2/config"), "wakeonlan: " + how + "\n");
       assertThat(node.answer(Verb.POST, "/nodes/node2/wakeonlan", Map.of(), NONE))
           .isEqualTo("BC:24:11:00:00:0F");
+      assertThat(node.answer(Verb.GET, "/nodes/node2/wakeonlan", Map.of(), NONE))
+          .isEqualTo(Map.of("configured", 1));
       DatagramPacket packet = new DatagramPacket(new byte[200], 200);
       card.receive(packet);
       assertThat(packet.getLength()).isEqualTo(102);

@@ -134,7 +134,7 @@ class EveryMethodTest {
             etcPve,
             directory.resolve("log"),
             new HostMethods(new HostStatus(host.resolve("proc"), host), InstantSource.system()),
-            new ServiceMethods(new ServiceUnits(commands)),
+            new ServiceMethods(new ServiceUnits(host, commands)),
             new LogMethods(new SystemLog(commands)),
             new DiskMethods(
                 DiskManagement.of(

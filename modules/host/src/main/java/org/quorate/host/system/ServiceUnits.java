@@ -1,6 +1,8 @@
 package org.quorate.host.system;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,7 +47,11 @@ public final class ServiceUnits {
 
   private final HostCommands host;
 
-  public ServiceUnits(HostCommands host) {
+  /** Exists only if systemd has booted the host; see sd_booted(3). */
+  private final Path systemd;
+
+  public ServiceUnits(Path root, HostCommands host) {
+    this.systemd = root.resolve("run/systemd/system");
     this.host = host;
   }
 
@@ -58,10 +64,18 @@ public final class ServiceUnits {
     return unit;
   }
 
+  /** The installed units; none on a host without systemd. */
   public List<Map<String, Object>> list() throws IOException, InterruptedException {
-    return show(UNITS.values().stream().distinct().toList()).stream()
-        .filter(row -> !"not-found".equals(row.get("unit-state")))
-        .toList();
+    try {
+      return show(UNITS.values().stream().distinct().toList()).stream()
+          .filter(row -> !"not-found".equals(row.get("unit-state")))
+          .toList();
+    } catch (IOException failed) {
+      if (Files.isDirectory(systemd)) {
+        throw failed;
+      }
+      return List.of();
+    }
   }
 
   public Map<String, Object> state(String service) throws IOException, InterruptedException {

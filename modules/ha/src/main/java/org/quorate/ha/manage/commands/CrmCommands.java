@@ -186,6 +186,12 @@ public final class CrmCommands implements HaRequests {
     resources.edits().queue("stop " + sid + " " + timeoutSeconds);
   }
 
+  /** The node's running guests, and what maintenance mode would do with each. */
+  public List<Evacuation.Guest> runningOn(NodeName node) throws IOException {
+    resources.refuseUnknown(node, "node");
+    return evacuation.left(node);
+  }
+
   /**
    * Evacuates a node for maintenance, or lets its services return.
    *
