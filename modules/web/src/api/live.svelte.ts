@@ -30,6 +30,17 @@ export interface Answer<T> {
 /** The sources whose pending request is overdue. */
 let overdue = $state.raw<Source[]>([]);
 
+/** The beginnings of the paths that are not refreshed at present. */
+const held: string[] = [];
+
+const isHeld = (path: string) => held.some(prefix => path.startsWith(prefix));
+
+/** Keeps the last responses of an object that is about to leave its path. @returns a function that resumes refreshing */
+export function hold(prefix: string): () => void {
+  held.push(prefix);
+  return () => void held.splice(held.indexOf(prefix), 1);
+}
+
 class Source implements Answer<unknown> {
   data = $state.raw<unknown>();
   error = $state.raw<Error>();
@@ -85,7 +96,7 @@ class Source implements Answer<unknown> {
       return;
     }
     this.again = false;
-    if (!document.hidden || this.at === 0) {
+    if ((!document.hidden && !isHeld(this.path)) || this.at === 0) {
       this.busy = true;
       const at = Date.now();
       const asker = current();

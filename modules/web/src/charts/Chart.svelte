@@ -1,111 +1,98 @@
-<script lang="ts" module>
-  export interface Lines {
-    /** Seconds since 1970. */
-    times: number[];
-    /** One or two series; null where nothing is known. */
-    values: (number | null)[][];
-  }
-</script>
-
 <script lang="ts">
   // One metric over time, with its current value, or the value under the pointer, above it.
-  import { onMount } from 'svelte';
-  import type uPlot from 'uplot';
-  import 'uplot/dist/uPlot.min.css';
   import { moment } from '../ui/units';
-  import { language } from '../ui/words';
+  import { language, t } from '../ui/words';
+  import { paths, timeLabel, type Lines, type Period } from './scale';
 
   interface Properties {
     title: string;
     lines: Lines;
-    /** Their names, when there are two. */
+    /** The present value of each series, where it is known. */
+    current: (number | undefined)[];
+    period: Period;
+    /** The names of the series, when there are two. */
     names?: string[];
     text: (value: number) => string;
-    /** The total, of which a fraction is drawn. */
-    max?: number;
+    /** The upper end of the axis, and what follows its label. */
+    top: number;
+    about?: string;
   }
 
-  const { title, lines, names = [], text, max }: Properties = $props();
+  const { title, lines, current, period, names = [], text, top, about }: Properties = $props();
 
-  const HEIGHT = 116;
-  const MINUTE = 60;
-  const HOUR = 60 * MINUTE;
+  /** The pointer's position, as a fraction of the width. */
+  let pointer = $state<number>();
 
-  let box: HTMLElement;
-  let probe: HTMLElement;
-  let plot = $state.raw<uPlot>();
-
-  const times = $derived(lines.times);
-  const values = $derived(lines.values);
+  const timeAt = (share: number) => period.from + share * (period.to - period.from);
+  const drawn = $derived(lines.values.map(series => paths(lines.times, series, period, top)));
 
   /** The index of the sample under the pointer. */
-  let pointed = $state<number>();
-
-  const figures = $derived(values.map(series => (pointed === undefined ? series.findLast(value => value !== null) : series[pointed]) ?? null));
-  const figure = (index: number) => (figures[index] === null ? '' : text(figures[index]));
-  const top = $derived(max ?? Math.max(1, ...values.flat().map(value => value ?? 0)) * 1.15);
-
-  /** A design token's colour, resolved for a canvas. */
-  function resolved(token: string): string {
-    probe.style.color = `var(${token})`;
-    return getComputedStyle(probe).color;
-  }
-
-  onMount(() => {
-    let ended = false;
-    let sizes: ResizeObserver | undefined;
-    import('uplot').then(({ default: Plot }) => {
-      if (ended) {
-        return;
-      }
-      const axis = { stroke: resolved('--text-2'), font: '12px system-ui', ticks: { show: false }, grid: { stroke: resolved('--line'), width: 1 } };
-      const clock = (step: number) => (seconds: number) => new Date(seconds * 1000).toLocaleTimeString(language(), { hour: '2-digit', minute: '2-digit', ...(step < MINUTE ? { second: '2-digit' } : {}) });
-      const day = (seconds: number) => new Date(seconds * 1000).toLocaleDateString(language(), { day: 'numeric', month: 'short' });
-      const options: uPlot.Options = {
-        width: box.clientWidth,
-        height: HEIGHT,
-        legend: { show: false },
-        hooks: { setCursor: [({ cursor }) => (pointed = cursor.idx ?? undefined)] },
-        cursor: { y: false, points: { show: false }, drag: { x: false, y: false } },
-        padding: [10, 8, 0, 16],
-        scales: { y: { range: () => [0, top] } },
-        axes: [
-          { ...axis, size: 20, space: 70, grid: { show: false }, values: (_, marks, __, ___, step) => marks.map((marks.at(-1) ?? 0) - marks[0] > 30 * HOUR ? day : clock(step)) },
-          { ...axis, side: 1, size: 58, gap: 4, splits: () => [0, top / 2, top], values: (_, marks) => marks.map(mark => (mark === 0 ? '' : text(mark))) },
-        ],
-        series: [
-          {},
-          ...values.map((_, index) => ({
-            stroke: resolved(`--series-${index + 1}`),
-            width: 1.5,
-            points: { show: false },
-            ...(values.length === 1 ? { fill: resolved('--series-1-area') } : {}),
-          })),
-        ],
-      };
-      plot = new Plot(options, [times, ...values], box);
-      sizes = new ResizeObserver(() => plot?.setSize({ width: box.clientWidth, height: HEIGHT }));
-      sizes.observe(box);
-    });
-    return () => {
-      ended = true;
-      sizes?.disconnect();
-      plot?.destroy();
-    };
+  const pointed = $derived.by(() => {
+    const time = timeAt(pointer ?? NaN);
+    const distances = pointer === undefined ? [] : lines.times.map(each => Math.abs(each - time));
+    return distances.length ? distances.indexOf(Math.min(...distances)) : undefined;
   });
 
-  $effect(() => plot?.setData([times, ...values]));
+  function figure(index: number): string {
+    const value = pointed === undefined ? current[index] : lines.values[index][pointed];
+    return value === undefined || value === null ? '' : text(value);
+  }
+
+  function point({ clientX, currentTarget }: PointerEvent & { currentTarget: HTMLElement }) {
+    const box = currentTarget.getBoundingClientRect();
+    pointer = (clientX - box.left) / box.width;
+  }
 </script>
 
 <figure class="chart">
   <figcaption>
-    <span class="what">{title}</span>
+    <span class="dim">{title}</span>
     {#if names.length > 1}
-      {#each names as name, index (name)}<span class="key" class:second={index === 1}><b>{figure(index)}</b> {name}</span>{/each}
+      <span class="keys">{#each names as name, index (name)}<span class="series" class:second={index === 1}><b>{figure(index)}</b> {name}</span>{/each}</span>
     {:else}
-      <b>{figure(0)}</b>
+      <b class="single">{figure(0)}</b>
     {/if}
   </figcaption>
-  <i hidden bind:this={probe}></i>
-  <div class="plot" bind:this={box} aria-hidden="true">{#if pointed !== undefined && times[pointed]}<span class="at">{moment(times[pointed])}</span>{/if}</div>
+  <div class="plot" role="presentation" onpointermove={point} onpointerdown={point} onpointerleave={() => (pointer = undefined)}>
+    <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
+      <path class="grid" d="M0 0H100M0 50H100" />
+      {#if drawn.length === 1}<path class="area" d={drawn[0].area} />{/if}
+      {#each drawn as { line }, index (index)}<path class="line" class:second={index === 1} d={line} />{/each}
+      {#if pointed !== undefined}<path class="cursor" d="M{Math.max(0, (100 * (lines.times[pointed] - period.from)) / (period.to - period.from))} 0V100" />{/if}
+    </svg>
+    {#if drawn.some(({ line }) => line)}
+      <span class="label">{[text(top), about].filter(Boolean).join(', ')}</span>
+    {:else}
+      <span class="nothing">{t('No data')}</span>
+    {/if}
+    {#if pointed !== undefined}<span class="label at">{moment(lines.times[pointed])}</span>{/if}
+  </div>
+  <div class="times">{#each [0, 0.5, 1] as share (share)}<span>{timeLabel(timeAt(share), period, language())}</span>{/each}</div>
 </figure>
+
+<style>
+  .chart { display: grid; grid-row: span 3; grid-template-rows: subgrid; row-gap: 0; min-inline-size: 0; font-variant-numeric: tabular-nums; }
+  figcaption { display: flex; flex-wrap: wrap; align-items: baseline; align-self: end; gap: 0 var(--s-2); margin-block-end: var(--s-1); line-height: 20px; }
+  b { color: var(--text); font-weight: 600; }
+  .single { font-size: var(--t-l); }
+  .keys { display: flex; flex-wrap: wrap; gap: 0 var(--s-2); margin-inline-start: auto; }
+  .series { color: var(--text-2); font-size: var(--t-s); white-space: nowrap; }
+  .series::before { content: ""; display: inline-block; inline-size: 8px; block-size: 3px; margin-inline-end: 3px; vertical-align: middle; background: var(--series-1); }
+  .series.second::before { background: var(--series-2); }
+  .plot { position: relative; block-size: 108px; border-block-end: 1px solid var(--line-control); touch-action: pan-y; }
+  svg { display: block; inline-size: 100%; block-size: 100%; overflow: visible; }
+  path { fill: none; vector-effect: non-scaling-stroke; }
+  .grid { stroke: var(--line); }
+  .cursor { stroke: var(--line-control); }
+  .area { fill: var(--series-1-area); }
+  .line { stroke: var(--series-1); stroke-width: 1.5; stroke-linejoin: round; stroke-linecap: round; }
+  .line.second { stroke: var(--series-2); }
+  .label, .nothing { position: absolute; background: var(--surface); color: var(--text-2); font-size: var(--t-s); line-height: 1.2; }
+  .label { inset-block-start: -1px; inset-inline-start: 0; padding-inline-end: var(--s-1); }
+  .at { inset-inline: auto 0; padding-inline: var(--s-1) 0; }
+  .nothing { inset: 50% auto auto 50%; padding-inline: var(--s-2); translate: -50% -50%; }
+  .times { display: flex; justify-content: space-between; color: var(--text-2); font-size: var(--t-s); }
+  @media (max-width: 719px) {
+    .plot { block-size: 72px; }
+  }
+</style>

@@ -1,14 +1,15 @@
 <script lang="ts">
   // The usage of a guest, node or storage, from the node's metric history and the console's own
   // samples.
-  import { MediaQuery } from 'svelte/reactivity';
   import { live } from '../api/live.svelte';
   import { ApiError, nodesTime } from '../api/request';
   import { place, vary } from '../frame/place.svelte';
+  import Awaited from '../ui/Awaited.svelte';
   import { percent, size } from '../ui/units';
-  import { t } from '../ui/words';
-  import Chart, { type Lines } from './Chart.svelte';
-  import { lastMinutes, untilNow, type Row } from './history';
+  import { language, n, t } from '../ui/words';
+  import Chart from './Chart.svelte';
+  import { lastMinutes, RECENT, untilNow, type Row } from './history';
+  import { roundTop, type Lines } from './scale';
   import { seen } from './seen.svelte';
 
   interface Properties {
@@ -18,76 +19,110 @@
     path: string;
     /** Bytes of memory, or of a storage. */
     total: number;
-    /** There is current activity: the last minutes are shown first. */
+    cores?: number;
+    /** There is current activity: the last hour is shown first, and the last minutes are offered. */
     busy: boolean;
   }
 
-  const { id, path, total, busy }: Properties = $props();
+  const { id, path, total, cores, busy }: Properties = $props();
 
+  const DAY = 86400;
   const SPANS = [
-    ['now', t('Now')],
-    ['hour', t('Hour')],
-    ['day', t('Day')],
-    ['week', t('Week')],
-    ['month', t('Month')],
-    ['year', t('Year')],
+    { value: 'now', name: t('Now'), seconds: RECENT },
+    { value: 'hour', name: t('Hour'), seconds: 3600 },
+    { value: 'day', name: t('Day'), seconds: DAY },
+    { value: 'week', name: t('Week'), seconds: 7 * DAY },
+    { value: 'month', name: t('Month'), seconds: 30 * DAY },
+    { value: 'year', name: t('Year'), seconds: 365 * DAY },
   ];
 
   /** Nodes without the method keep no history. */
   const NOT_IMPLEMENTED = 501;
   const EVERY_SECONDS = 60;
 
-  /** Canvases do not follow the page's colours. */
-  const dark = new MediaQuery('(prefers-color-scheme: dark)');
+  /** In bytes per second: the chatter of an idle guest stays a flat line. */
+  const LEAST_RATE = 100 * 1024;
 
   const [kind] = $derived(id.split('/'));
+  const isGuest = $derived(kind === 'qemu' || kind === 'lxc');
   const spans = $derived(busy ? SPANS : SPANS.slice(1));
-  const first = $derived(busy ? 'now' : 'day');
-  const wanted = $derived(place().query.get('time') ?? first);
-  const span = $derived(spans.some(([value]) => value === wanted) ? wanted : first);
-  const history = live<Row[]>(() => `${path}/rrddata?timeframe=${span === 'now' ? 'hour' : span}&cf=AVERAGE`, EVERY_SECONDS);
+  const first = $derived(SPANS[busy ? 1 : 2]);
+  const span = $derived(spans.find(({ value }) => value === place().query.get('time')) ?? first);
+  const history = live<Row[]>(() => `${path}/rrddata?timeframe=${span.value === 'now' ? 'hour' : span.value}&cf=AVERAGE`, EVERY_SECONDS);
   const keepsNone = $derived(history.error instanceof ApiError && history.error.status === NOT_IMPLEMENTED);
   const past = $derived(history.data?.map(row => ({ ...row, mem: row.memused ?? row.mem })));
-  const own = $derived(seen(id));
-  const recently = $derived(!past || span === 'now');
-  const now = $derived(own.at(-1)?.time ?? nodesTime() / 1000);
-  const rows = $derived.by(() => {
-    if (!past || recently) {
-      return busy ? lastMinutes(past ?? [], own, now) : [];
-    }
-    return untilNow(past, busy || kind === 'storage' ? own : []);
-  });
+  const sampled = $derived(seen(id));
+  const own = $derived(busy || kind === 'storage' ? sampled : []);
+  const recently = $derived(!past || span.value === 'now');
+  const now = $derived(Math.max(sampled.at(-1)?.time ?? 0, nodesTime(history.at || Date.now()) / 1000));
+  const period = $derived({ from: now - (recently ? RECENT : span.seconds), to: now });
+  const rows = $derived(past && !recently ? untilNow(past, own) : lastMinutes(past ?? [], own, now));
+
+  /** The history of a stopped guest has rows of zeros. */
+  const empty = $derived(!busy && !rows.some(row => row.time >= period.from && (isGuest ? row.mem : (row.cpu ?? row.used) !== undefined)));
 
   /** The series of a chart. Metrics that the console does not sample come only from the history. */
-  function lines(...keys: (keyof Row)[]): Lines {
-    const told = recently && !own.some(sample => keys[0] in sample && sample[keys[0] as keyof typeof sample] !== undefined) ? lastMinutes(past ?? [], [], now) : rows;
-    return { times: told.map(row => row.time), values: keys.map(key => told.map(row => row[key] ?? null)) };
+  function series(...keys: (keyof Row)[]): { lines: Lines; current: (number | undefined)[]; period: typeof period } {
+    const told = own.some((sample: Row) => sample[keys[0]] !== undefined) ? rows : recently ? lastMinutes(past ?? [], [], now) : untilNow(past ?? [], []);
+    const lines = { times: told.map(row => row.time), values: keys.map(key => told.map(row => row[key] ?? null)) };
+    const newest: Row | undefined = own.at(-1);
+    const fresh = (key: keyof Row) => (past ?? []).findLast(row => row[key] !== undefined && row.time > now - RECENT)?.[key];
+    return { lines, period, current: keys.map(key => (isGuest && !busy ? undefined : (newest?.[key] ?? fresh(key)))) };
   }
 
   const has = (key: keyof Row) => (past ?? own).some((row: Row) => row[key] !== undefined);
-  const rate = (bytes: number) => `${size(bytes)}/s`;
+  const rate = (bytes: number) => `${size(Math.round(bytes))}/s`;
+  const load = (value: number) => value.toLocaleString(language(), { maximumFractionDigits: 1 });
   const waits = $derived(!recently && has('iowait'));
 </script>
 
+{#snippet traffic(title: string, keys: (keyof Row)[], names: string[])}
+  {@const data = series(...keys)}
+  <Chart {title} {...data} {names} text={rate} top={roundTop(data.lines, LEAST_RATE, 1024)} />
+{/snippet}
+
 {#if busy || !keepsNone}
-  <div class="spans" role="group" aria-label={t('Time range')}>
-    {#if !keepsNone}{#each spans as [value, name] (value)}<button class="link" aria-pressed={span === value} onclick={() => vary({ time: value === first ? '' : value })}>{name}</button>{/each}{/if}
-    {#if history.error && !keepsNone}<span class="dim">{history.error.message}</span>{:else if (history.data || keepsNone) && rows.length < 2}<span class="dim">{t('No earlier metrics are available.')}</span>{/if}
-  </div>
-  {#key dark.current}
-    <div class="charts">
-      {#if kind === 'storage'}
-        <Chart title={t('Usage')} lines={lines('used')} text={size} max={total || 1} />
-      {:else}
-        {#key waits}<Chart title={t('CPU')} lines={lines('cpu', ...(waits ? ['iowait' as const] : []))} names={waits ? [t('CPU usage'), t('I/O delay')] : []} text={percent} max={1} />{/key}
-        <Chart title={t('Memory')} lines={lines('mem')} text={size} max={total || 1} />
-        {#if kind === 'node'}
-          {#if !keepsNone}<Chart title={t('Load')} lines={lines('loadavg')} text={load => load.toFixed(1)} />{/if}
+  <div class="usage">
+    {#if !past && !(busy && history.error)}
+      <div class="room"><Awaited of={history} rows={5} /></div>
+    {:else if empty}
+      <p class="dim">{isGuest ? t('The guest is not running, and no usage is recorded for this period.') : t('No usage is recorded for this period.')}</p>
+    {:else}
+      <div class="charts">
+        {#if kind === 'storage'}
+          <Chart title={t('Usage')} {...series('used')} text={size} top={total || 1} />
         {:else}
-          <Chart title={t('Disk')} lines={lines('diskread', 'diskwrite')} names={[t('read'), t('write')]} text={rate} />
+          <Chart title={t('CPU')} {...waits ? series('cpu', 'iowait') : series('cpu')} names={waits ? [t('usage'), t('I/O delay')] : []} text={percent} top={1} about={cores ? n(cores, '{n} core', '{n} cores') : ''} />
+          <Chart title={t('Memory')} {...series('mem')} text={size} top={total || 1} />
+          {#if isGuest}
+            {@render traffic(t('Disk'), ['diskread', 'diskwrite'], [t('read'), t('write')])}
+          {:else if !keepsNone}
+            {@const data = series('loadavg')}
+            <Chart title={t('Load')} {...data} text={load} top={roundTop(data.lines, 1, 1000)} />
+          {/if}
+          {#if isGuest || !keepsNone || has('netin')}{@render traffic(t('Network'), ['netin', 'netout'], [t('in'), t('out')])}{/if}
         {/if}
-        {#if kind !== 'node' || !keepsNone || has('netin')}<Chart title={t('Network')} lines={lines('netin', 'netout')} names={[t('in'), t('out')]} text={rate} />{/if}
-      {/if}
-    </div>
-  {/key}
+      </div>
+    {/if}
+    {#if !keepsNone}
+      <div class="spans" role="group" aria-label={t('Time range')}>
+        {#if history.error && (busy || past)}<span class="warn">{history.error.message}</span>{/if}
+        {#each spans as each (each.value)}<button class="link" aria-pressed={span === each} onclick={() => vary({ time: each === first ? '' : each.value })}>{each.name}</button>{/each}
+      </div>
+    {/if}
+  </div>
 {/if}
+
+<style>
+  .usage { display: grid; gap: var(--s-2); }
+  .room { min-block-size: 150px; }
+  .charts { display: grid; gap: var(--s-4) var(--s-5); }
+  .spans { justify-content: end; font-size: var(--t-s); }
+  .spans button { min-block-size: 24px; }
+  @container page (min-width: 460px) {
+    .charts:has(> :global(:nth-child(2))) { grid-template-columns: repeat(2, minmax(0, 1fr)); }
+  }
+  @container page (min-width: 1000px) {
+    .charts:has(> :global(:nth-child(2))) { grid-template-columns: repeat(4, minmax(0, 1fr)); }
+  }
+</style>

@@ -10,7 +10,7 @@ export interface Row extends Partial<Sample> {
 }
 
 /** How far back the last minutes go, in seconds. */
-const RECENT = 600;
+export const RECENT = 600;
 
 /** The default step in seconds, if there are too few rows to derive it. */
 const STEP = 60;

@@ -1,25 +1,36 @@
 <script lang="ts">
-  // A guest's screen or serial port.
+  // A guest's console as a window of its own.
   import type { Answer } from '../api/live.svelte';
-  import { refine } from '../frame/place.svelte';
-  import { power } from '../guests/actions';
   import { guestsIn, type Resource } from '../guests/guests';
+  import { mayUse } from '../guests/operations';
+  import Awaited from '../ui/Awaited.svelte';
   import { t } from '../ui/words';
-  import Viewer from './Viewer.svelte';
+  import GuestConsole from './GuestConsole.svelte';
 
-  const { resources, id, query }: { resources: Answer<Resource[]>; id: string; query: URLSearchParams } = $props();
+  const { resources, id }: { resources: Answer<Resource[]>; id: string } = $props();
 
   const guest = $derived(guestsIn(resources.data).find(each => String(each.vmid) === id));
-  const serial = $derived(query.get('serial') === '1');
 </script>
 
-{#snippet title()}<h1><a class="name" href="#/guest/{id}">{guest?.name ?? ''}</a> <span class="dim">{id}</span></h1>{/snippet}
-{#snippet choices()}<button class="button" onclick={() => refine(`console/${id}`, { serial: serial ? '' : '1' })}>{serial ? t('Screen') : t('Serial console')}</button>{/snippet}
-{#snippet off()}
-  {#if guest}
-    {@const start = power(guest)[0]}
-    <p class="empty">{t('{name} is not running.', { name: guest.name })} {#if start}<button class="button is-main" onclick={start.run}>{start.label}</button>{/if}</p>
-  {/if}
-{/snippet}
+{#snippet title()}<h1><a class="name" href="#/guest/{id}">{guest?.name ?? t('Guest')}</a> <span class="dim">{id}</span></h1>{/snippet}
 
-<Viewer {title} {choices} {off} path={guest && `/nodes/${guest.node}/qemu/${id}`} {serial} runs={guest !== undefined && guest.status !== 'stopped'} />
+{#if guest && mayUse(guest, 'VM.Console')}
+  <div class="console-window"><GuestConsole {guest} {resources} {title} /></div>
+{:else}
+  <div class="head">{@render title()}</div>
+  <Awaited of={resources} />
+  {#if guest}
+    <p class="empty">{t('Permission denied: you need the privilege {names} on {path}.', { names: 'VM.Console', path: `/vms/${id}` })}</p>
+  {:else if resources.data}
+    <p class="empty">{t('Guest {id} does not exist, or you do not have permission to view it.', { id })} <a href="#/guests">{t('All guests')}</a></p>
+  {/if}
+{/if}
+
+<style>
+  .console-window { display: grid; grid-template: auto minmax(0, 1fr) / minmax(0, 1fr); gap: var(--s-3); flex: 1; min-block-size: 0; }
+  .console-window :global(.console) { block-size: auto; }
+  /* Of the frame, only its messages and banners remain. */
+  :global(.shell:has(.console-window)) { display: flex; flex-direction: column; }
+  :global(.shell:has(.console-window) > :is(.top, .tree, .drawer)) { display: none; }
+  :global(.page:has(.console-window)) { display: flex; flex: 1; flex-direction: column; padding: var(--s-3); }
+</style>

@@ -29,10 +29,17 @@
       connected();
       rfb.focus();
     });
-    rfb.addEventListener('disconnect', event => left || ended((event as CustomEvent<{ clean: boolean }>).detail.clean));
+    rfb.addEventListener('disconnect', event => {
+      if (!left) {
+        left = true;
+        ended((event as CustomEvent<{ clean: boolean }>).detail.clean);
+      }
+    });
     return () => {
-      left = true;
-      rfb.disconnect();
+      if (!left) {
+        left = true;
+        rfb.disconnect();
+      }
     };
   });
 </script>

@@ -1,15 +1,16 @@
 <script lang="ts">
   // A console: connects, shows errors, and reconnects.
   import type { Component, Snippet } from 'svelte';
+  import { lookAgain } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
   import Icon from '../ui/Icon.svelte';
-  import { t } from '../ui/words';
+  import { t, told } from '../ui/words';
   import type { Connection } from './connection';
   import type { Proxy } from './protocol';
 
   interface Properties {
     /** Whose console it is. */
-    title: Snippet;
+    title?: Snippet;
     /** Additional buttons. */
     choices?: Snippet;
     /** Of the guest or node, below /api2/json; none while it is unknown. */
@@ -17,11 +18,13 @@
     /** A terminal instead of a graphical screen. */
     serial: boolean;
     runs: boolean;
+    /** The guest is being migrated: a console that ends waits for the new node. */
+    moving?: boolean;
     /** Shown instead of the console while the guest is not running. */
     off: Snippet;
   }
 
-  const { title, choices, path, serial, runs, off }: Properties = $props();
+  const { title, choices, path, serial, runs, moving, off }: Properties = $props();
 
   type Shown = Component<{ path: string; proxy: Proxy } & Connection, { type: (text: string) => void; keys?: () => void }>;
 
@@ -43,7 +46,12 @@
    */
   let tries = 0;
 
+  // The properties are read from rows that change with every poll; these change only with their values.
+  const target = $derived((runs && path) || '');
+  const asTerminal = $derived(serial);
+
   async function connect(where: string, terminal: boolean) {
+    clearTimeout(again);
     how = 'waits';
     trouble = '';
     opened = undefined;
@@ -60,26 +68,47 @@
     } catch (error) {
       if (mine === tries) {
         how = 'ended';
-        trouble = (error as Error).message;
+        trouble = told((error as Error).message);
       }
     }
   }
 
   // Reconnects when the guest starts or migrates, or the user switches consoles.
   $effect(() => {
-    if (path && runs) {
-      connect(path, serial);
+    if (target) {
+      connect(target, asTerminal);
     }
-    return () => clearTimeout(again);
+    return () => {
+      clearTimeout(again);
+      tries++;
+      opened = undefined;
+      how = 'waits';
+    };
   });
+
+  function reconnectSoon() {
+    again = window.setTimeout(() => (moving ? reconnectSoon() : connect(target, asTerminal)), AGAIN_MS);
+  }
 
   function ended(clean: boolean) {
     const was = how;
     how = 'ended';
     trouble = clean ? '' : t('The connection was lost.');
-    if (was === 'connected' && path && runs) {
-      const where = path;
-      again = window.setTimeout(() => connect(where, serial), AGAIN_MS);
+    if (was === 'connected' && target) {
+      lookAgain(/resources|tasks/);
+      reconnectSoon();
+    }
+  }
+
+  /** What is typed beside the console is meant for it, and never a shortcut. */
+  function keep(event: KeyboardEvent) {
+    const elsewhere = (event.target as Element).closest('input, select, textarea, canvas, dialog, [popover]');
+    if (/^\S$/.test(event.key) && !event.ctrlKey && !event.metaKey && !event.altKey && !elsewhere) {
+      event.stopPropagation();
+      if (how === 'connected') {
+        event.preventDefault();
+        shown?.type(event.key);
+      }
     }
   }
 
@@ -89,9 +118,11 @@
   }
 </script>
 
+<svelte:document onkeydown={keep} />
+
 <div class="head">
-  {@render title()}
-  <span class="dim" role="status">{how === 'connected' ? '' : how === 'waits' && runs ? t('connecting…') : ''}</span>
+  {@render title?.()}
+  <span class="dim" role="status">{!runs || how === 'ended' ? '' : how === 'waits' ? t('connecting…') : t('connected')}</span>
   <div class="actions">
     {@render choices?.()}
     {#if !serial}<button class="button" disabled={how !== 'connected'} onclick={() => shown?.keys?.()}>Ctrl+Alt+Del</button>{/if}
@@ -103,7 +134,7 @@
   {#if !runs}
     {@render off()}
   {:else if how === 'ended'}
-    <p class="empty"><span><Icon shape="warn" tone="warn" /> {trouble || t('The console was closed.')}</span><button class="button" onclick={() => path && connect(path, serial)}>{t('Reconnect')}</button></p>
+    <p class="empty"><span><Icon shape="warn" tone="warn" /> {moving ? t('The console reconnects after the migration.') : trouble || t('The console was closed.')}</span><button class="button" onclick={() => path && connect(path, serial)}>{t('Reconnect')}</button></p>
   {/if}
   {#if opened && runs && how !== 'ended'}
     {@const { component: Shown } = opened}

@@ -1,5 +1,6 @@
 <script lang="ts">
   // Badges for a guest's properties.
+  import Tag from '../ui/Tag.svelte';
   import { t } from '../ui/words';
   import { haWord, tagsOf, type Guest } from './guests';
 
@@ -10,5 +11,5 @@
 <span class="badges">
   {#if ha}<span class="badge {ha.tone}">{ha.text}</span>{/if}
   {#if guest.lock}<span class="badge is-warn">{t('locked: {why}', { why: guest.lock })}</span>{/if}
-  {#each tagsOf(guest) as tag, index (index)}<span class="badge">{tag}</span>{/each}
+  {#each tagsOf(guest) as tag, index (index)}<Tag name={tag} />{/each}
 </span>

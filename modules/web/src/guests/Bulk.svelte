@@ -1,56 +1,77 @@
 <script lang="ts">
   // One action on many guests, with a result for each.
-  import { call } from '../api/session.svelte';
+  import { onDestroy } from 'svelte';
+  import { SvelteMap } from 'svelte/reactivity';
+  import { ApiError } from '../api/request';
+  import { tell } from '../frame/messages.svelte';
+  import Confirm from '../ui/Confirm.svelte';
   import Dialog from '../ui/Dialog.svelte';
+  import Field from '../ui/Field.svelte';
   import Icon from '../ui/Icon.svelte';
-  import { n, t } from '../ui/words';
-  import { ended } from './actions';
+  import { n, t, told } from '../ui/words';
   import { eachOf, type Kind } from './bulk';
-  import type { Guest } from './guests';
+  import { splitTags } from './configure';
+  import { label, tagsOf, type Guest } from './guests';
 
   const { guests, kind, close }: { guests: Guest[]; kind: Kind; close: () => void } = $props();
 
-  type Result = 'runs' | 'done' | Error;
+  const results = new SvelteMap<string, 'running' | 'done' | Error>();
+  let tags = $state('');
+  let left = false;
+  onDestroy(() => (left = true));
 
-  let results = $state.raw(new Map<string, Result>());
-
-  const able = $derived(guests.filter(guest => !kind.obstacle(guest)));
-
-  const note = (guest: Guest, result: Result) => (results = new Map(results).set(guest.id, result));
-
-  async function one(guest: Guest) {
-    note(guest, 'runs');
-    try {
-      await ended(await call<string>('POST', `/nodes/${guest.node}/qemu/${guest.vmid}/${kind.what}`));
-      note(guest, 'done');
-    } catch (error) {
-      note(guest, error as Error);
-    }
-  }
+  const obstacle = (guest: Guest) => (kind.allowed(guest) ? kind.obstacle(guest) : t('no permission'));
+  const remaining = $derived(guests.filter(guest => !obstacle(guest) && results.get(guest.id) !== 'done'));
+  const title = $derived(n(guests.length, '{action}: {n} guest', '{action}: {n} guests', { action: kind.label() }));
+  const action = $derived(remaining.length ? kind.label() : '');
 
   async function run() {
-    await eachOf(
-      able.filter(guest => results.get(guest.id) !== 'done'),
-      one,
-    );
-    const failed = able.filter(guest => results.get(guest.id) instanceof Error).length;
-    if (failed) {
-      throw new Error(n(failed, 'The action failed for {n} guest: see the reason next to it.', 'The action failed for {n} guests: see the reason next to each.'));
+    // The work goes on after the dialog is closed, when its properties are gone.
+    const [work, heading, chosen, wanted] = [kind, title, remaining, splitTags(tags)];
+    if (work.tags && wanted.length === 0) {
+      throw new ApiError(0, '', { tags: t('Enter at least one tag.') });
     }
+    const failures: string[] = [];
+    await eachOf(chosen, async guest => {
+      results.set(guest.id, 'running');
+      try {
+        await work.run(guest, wanted);
+        results.set(guest.id, 'done');
+      } catch (error) {
+        results.set(guest.id, error as Error);
+        failures.push(`${label(guest)}: ${told((error as Error).message)}`);
+      }
+    });
+    if (failures.length && left) {
+      tell({ title: t('{task} failed', { task: heading }), text: failures.join('; ') });
+    } else if (failures.length) {
+      throw new Error(n(failures.length, 'The action failed for {n} guest: see the reason next to it.', 'The action failed for {n} guests: see the reason next to each.'));
+    }
+    return false;
   }
 </script>
 
-<Dialog title={n(guests.length, '{action}: {n} guest', '{action}: {n} guests', { action: kind.label() })} action={able.length ? kind.label() : undefined} danger={kind.danger} lasting {run} {close}>
-  <p>{kind.tells()}</p>
+{#snippet body()}
+  {#if kind.tags}<Field name="tags" label={t('Tags')} bind:value={tags} known={[...new Set(guests.flatMap(tagsOf))]} placeholder="prod db" />{/if}
   <ul class="lines">
     {#each guests as guest (guest.id)}
-      {@const why = kind.obstacle(guest)}
+      {@const why = obstacle(guest)}
       {@const result = results.get(guest.id)}
-      <li class:dim={why && !result}>
-        {#if result === 'runs'}<Icon shape="busy" tone="busy" word={t('running')} />{:else if result === 'done'}<Icon shape="ok" tone="ok" word={t('done')} />{:else if result}<Icon shape="warn" tone="bad" word={t('failed')} />{/if}
+      <li class:dim={why}>
+        {#if result === 'running'}<Icon shape="busy" tone="busy" word={t('running')} />{:else if result === 'done'}<Icon shape="ok" tone="ok" word={t('done')} />{:else if result}<Icon shape="warn" tone="bad" word={t('failed')} />{/if}
         {guest.name} <span class="dim num">{guest.vmid}</span>
-        {#if result instanceof Error}<br /><span class="bad">{result.message}</span>{:else if why && !result}({t('skipped: {why}', { why })}){/if}
+        {#if result instanceof Error}<p class="bad">{told(result.message)}</p>{:else if why}({t('skipped: {why}', { why })}){/if}
       </li>
     {/each}
   </ul>
-</Dialog>
+{/snippet}
+
+{#if kind.danger}
+  <Confirm {title} text={kind.tells()} {action} lasting {run} {close}>{@render body()}</Confirm>
+{:else}
+  <Dialog {title} {action} lasting {run} {close}><p>{kind.tells()}</p>{@render body()}</Dialog>
+{/if}
+
+<style>
+  li { overflow-wrap: anywhere; }
+</style>

@@ -6,14 +6,15 @@
   import { tell } from '../frame/messages.svelte';
   import Running from '../tasks/Running.svelte';
   import { parse } from '../tasks/tasks';
+  import Confirm from '../ui/Confirm.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import Icon from '../ui/Icon.svelte';
   import { duration, size } from '../ui/units';
-  import { list, n, t } from '../ui/words';
-  import { label } from './actions';
+  import { list, n, t, told } from '../ui/words';
   import { eachOf } from './bulk';
-  import { onlineIn, type Guest, type Resource } from './guests';
+  import { isUnknown, label, onlineIn, pathOf, type Guest, type Resource } from './guests';
   import { move } from './migration';
+  import { mayUse } from './operations';
   import { way, type Conditions, type Prediction, type Way } from './ways';
 
   const { guests, close }: { guests: Guest[]; close: () => void } = $props();
@@ -22,7 +23,10 @@
 
   // What moves is what was chosen, wherever it is meanwhile.
   // svelte-ignore state_referenced_locally
-  const moving = guests.filter(guest => !guest.template && guest.status !== 'unknown');
+  const moving = guests.filter(guest => !isUnknown(guest) && mayUse(guest, 'VM.Migrate'));
+  // svelte-ignore state_referenced_locally
+  const skipped = guests.filter(guest => !moving.includes(guest));
+  const restarts = (guest: Guest) => guest.type === 'lxc' && guest.status === 'running';
   const resources = live<Resource[]>(() => '/cluster/resources', 3);
   const nodes = $derived(onlineIn(resources.data));
   let conditions = $state.raw(new Map<string, Conditions | Error>());
@@ -33,10 +37,10 @@
   onDestroy(() => (left = true));
 
   eachOf(moving, async guest => {
-    const path = `/nodes/${guest.node}/qemu/${guest.vmid}`;
-    const told = await call<Conditions>('GET', `${path}/migrate`).catch((error: Error) => error);
-    conditions = new Map(conditions).set(guest.id, told);
-    const predicted = guest.status === 'running' && !left && (await call<Prediction>('GET', `${path}/quorate/migration-forecast`).catch(() => undefined));
+    const path = pathOf(guest);
+    const answer = await call<Conditions>('GET', `${path}/migrate`).catch((error: Error) => error);
+    conditions = new Map(conditions).set(guest.id, answer);
+    const predicted = guest.type === 'qemu' && guest.status === 'running' && !left && (await call<Prediction>('GET', `${path}/quorate/migration-forecast`).catch(() => undefined));
     if (predicted) {
       predictions = new Map(predictions).set(guest.id, predicted);
     }
@@ -95,14 +99,16 @@
     if (failed) {
       throw new Error(n(failed, 'The action failed for {n} guest: see the reason next to it.', 'The action failed for {n} guests: see the reason next to each.'));
     }
+    // Several guests keep their results in view.
+    return moving.length === 1;
   }
 
+  const finished = $derived(begun && place?.able.every(guest => stages.get(guest.id) === 'done'));
+  const action = $derived(finished ? '' : t('Migrate'));
   const title = $derived(moving.length === 1 ? t('Migrate {guest}', { guest: label(moving[0]) }) : n(moving.length, 'Migrate {n} guest', 'Migrate {n} guests'));
 </script>
 
-{#snippet aside()}{#if begun}<span class="dim">{t('The migration continues if you close this window.')}</span>{/if}{/snippet}
-
-<Dialog {title} action={t('Migrate')} wide lasting {run} {close} {aside}>
+{#snippet body()}
   {#if !begun}
     <fieldset class="cards">
       <legend class="unseen">{t('Target')}</legend>
@@ -110,7 +116,7 @@
         <label class="card" class:dim={asked && !able.length}>
           <span class="check"><input type="radio" name="target" value={node} checked={place?.node === node} onchange={() => (wish = node)} disabled={!asked || !able.length} /><b>{t('to {node}', { node })}</b></span>
           <span class="dim">
-            {Number.isNaN(free) ? t('free memory unknown') : t('{size} of memory free', { size: size(free) })}{#if asked && able.length < going.length}; {moving.length === 1 ? wayTo(node, moving[0]).obstacles.join('; ') : n(going.length - able.length, '{n} cannot be migrated to this node', '{n} cannot be migrated to this node')}{/if}
+            {Number.isNaN(free) ? t('free memory unknown') : t('{size} of memory free', { size: size(free) })}{#if asked && able.length < going.length}; {moving.length === 1 ? told(wayTo(node, moving[0]).obstacles.join('; ')) : n(going.length - able.length, '{n} cannot be migrated to this node', '{n} cannot be migrated to this node')}{/if}
           </span>
         </label>
       {:else}
@@ -132,7 +138,7 @@
             <b>{guest.name}</b> <span class="dim num">{guest.vmid}</span>
           </div>
           {#if stage instanceof Error}
-            <p class="bad">{stage.message}</p>
+            <p class="bad">{told(stage.message)}</p>
           {:else if stage === 'done'}
             <p class="dim">{t('migrated to {node}', { node: place?.node ?? '' })}</p>
           {:else if place?.node === guest.node}
@@ -140,11 +146,13 @@
           {:else if begun}
             <p class="dim">{t('waiting')}</p>
           {:else}
-            {#if its?.obstacles.length}<p class="warn"><Icon shape="warn" /> {its.obstacles.join('; ')}</p>{/if}
+            {#if its?.obstacles.length}<p class="warn"><Icon shape="warn" /> {told(its.obstacles.join('; '))}</p>{/if}
             {#if its?.eject.length}<p><Icon shape="dot" tone="off" /> {t('The CD in {drive} is ejected first: it is only available on {node}.', { drive: list(its.eject), node: guest.node })}</p>{/if}
             {#if its?.copy.length}<p><Icon shape="dot" tone="off" /> {t('{drive} is also copied: it is on local storage of {node}.', { drive: list(its.copy), node: guest.node })}</p>{/if}
-            {#if guest.status !== 'running'}
-              <p class="dim">{t('Offline migration: this takes only a moment.')}</p>
+            {#if restarts(guest)}
+              <p class="dim">{t('Restart migration: the container is down while its local volumes, if any, are copied.')}</p>
+            {:else if guest.status !== 'running'}
+              <p class="dim">{guest.type === 'lxc' ? t('Offline migration: local volumes, if any, are copied.') : t('Offline migration: this takes only a moment.')}</p>
             {:else if predicted}
               <p class="dim">
                 {t('Live migration transfers {size} of memory:', { size: size(predicted.memory) })}
@@ -157,5 +165,13 @@
         {/if}
       </li>
     {/each}
+    {#each skipped as guest (guest.id)}<li class="dim">{label(guest)} ({t('skipped: {why}', { why: isUnknown(guest) ? t('its status is unknown') : t('no permission') })})</li>{/each}
   </ul>
-</Dialog>
+  {#if begun && !finished}<p class="dim">{t('The migration continues if you close this window.')}</p>{/if}
+{/snippet}
+
+{#if moving.some(restarts)}
+  <Confirm {title} text={t('A running container is shut down, and started again on the target node. Its services are unavailable meanwhile.')} {action} wide lasting {run} {close}>{@render body()}</Confirm>
+{:else}
+  <Dialog {title} {action} wide lasting {run} {close}>{@render body()}</Dialog>
+{/if}

@@ -1,36 +1,50 @@
 <script lang="ts">
   // Lists what will be lost and asks for the VMID, because removal cannot be undone.
-  import { live, lookAgain } from '../api/live.svelte';
+  import { isOn } from '../api/edit';
+  import { live } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
-  import Dialog from '../ui/Dialog.svelte';
-  import Field from '../ui/Field.svelte';
+  import { place } from '../frame/place.svelte';
+  import Awaited from '../ui/Awaited.svelte';
+  import Confirm from '../ui/Confirm.svelte';
+  import Icon from '../ui/Icon.svelte';
   import { t } from '../ui/words';
-  import { ended, label } from './actions';
-  import type { Guest } from './guests';
-  import { partsIn, type Config } from './hardware';
+  import { volumesIn } from './describe';
+  import { label, pathOf, type Guest } from './guests';
+  import type { Config } from './hardware';
+  import { holdWhileLeaving } from './migration';
+  import { taskWaiter } from './operations';
 
   const { guest, close }: { guest: Guest; close: () => void } = $props();
 
-  const config = live<Config>(() => `/nodes/${guest.node}/qemu/${guest.vmid}/config`, 10);
-  const disks = $derived(partsIn(config.data ?? {}).filter(part => part.kind === 'disk'));
-  let typed = $state('');
+  const config = live<Config>(() => `${pathOf(guest)}/config`, 10);
+  const lines = $derived(volumesIn(config.data ?? {}).map(({ label: option, text }) => t('{option}: {value}', { option, value: text })));
+  const wait = taskWaiter();
 
   async function remove() {
-    if (typed !== String(guest.vmid)) {
-      throw new Error(t('Type {id} to remove {name}.', { id: guest.vmid, name: guest.name }));
-    }
-    const task = await call<string>('DELETE', `/nodes/${guest.node}/qemu/${guest.vmid}`, { purge: '1', 'destroy-unreferenced-disks': '1' });
-    await ended(task);
-    lookAgain();
-    if (location.hash.startsWith(`#/guest/${guest.vmid}`)) {
-      location.hash = '#/guests';
+    const removed = guest;
+    const release = holdWhileLeaving(pathOf(removed));
+    try {
+      await wait(removed, await call<string>('DELETE', pathOf(removed), { purge: '1', 'destroy-unreferenced-disks': '1' }));
+      if (place().page === 'guest' && place().id === String(removed.vmid)) {
+        location.hash = '#/guests';
+      }
+    } finally {
+      release();
     }
   }
 </script>
 
-<Dialog title={t('Remove {guest}', { guest: label(guest) })} action={t('Remove')} danger run={remove} {close}>
-  {#if guest.status === 'running'}<p><b>{t('The guest is running: shut it down first.')}</b></p>{/if}
-  <p>{t('The guest’s configuration, snapshots and the following disks are deleted. This cannot be undone. Backups are kept.')}</p>
-  <ul class="lines">{#each disks as disk (disk.key)}<li>{disk.label}: {disk.text}</li>{/each}</ul>
-  <Field name="vmid" label={t('To confirm, type its ID: {id}', { id: guest.vmid })} bind:value={typed} type="number" />
-</Dialog>
+<Confirm
+  title={t('Remove {guest}', { guest: label(guest) })}
+  text={t('The guest’s configuration, its snapshots and all disks that carry its ID are deleted, and it is removed from HA, backup jobs and replication. This cannot be undone. Backups are kept.')}
+  action={t('Remove')}
+  typed={String(guest.vmid)}
+  {lines}
+  lasting
+  run={remove}
+  {close}
+>
+  <Awaited of={config} />
+  {#if guest.status === 'running'}<p><Icon shape="warn" tone="warn" /> {t('The guest is running: shut it down first.')}</p>{/if}
+  {#if isOn(config.data?.protection)}<p><Icon shape="warn" tone="warn" /> {t('The guest is protected: turn off Protection in its options first.')}</p>{/if}
+</Confirm>

@@ -1,141 +1,95 @@
-// The actions on a guest and their results.
+// The actions on a VM or container, as menu choices. Their dialogs are fetched when they are needed.
 import { lookAgain } from '../api/live.svelte';
-import { call, current, may } from '../api/session.svelte';
-import BackUp from '../backup/BackUp.svelte';
-import { open } from '../frame/dialogs.svelte';
-import { attempt, tell } from '../frame/messages.svelte';
-import { parse, pathOf, title } from '../tasks/tasks';
+import { call, current, mayOn } from '../api/session.svelte';
+import { confirm, openLazily } from '../frame/dialogs.svelte';
+import { attempt } from '../frame/messages.svelte';
 import type { Choice } from '../ui/choice';
 import { t } from '../ui/words';
-import ChangeName from './change/ChangeName.svelte';
-import CloneGuest from './CloneGuest.svelte';
-import type { Guest } from './guests';
-import Migrate from './Migrate.svelte';
-import RemoveGuest from './RemoveGuest.svelte';
-import TakeSnapshot from './TakeSnapshot.svelte';
+import { isUnknown, label, pathOf, sidOf, type Guest } from './guests';
+import { begin, mayUse } from './operations';
+import { power } from './power';
 
-const LOOK_EVERY_MS = 700;
+export { label } from './guests';
+export { ended } from './operations';
+export { power } from './power';
 
-interface TaskState {
-  status: string;
-  exitstatus?: string;
+export const mayManageHa = () => mayOn('/', 'Sys.Console');
+
+/** HA keeps the guest as it is now. */
+export async function addToHa(guest: Guest) {
+  await call('POST', '/cluster/ha/resources', { sid: sidOf(guest), state: guest.status === 'stopped' ? 'stopped' : 'started' });
+  lookAgain(/resources|\/ha\//);
 }
 
-/**
- * Waits for a task to finish. @param upid null = there is no task @throws Error the task's error,
- * if it failed
- */
-export async function ended(upid: string | null) {
-  while (upid) {
-    const task = await call<TaskState>('GET', `${pathOf(upid)}/status`);
-    if (task.status === 'stopped') {
-      lookAgain();
-      const end = task.exitstatus ?? '';
-      if (end !== 'OK' && !end.startsWith('WARNINGS')) {
-        throw new Error(end);
-      }
-      return;
-    }
-    await new Promise(resolve => setTimeout(resolve, LOOK_EVERY_MS));
-  }
+export async function removeFromHa(guest: Guest) {
+  await call('DELETE', `/cluster/ha/resources/${sidOf(guest)}`);
+  lookAgain(/resources|\/ha\//);
 }
 
-export const label = (guest: Guest) => `${guest.name} (${guest.vmid})`;
-
-/** The remedy for an error, if the console can apply it. */
-function remedy(guest: Guest, what: string, why: string): Choice | undefined {
-  if (what === 'status/shutdown' && /shut ?down|timeout|within/i.test(why)) {
-    return { label: t('Force stop'), run: () => act(guest, 'status/stop', t('Could not stop {guest}', { guest: label(guest) })) };
-  }
-  return undefined;
-}
-
-/** @param what the method: status/start, migrate @param refused the title of the error message */
-export async function act(guest: Guest, what: string, refused: string, parameters: Record<string, string> = {}) {
-  let task = '';
-  try {
-    task = await call<string>('POST', `/nodes/${guest.node}/qemu/${guest.vmid}/${what}`, parameters);
-    lookAgain();
-    await ended(task);
-  } catch (error) {
-    const why = (error as Error).message;
-    tell({ title: task ? t('{task} failed', { task: title(parse(task), guest.name) }) : refused, text: why, href: task && `#/task/${task}`, remedy: remedy(guest, what, why) });
-  }
-}
-
-/** An offline node accepts no requests. */
-const isReachable = (guest: Guest) => guest.type === 'qemu' && guest.status !== 'unknown';
-
-/** The power actions, the most likely first. */
-export function power(guest: Guest): Choice[] {
-  if (!isReachable(guest) || guest.template || !may('VM.PowerMgmt')) {
+export function highAvailability(guest: Guest): Choice[] {
+  const name = { guest: label(guest) };
+  if (guest.template || !mayManageHa()) {
     return [];
   }
-  const name = { guest: label(guest) };
-  const choice = (what: string, text: string, refused: string, hint?: string, danger?: boolean): Choice => ({ label: text, hint, danger, run: () => act(guest, `status/${what}`, refused) });
-  const keptOff = guest.hastate ? t('sends an ACPI shutdown request; HA keeps the guest stopped') : t('sends an ACPI shutdown request');
-  switch (guest.status) {
-    case 'stopped':
-      return [choice('start', t('Start'), t('Could not start {guest}', name))];
-    case 'paused':
-    case 'suspended':
-      return [choice('resume', t('Resume'), t('Could not resume {guest}', name), t('continues from the paused state')), choice('stop', t('Stop'), t('Could not stop {guest}', name), t('powers off immediately; unsaved data is lost'), true)];
-    default:
-      return [
-        choice('shutdown', t('Shut down'), t('Could not shut down {guest}', name), keptOff),
-        choice('reboot', t('Reboot'), t('Could not reboot {guest}', name), t('shuts down and starts again; applies pending changes')),
-        choice('suspend', t('Pause'), t('Could not pause {guest}', name), t('halts the CPUs and keeps the memory')),
-        choice('reset', t('Reset'), t('Could not reset {guest}', name), t('hard reset; unsaved data is lost'), true),
-        choice('stop', t('Stop'), t('Could not stop {guest}', name), t('powers off immediately; unsaved data is lost'), true),
-      ];
+  if (guest.hastate) {
+    const text = t('The guest stays as it is, but no longer fails over if its node fails. It is also removed from all HA rules.');
+    return [{ label: t('Remove from HA…'), hint: t('keeps running, but no longer fails over'), run: () => confirm({ title: t('Remove {guest} from HA', name), text, action: t('Remove from HA'), run: () => removeFromHa(guest) }) }];
   }
+  return isUnknown(guest) ? [] : [{ label: t('Add to HA'), hint: t('fails over if its node fails'), run: () => attempt(t('Could not add {guest} to HA', name), () => addToHa(guest)) }];
 }
 
-const haste = (guest: Guest) =>
-  attempt(t('Could not change the HA management of {guest}', { guest: label(guest) }), async () => {
-    if (guest.hastate) {
-      await call('DELETE', `/cluster/ha/resources/vm:${guest.vmid}`);
-    } else {
-      await call('POST', '/cluster/ha/resources', { sid: `vm:${guest.vmid}`, state: guest.status === 'running' ? 'started' : 'stopped' });
-    }
-    lookAgain(/resources|why|ha/);
+const convert = (guest: Guest) =>
+  confirm({
+    title: t('Convert {guest} to a template', { guest: label(guest) }),
+    text: t('Its disks become read-only base images. A template can be cloned, but no longer started.'),
+    action: t('Convert to template'),
+    run: () => begin(guest, call('POST', `${pathOf(guest)}/template`)),
   });
 
 const unlock = (guest: Guest) =>
-  attempt(t('Could not unlock {guest}', { guest: label(guest) }), async () => {
-    await call('PUT', `/nodes/${guest.node}/qemu/${guest.vmid}/config`, { delete: 'lock', skiplock: '1' });
-    lookAgain(/resources|config/);
+  confirm({
+    title: t('Unlock {guest}', { guest: label(guest) }),
+    text:
+      guest.lock === 'suspended'
+        ? t('The saved memory of the hibernated guest is discarded. Its next start is a cold boot.')
+        : t('The lock "{lock}" is removed. If the operation that holds it is still running, another operation can then damage the guest’s disks.', { lock: guest.lock ?? '' }),
+    action: t('Unlock'),
+    run: () => begin(guest, call('PUT', `${pathOf(guest)}/config`, { delete: 'lock', skiplock: '1' })),
   });
+
+export const takeSnapshot = (guest: Guest) => openLazily(() => import('./TakeSnapshot.svelte'), { guest });
+
+/** @param snapshot preselected as the source */
+export const clone = (guest: Guest, snapshot = '') => openLazily(() => import('./CloneGuest.svelte'), { guest, snapshot });
+
+export const backUp = (guests: Guest[]) => openLazily(() => import('../backup/BackUp.svelte'), { guests });
+
+export const migrate = (guests: Guest[]) => openLazily(() => import('./Migrate.svelte'), { guests });
 
 /** Actions on the whole guest. */
 export function further(guest: Guest): Choice[] {
-  if (!isReachable(guest)) {
-    return [];
+  if (isUnknown(guest)) {
+    return highAvailability(guest);
   }
+  const may = (privilege: string) => mayUse(guest, privilege);
   const choices: (Choice | false)[] = [
-    !guest.template && may('VM.Snapshot') && { label: t('Take a snapshot…'), hint: t('saves the current disk state for a rollback'), run: () => open(TakeSnapshot, { guest }) },
-    !guest.template && may('VM.Backup') && { label: t('Back up…'), hint: t('to a backup storage, without downtime'), run: () => open(BackUp, { guests: [guest] }) },
-    may('VM.Config.Options') && { label: t('Name, tags, pool…'), run: () => open(ChangeName, { guest }) },
-    may('VM.Clone') && { label: t('Clone…'), hint: t('a full clone, including disks'), run: () => open(CloneGuest, { guest }) },
-    !guest.template &&
-      may('Sys.Console') &&
-      (guest.hastate
-        ? { label: t('Remove from HA'), hint: t('keeps running, but no longer fails over'), run: () => haste(guest) }
-        : { label: t('Add to HA'), hint: t('fails over if its node fails'), run: () => haste(guest) }),
-    !guest.template &&
-      guest.status === 'stopped' &&
-      may('VM.Allocate') && { label: t('Convert to template'), hint: t('can then be cloned, but no longer started'), run: () => act(guest, 'template', t('Could not convert {guest}', { guest: label(guest) })) },
-    guest.lock !== undefined && current()?.user === 'root@pam' && { label: t('Unlock'), hint: t('only if the operation that holds the lock was interrupted'), danger: true, run: () => unlock(guest) },
-    may('VM.Allocate') && { label: t('Remove…'), hint: t('including its disks'), danger: true, run: () => open(RemoveGuest, { guest }) },
+    !guest.template && may('VM.Snapshot') && { label: t('Take snapshot…'), hint: t('saves the current disk state for a rollback'), run: () => takeSnapshot(guest) },
+    !guest.template && may('VM.Backup') && { label: t('Back up…'), hint: t('to a backup storage'), run: () => backUp([guest]) },
+    may('VM.Config.Options') && { label: t('Name, tags, pool…'), run: () => openLazily(() => import('./EditGuest.svelte'), { guest }) },
+    may('VM.Clone') && { label: t('Clone…'), hint: guest.template ? t('a linked or a full clone') : t('a full clone, including disks'), run: () => clone(guest) },
+    ...highAvailability(guest),
+    !guest.template && guest.status === 'stopped' && may('VM.Allocate') && { label: t('Convert to template…'), hint: t('can then be cloned, but no longer started'), run: () => convert(guest) },
+    guest.lock !== undefined && current()?.user === 'root@pam' && { label: t('Unlock…'), hint: t('only if the operation that holds the lock was interrupted'), danger: true, run: () => unlock(guest) },
+    may('VM.Allocate') && { label: t('Remove…'), hint: t('including its disks'), danger: true, run: () => openLazily(() => import('./RemoveGuest.svelte'), { guest }) },
   ];
   return choices.filter(choice => choice !== false);
 }
 
-const mayMove = (guest: Guest) => isReachable(guest) && !guest.template && may('VM.Migrate');
-
 /** Migration, where permitted. */
-export const migration = (guest: Guest): Choice[] =>
-  mayMove(guest) ? [{ label: t('Migrate…'), hint: guest.status === 'running' ? t('live, to another node') : t('to another node'), run: () => open(Migrate, { guests: [guest] }) }] : [];
+export function migration(guest: Guest): Choice[] {
+  const running = guest.type === 'lxc' ? t('restarts on another node') : t('live, to another node');
+  return isUnknown(guest) || !mayUse(guest, 'VM.Migrate') ? [] : [{ label: t('Migrate…'), hint: guest.status === 'running' ? running : t('to another node'), run: () => migrate([guest]) }];
+}
 
 /** All actions. */
 export const every = (guest: Guest): Choice[] => [...power(guest), ...migration(guest), ...further(guest)];

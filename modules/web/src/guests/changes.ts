@@ -3,7 +3,9 @@
 export interface HistoryRow {
   number: number;
   time: number;
+  /** Empty if the change was made on another node. */
   user: string;
+  node?: string;
   change: string;
   /** Lines with + and -, as diff writes them. */
   diff?: string;
@@ -14,27 +16,40 @@ export interface Changed {
   /** Undefined = there was none. */
   before?: string;
   after?: string;
+  /** It takes effect at the guest's next start. */
+  pending?: boolean;
 }
 
 /** Data or identity depend on these options, so restoring the old text would not restore them. */
-const LASTING = /^(?:ide|sata|scsi|virtio|unused|efidisk|tpmstate)\d+$|^(?:lock|parent|template|vmgenid|smbios1|meta|runningmachine|vmstate)$/;
+const LASTING = /^(?:ide|sata|scsi|virtio|unused|efidisk|tpmstate|mp)\d+$|^(?:rootfs|template|description)$/;
+
+/** Bookkeeping, which no user has set. */
+const INTERNAL = /^(?:lock|parent|vmgenid|smbios1|meta|digest|snapstate|snaptime|vmstate|running[\w-]+|delete|force-delete)$/;
 
 /** What the API shows in place of a password. Sending it back restores nothing. */
 const MASK = '**********';
 
-/**
- * The options that a change affected; none for changes of snapshots or of the pending section's
- * header.
- */
+/** The options that a change affected; none for changes of snapshots, and no bookkeeping. */
 export function changed(diff: string): Changed[] {
-  if (/^[-+]\[/m.test(diff)) {
+  if (/^[-+]\[(?!pending\]|\w+:)/im.test(diff)) {
     return [];
   }
   const found = new Map<string, Changed>();
-  for (const [, sign, key, value] of diff.matchAll(/^([-+])([a-z][a-z0-9_-]*): (.*)$/gm)) {
-    found.set(key, { ...(found.get(key) ?? { key }), [sign === '-' ? 'before' : 'after']: value });
+  let section = '';
+  for (const line of diff.split('\n')) {
+    section = /^[-+ ]\[(.+)\]$/.exec(line)?.[1].toLowerCase() ?? section;
+    const [, sign, key = 'description', value] = /^([-+])(?:#|([a-z][a-z0-9_-]*): )(.*)$/.exec(line) ?? [];
+    if (!sign || INTERNAL.test(key)) {
+      continue;
+    }
+    if (section === '') {
+      found.set(key, { ...(found.get(key) ?? { key }), [sign === '-' ? 'before' : 'after']: value });
+    } else if (/^(?:pve:)?pending$/.test(section) && sign === '+' && !found.has(key)) {
+      found.set(key, { key, after: value, pending: true });
+    }
   }
-  return [...found.values()].filter(({ before, after }) => before !== after);
+  // Notes have several lines: they are not removed when one of them is.
+  return [...found.values()].filter(({ before, after }) => before !== after).map(change => (change.key === 'description' ? { key: change.key, after: '' } : change));
 }
 
 /**

@@ -41,6 +41,12 @@ export interface Guest {
   mem: number;
   maxmem: number;
   uptime: number;
+  /** Bytes of its boot disk; the used ones are 0 for a VM. */
+  disk?: number;
+  maxdisk?: number;
+  /** Why a guest with the status running does not execute, as a word and as a sentence. */
+  qmpstatus?: string;
+  'status-reason'?: string;
   hastate?: string;
   lock?: string;
   tags?: string;
@@ -73,22 +79,41 @@ export const onlineIn = (rows: Resource[] | undefined): NodeRow[] => nodesIn(row
 
 export const storagesIn = (rows: Resource[] | undefined): StorageRow[] => (rows ?? []).filter((row): row is StorageRow => row.type === 'storage');
 
+export const isUnknown = (guest: Guest) => guest.status === 'unknown';
+
+/** Whether the guest's node is offline, and so accepts no requests. */
+export const isOffline = (guest: Guest, rows: Resource[] | undefined) => nodesIn(rows).some(row => row.node === guest.node && row.status === 'offline');
+
+/** A paused guest's status stays running. */
+export const isPaused = ({ status, qmpstatus = status }: Pick<Guest, 'status' | 'qmpstatus'>) => /^(?:paused|suspended|io-error|prelaunch|watchdog|frozen)$/.test(qmpstatus);
+
+/** The guest or QEMU has crashed; its process is still there. */
+export const isHalted = ({ qmpstatus = '' }: Pick<Guest, 'qmpstatus'>) => /^(?:guest-panicked|internal-error|shutdown)$/.test(qmpstatus);
+
+export const isHibernated = (guest: Pick<Guest, 'status' | 'lock'>) => guest.status === 'stopped' && guest.lock === 'suspended';
+
 export interface Sign {
   shape: Shape;
   tone: string;
   word: string;
 }
 
-export function sign(guest: Pick<Guest, 'status' | 'template'>): Sign {
+export function sign(guest: Pick<Guest, 'status' | 'template' | 'qmpstatus' | 'lock'>): Sign {
   if (guest.template) {
     return { shape: 'template', tone: 'off', word: t('template') };
   }
+  if (isPaused(guest)) {
+    return { shape: 'pause', tone: 'warn', word: t('paused') };
+  }
+  if (isHalted(guest)) {
+    return { shape: 'warn', tone: 'bad', word: t('halted') };
+  }
+  if (isHibernated(guest)) {
+    return { shape: 'pause', tone: 'off', word: t('hibernated') };
+  }
   switch (guest.status) {
     case 'running':
-      return { shape: 'run', tone: 'ok', word: t('running') };
-    case 'paused':
-    case 'suspended':
-      return { shape: 'pause', tone: 'warn', word: t('paused') };
+      return guest.qmpstatus === 'unknown' ? { shape: 'warn', tone: 'warn', word: t('not responding') } : { shape: 'run', tone: 'ok', word: t('running') };
     case 'stopped':
       return { shape: 'stop', tone: 'off', word: t('stopped') };
     default:
@@ -119,6 +144,9 @@ export function haWord(guest: Guest): { text: string; tone: string } | null {
   return { text: word ? `HA: ${word}` : 'HA', tone };
 }
 
+/** Empty if HA does not manage the guest. */
+export const haState = ({ hastate }: Guest) => (hastate ? (HA_WORDS[hastate]?.() ?? (hastate === 'started' || hastate === 'stopped' ? t('managed') : hastate === 'unknown' ? t('unknown') : hastate)) : '');
+
 export const tagsOf = (guest: Guest) => (guest.tags ?? '').split(/[;, ]+/).filter(Boolean);
 
 /** Every search word must match some field. */
@@ -127,7 +155,7 @@ export function find(guests: Guest[], wanted: string): Guest[] {
   return words.length === 0
     ? guests
     : guests.filter(guest => {
-        const text = [guest.vmid, guest.name, guest.node, guest.status, sign(guest).word, guest.tags, guest.hastate && `ha ${guest.hastate}`].join(' ').toLowerCase();
+        const text = [guest.vmid, guest.name, guest.node, guest.status, sign(guest).word, guest.tags, guest.pool, guest.hastate && `ha ${guest.hastate}`].join(' ').toLowerCase();
         return words.every(word => text.includes(word));
       });
 }

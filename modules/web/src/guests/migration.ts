@@ -1,12 +1,29 @@
 // Guest migration, including through HA.
+import { hold } from '../api/live.svelte';
 import { call } from '../api/session.svelte';
 import { parse, pathOf, type Task } from '../tasks/tasks';
 import { t } from '../ui/words';
-import { ended } from './actions';
-import type { Guest } from './guests';
+import { pathOf as guestPath, type Guest } from './guests';
+import { ended } from './operations';
 import type { Way } from './ways';
 
 const LOOK_EVERY_MS = 1000;
+
+/** After a guest has left its node, the list of resources tells so within this time. */
+const SETTLE_MS = 4000;
+
+/** Stops refreshing a guest's data at a path that it may leave. @returns what to call when the operation has ended */
+export function holdWhileLeaving(path: string): () => void {
+  const release = hold(`${path}/`);
+  return () => void setTimeout(release, SETTLE_MS);
+}
+
+/** The lock and HA's state also show the migrations of other users, whose tasks may be hidden. */
+export const isMigrating = (guest: Guest, tasks: Task[] = []) =>
+  guest.lock === 'migrate' ||
+  guest.hastate === 'migrate' ||
+  guest.hastate === 'relocate' ||
+  tasks.some(task => task.id === String(guest.vmid) && task.node === guest.node && !task.endtime && task.type.endsWith('migrate'));
 
 const pause = () => new Promise(resolve => setTimeout(resolve, LOOK_EVERY_MS));
 
@@ -15,7 +32,7 @@ async function ofHa(upid: string): Promise<string | undefined> {
   const order = parse(upid);
   for (; ; await pause()) {
     const tasks = await call<Task[]>('GET', '/cluster/tasks');
-    const its = tasks.find(task => task.type === 'qmigrate' && task.id === order.id && task.starttime >= order.starttime);
+    const its = tasks.find(task => /^(?:q|vz)migrate$/.test(task.type) && task.id === order.id && task.starttime >= order.starttime);
     if (its) {
       return its.upid;
     }
@@ -42,11 +59,17 @@ async function throughHa(order: string, target: string, follow: (upid: string) =
 
 /** Migrates the guest and waits for completion. @param follow is called with each task */
 export async function move(guest: Guest, target: string, { eject, copy }: Way, follow: (upid: string) => void) {
-  const path = `/nodes/${guest.node}/qemu/${guest.vmid}`;
+  const path = guestPath(guest);
   if (eject.length) {
     await call('PUT', `${path}/config`, Object.fromEntries(eject.map(drive => [drive, 'none,media=cdrom'])));
   }
-  const order = await call<string>('POST', `${path}/migrate`, { target, ...(guest.status === 'running' ? { online: '1' } : {}), ...(copy.length ? { 'with-local-disks': '1' } : {}) });
-  follow(order);
-  await (parse(order).type === 'hamigrate' ? throughHa(order, target, follow) : ended(order));
+  const running: Record<string, string> = guest.type === 'lxc' ? { restart: '1' } : { online: '1' };
+  const release = holdWhileLeaving(path);
+  try {
+    const order = await call<string>('POST', `${path}/migrate`, { target, ...(guest.status === 'running' ? running : {}), ...(copy.length ? { 'with-local-disks': '1' } : {}) });
+    follow(order);
+    await (parse(order).type === 'hamigrate' ? throughHa(order, target, follow) : ended(order));
+  } finally {
+    release();
+  }
 }

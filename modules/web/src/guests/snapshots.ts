@@ -4,7 +4,12 @@ export interface Snapshot {
   description?: string;
   parent?: string;
   snaptime?: number;
+  /** 1 = it includes the RAM. */
+  vmstate?: number;
 }
+
+/** "s2026-12-18-1042", in the browser's time zone. */
+export const proposedName = (now: Date) => `s${new Date(now.getTime() - now.getTimezoneOffset() * 60_000).toISOString().slice(0, 16).replace('T', '-').replace(':', '')}`;
 
 /** Each snapshot follows its parent, with its depth. */
 export function nested(snapshots: Snapshot[]): { snapshot: Snapshot; depth: number }[] {

@@ -1,6 +1,6 @@
 // The tabs of a guest's page. Each one's code is fetched when it is first shown.
 import type { Answer } from '../api/live.svelte';
-import { mayOn } from '../api/session.svelte';
+import { current, mayOn } from '../api/session.svelte';
 import type { Loader } from '../ui/Lazy.svelte';
 import { t } from '../ui/words';
 import type { Guest, Resource } from './guests';
@@ -20,28 +20,36 @@ export interface GuestTab {
   type?: Guest['type'];
   /** The user needs one of these on the guest. */
   privileges?: string[];
+  /** A further condition. */
+  allowed?: (guest: Guest) => boolean;
   /** Templates do not have it. */
   noTemplates?: boolean;
   /** It is also shown while the guest's node is offline, and then asks that node nothing. */
   offline?: boolean;
 }
 
+/** The API shows the history of a container's file to root only. */
+export const mayReadHistory = (guest: Guest) => (guest.type === 'lxc' ? current()?.user === 'root@pam' : mayOn(`/nodes/${guest.node}`, 'Sys.Audit'));
+
 /** In the order shown. */
 const TABS: GuestTab[] = [
-  // Summary, Console
+  { id: '', label: () => t('Summary'), offline: true, load: () => import('./Summary.svelte') },
+  { id: 'console', label: () => t('Console'), privileges: ['VM.Console'], noTemplates: true, load: () => import('../console/GuestConsole.svelte') },
 
   // Hardware, Cloud-init, Options of a VM
 
   // Resources, Network, DNS, Options of a container
 
-  // Snapshots
+  { id: 'snapshots', label: () => t('Snapshots'), noTemplates: true, load: () => import('./SnapshotsTab.svelte') },
 
   // Backup, Replication
 
-  { id: 'snapshots', label: () => t('Snapshots'), noTemplates: true, load: () => import('./Snapshots.svelte') },
+  { id: 'tasks', label: () => t('Tasks'), offline: true, load: () => import('./TasksTab.svelte') },
+  { id: 'history', label: () => t('History'), allowed: mayReadHistory, load: () => import('./HistoryTab.svelte') },
 
   { id: 'permissions', label: () => t('Permissions'), privileges: ['Permissions.Modify', 'VM.Allocate'], offline: true, load: () => import('../access/GuestPermissions.svelte') },
 ];
 
-export const tabsOf = (guest: Guest) =>
-  TABS.filter(tab => (tab.type ?? guest.type) === guest.type && !(tab.noTemplates && guest.template) && (tab.privileges?.some(privilege => mayOn(`/vms/${guest.vmid}`, privilege)) ?? true));
+const isPermitted = (tab: GuestTab, guest: Guest) => (tab.privileges?.some(privilege => mayOn(`/vms/${guest.vmid}`, privilege)) ?? true) && (tab.allowed?.(guest) ?? true);
+
+export const tabsOf = (guest: Guest) => TABS.filter(tab => (tab.type ?? guest.type) === guest.type && !(tab.noTemplates && guest.template) && isPermitted(tab, guest));

@@ -5,6 +5,8 @@ import type { Guest } from './guests';
 export interface Conditions {
   running: number;
   not_allowed_nodes?: Record<string, { reasons?: string[] }>;
+  /** A container's name for the same. */
+  'not-allowed-nodes'?: Conditions['not_allowed_nodes'];
   /** Drives on local storage. */
   local_disks?: { drivename: string; cdrom: number }[];
 }
@@ -28,7 +30,7 @@ export interface Way {
 /** @param guest whether HA manages it: HA migrates only guests on shared resources */
 export function way(conditions: Conditions, target: string, { hastate }: Pick<Guest, 'hastate'>): Way {
   const found: Way = { eject: [], copy: [], obstacles: [] };
-  for (const reason of conditions.not_allowed_nodes?.[target]?.reasons ?? []) {
+  for (const reason of (conditions.not_allowed_nodes ?? conditions['not-allowed-nodes'])?.[target]?.reasons ?? []) {
     const drive = conditions.local_disks?.find(each => reason.startsWith(`${each.drivename}: `));
     if (drive?.cdrom) {
       found.eject.push(drive.drivename);

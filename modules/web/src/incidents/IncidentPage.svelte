@@ -2,7 +2,7 @@
   // A node failure: evidence, HA's actions, and the duration of each phase.
   import { live, liveEach, type Answer } from '../api/live.svelte';
   import { guestsIn, nodesIn, type Resource } from '../guests/guests';
-  import type { Reasons } from '../guests/Why.svelte';
+  import type { Reasons } from '../guests/reasons';
   import { nameOf, result, type Task } from '../tasks/tasks';
   import Awaited from '../ui/Awaited.svelte';
   import Icon from '../ui/Icon.svelte';

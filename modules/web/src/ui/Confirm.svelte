@@ -24,7 +24,7 @@
   import Field from './Field.svelte';
   import { t } from './words';
 
-  const { title, text, action, lines = [], typed, run, close, children }: Question & { close: () => void; children?: Snippet } = $props();
+  const { title, text, action, lines = [], typed, run, close, children, wide, lasting }: Question & { close: () => void; children?: Snippet; wide?: boolean; lasting?: boolean } = $props();
 
   let answer = $state('');
 
@@ -36,7 +36,7 @@
   }
 </script>
 
-<Dialog {title} {action} danger run={confirmed} {close}>
+<Dialog {title} {action} danger {wide} {lasting} run={confirmed} {close}>
   <p>{text}</p>
   {#if lines.length}<ul class="lines">{#each lines as line, index (index)}<li>{line}</li>{/each}</ul>{/if}
   {@render children?.()}

@@ -10,15 +10,17 @@
     about?: string;
     /** Looks like a link. */
     quiet?: boolean;
+    /** Shows only its arrow. */
+    bare?: boolean;
     choices: Choice[];
   }
 
-  const { label, about, quiet, choices }: Properties = $props();
+  const { label, about, quiet, bare, choices }: Properties = $props();
 
   const id = $props.id();
   let button: HTMLElement;
   let open = $state(false);
 </script>
 
-<button class={quiet ? 'link' : 'button'} bind:this={button} popovertarget={id} aria-haspopup="menu" aria-expanded={open} aria-label={about ? `${label}: ${about}` : undefined}>{label} <Icon shape="down" /></button>
+<button class={quiet ? 'link' : 'button'} bind:this={button} popovertarget={id} aria-haspopup="menu" aria-expanded={open} aria-label={about ? `${label}: ${about}` : undefined}>{#if bare}<span class="unseen">{label}</span>{:else}{label}{/if} <Icon shape="down" /></button>
 <Popup {id} {choices} bind:open place={() => button.getBoundingClientRect()} />

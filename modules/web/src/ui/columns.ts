@@ -11,6 +11,8 @@ export interface Column<Row> {
   right?: boolean;
   /** Shown only if the user chooses it. */
   optional?: boolean;
+  /** Its text is not known for all rows, so it is neither sorted by nor exported. */
+  partial?: boolean;
 }
 
 const collator = new Intl.Collator(undefined, { numeric: true });

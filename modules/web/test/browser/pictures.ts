@@ -21,7 +21,7 @@ for (const [name, hash, height = 900] of PICTURES) {
   const hour = page.getByRole('button', { name: 'Hour' });
   if (await hour.count()) {
     await hour.click();
-    await page.locator('.uplot').last().waitFor();
+    await page.locator('.chart .line').last().waitFor();
     await page.waitForLoadState('networkidle');
   }
   await page.screenshot({ path: `../../docs/images/${name}.png` });

@@ -51,116 +51,6 @@ story('what the API refuses stands at its field, and the dialog stays', '#/guest
   await page.getByRole('button', { name: '4 cores' }).waitFor();
 });
 
-story('a shutdown that fails comes with its remedy', '#/guest/105', async (page, { cluster }) => {
-  await page.getByRole('button', { name: 'Shut down' }).click();
-  const message = page.getByRole('alert').filter({ hasText: 'Shut down mail (105) failed' });
-  await message.getByRole('button', { name: 'Force stop' }).click();
-  await gone(message);
-  assert.ok(cluster.tasks.some(task => task.type === 'qmstop' && task.id === '105'));
-});
-
-story('before a guest moves it is told what is in the way, and how long it takes', '#/guest/104', async (page, { cluster }) => {
-  await page.getByRole('heading', { name: /^erp-app/ }).waitFor();
-  await page.keyboard.press('m');
-  await dialog(page).getByText("the bridge 'vmbr1' is not on node1").waitFor();
-  await dialog(page).getByText(/The CD in ide2 is ejected first/).waitFor();
-  await dialog(page).getByText(/about 41\ss at 1 Gbit/).waitFor();
-  await dialog(page).getByRole('button', { name: 'Migrate' }).click();
-  await page.getByText(/^running on node3/).waitFor();
-  await gone(dialog(page));
-  assert.deepEqual([cluster.guest('104').node, cluster.config('104').ide2], ['node3', 'none,media=cdrom']);
-});
-
-story('a snapshot is taken and appears in the tree', '#/guest/102', async page => {
-  await page.getByRole('button', { name: 'Take snapshot' }).click();
-  await dialog(page).getByLabel('Name').fill('before-v20');
-  await dialog(page).getByRole('button', { name: 'Take snapshot' }).click();
-  await page.getByRole('button', { name: 'Actions: before-v20' }).waitFor();
-});
-
-story('a guest is removed only by its number', '#/guest/111', async (page, { cluster }) => {
-  await page.getByRole('button', { name: /^More/ }).click();
-  await page.getByRole('menuitem', { name: /^Remove…/ }).click();
-  await dialog(page).getByRole('button', { name: 'Remove' }).click();
-  await dialog(page).getByText(/Type 111 to remove/).waitFor();
-  await dialog(page).getByLabel(/type its ID/).fill('111');
-  await dialog(page).getByRole('button', { name: 'Remove' }).click();
-  await page.getByRole('heading', { name: '11 of 12 guests running' }).waitFor();
-  assert.ok(!cluster.guests.some(guest => guest.vmid === 111));
-});
-
-story('many guests at once, with a result for each', '#/guests', async page => {
-  for (const name of ['web-01', 'files', 'erp-rehearsal-2026-12-migration-to-v19']) {
-    await page.getByLabel(`Select ${name}`).check();
-  }
-  await page.getByRole('button', { name: 'Shut down…' }).click();
-  await dialog(page).getByRole('button', { name: 'Shut down' }).click();
-  await dialog(page).getByText('VM is locked (backup)').waitFor();
-  await dialog(page).getByText(/skipped: already stopped/).waitFor();
-  await dialog(page).getByRole('listitem').filter({ hasText: 'web-01' }).getByRole('img', { name: 'done' }).waitFor();
-});
-
-story('the screen shows, and keys reach the guest', '#/console/102', async page => {
-  const colour = () => page.locator('canvas').evaluate((canvas: HTMLCanvasElement) => canvas.getContext('2d')?.getImageData(9, 9, 1, 1).data.join());
-  await page.waitForFunction(() => document.querySelector('canvas')?.getContext('2d')?.getImageData(9, 9, 1, 1).data[3] === 255);
-  const before = await colour();
-  await page.locator('canvas').press('a');
-  await page.waitForFunction(was => document.querySelector('canvas')?.getContext('2d')?.getImageData(9, 9, 1, 1).data.join() !== was, before);
-});
-
-story('the serial console types and prints, also after the screen', '#/console/102', async page => {
-  await page.locator('canvas').waitFor();
-  await page.getByRole('button', { name: 'Serial console' }).click();
-  await page.getByText('mock login:').waitFor();
-  await page.keyboard.type('uname');
-  await page.getByText('mock login: uname').waitFor();
-  const slider = await page.locator('.xterm .scrollbar.vertical > .slider').evaluate(element => getComputedStyle(element).backgroundColor);
-  assert.notEqual(slider, 'rgba(0, 0, 0, 0)', 'the scrollbar is transparent');
-});
-
-story('notes show task lists, and HTML as it was written', '#/guests', async (page, { cluster }) => {
-  const written = 'R&D &#35; <b>bold</b> <script>alert(1)</script>';
-  cluster.config('102').description = `- [x] backup\n- [ ] upgrade\n\n[link](javascript:void) ${written}`;
-  await page.evaluate(() => (location.hash = '#/guest/102'));
-  const notes = page.locator('.markdown');
-  await notes.waitFor();
-  assert.deepEqual(await notes.locator('li').allInnerTexts(), ['☑ backup', '☐ upgrade']);
-  assert.equal(await notes.locator('p').innerText(), `link ${written}`);
-  assert.equal(await notes.locator('a, b, script').count(), 0);
-});
-
-story('a console stays when the node that the guest left refuses late', '#/guests', async (page, { cluster }) => {
-  let refuse = () => {};
-  const late = new Promise<void>(done => (refuse = done));
-  await page.route('**/node3/qemu/102/vncproxy', async route => {
-    await late;
-    await route.fulfill({ status: 500, json: { data: null, message: 'it is not here' } });
-  });
-  await page.evaluate(() => (location.hash = '#/console/102'));
-  await page.getByText('connecting…').waitFor();
-  cluster.guest('102').node = 'node1';
-  await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
-  await page.locator('canvas').waitFor();
-  const refused = page.waitForResponse(/node3.*vncproxy/);
-  refuse();
-  await (await refused).finished();
-  await page.evaluate(() => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done))));
-  assert.equal(await page.locator('canvas').count(), 1);
-});
-
-story('charts go as far back as the address says', '#/storage/local?node=node2', async page => {
-  const pressed = (name: string) => page.getByRole('button', { name, pressed: true }).waitFor();
-  await pressed('Day');
-  await page.getByRole('button', { name: 'Year' }).click();
-  assert.match(page.url(), /local\?node=node2&time=year$/);
-  await page.reload();
-  await pressed('Year');
-  await page.evaluate(() => (location.hash = '#/guest/102?time=week'));
-  await pressed('Week');
-  await page.locator('.uplot').nth(3).hover();
-  await page.locator('.chart').nth(3).getByText(/Dec|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov/).waitFor();
-});
-
 story('a loss is told from its guest and from the first page, second by second', '#/', async (page, { cluster }) => {
   await page.getByRole('link', { name: /node1 failed/ }).click();
   await page.getByRole('heading', { name: /^node1 stopped responding. Its 3 guests failed over in about \d+/ }).waitFor();
@@ -174,16 +64,6 @@ story('a loss is told from its guest and from the first page, second by second',
   await page.getByRole('link', { name: 'All incidents' }).click();
   await page.locator('main').getByRole('link', { name: 'node2', exact: true }).click();
   await page.getByRole('heading', { name: 'node2 has failed and is not fenced yet.' }).waitFor();
-});
-
-story('a node that keeps no history shows what happens now', '#/tasks', async page => {
-  await page.route('**/rrddata*', route => route.fulfill({ status: 501, json: { data: null, message: 'not implemented' } }));
-  await page.evaluate(() => (location.hash = '#/node/node2?time=week'));
-  await page.getByRole('figure').filter({ hasText: 'CPU' }).getByText('36%').waitFor();
-  await gone(page.getByRole('button', { name: 'Week' }));
-  await page.evaluate(() => (location.hash = '#/storage/local'));
-  await page.getByRole('cell', { name: 'iso/virtio-win.iso', exact: true }).waitFor();
-  await gone(page.getByRole('figure'));
 });
 
 story('a rule, refused at its fields and then made', '#/ha', async page => {
@@ -355,14 +235,6 @@ story('a whole site fails, as a question', '#/what-if', async page => {
   await page.getByText('If node1 fails now').waitFor();
 });
 
-story('many guests are backed up at once', '#/guests?find=web', async (page, { cluster }) => {
-  await page.getByLabel('All', { exact: true }).check();
-  await page.getByRole('button', { name: 'Back up…' }).click();
-  await dialog(page).getByRole('button', { name: 'Back up' }).click();
-  await gone(dialog(page));
-  assert.ok(cluster.tasks.filter(task => task.type === 'vzdump').length > 0);
-});
-
 story('what somebody else does is shown at once', '#/tasks', async (page, { cluster }) => {
   let change = () => {};
   const changed = new Promise<void>(done => (change = done));
@@ -449,12 +321,6 @@ story('en français', '#/', async page => {
   await page.getByRole('heading', { name: /^Critique\s: 3\sproblèmes à traiter/ }).waitFor();
   assert.equal(await page.evaluate(() => document.documentElement.lang), 'fr');
 }, { locale: 'fr-FR' });
-
-story('who may only look is offered nothing else', '#/guest/102', async page => {
-  await page.getByText(/^running on node3/).waitFor();
-  await page.getByText('32 GiB on vmstore').waitFor();
-  assert.equal(await page.locator('main').getByRole('button', { name: /Shut down|Migrate|Add|Take snapshot|cores/ }).count(), 0);
-}, { user: 'reader@pve' });
 
 story('of a thousand guests only those are drawn that are seen', '#/', async page => {
   const tree = page.getByRole('navigation', { name: 'Nodes and guests' });

@@ -3,7 +3,6 @@ import type { FenceDevice, HaRule } from '../../src/ha/rules';
 import { Refusal, type Answers } from './api';
 import { GIB, LOST_AGO, now } from './cluster';
 import { health } from './health';
-import { history } from './history';
 import { CHALLENGE, isAnswer } from './securityKeys';
 
 const STAMP = 'Fri Dec 18 10:42:07 2026';
@@ -104,13 +103,6 @@ export const general: Answers = {
   },
   'GET /nodes/\\w+/qemu/(\\d+)/pending': (_, [id]) => (id === '100' ? [{ key: 'memory', value: '4096', pending: '8192' }] : []),
   'PUT /nodes/\\w+/qemu/(\\d+)/resize': (cluster, [id], { disk, size }) => cluster.start('resize', id, () => cluster.change(id, { [disk]: String(cluster.config(id)[disk]).replace(/size=\w+/, `size=${size}`) })),
-  'GET /nodes/\\w+/qemu/(\\d+)/snapshot': (cluster, [id]) => [...(cluster.snapshots.get(id) ?? []), { name: 'current', parent: cluster.snapshots.get(id)?.at(-1)?.name }],
-  'POST /nodes/\\w+/qemu/(\\d+)/snapshot': (cluster, [id], { snapname, description }) =>
-    cluster.start('qmsnapshot', id, () => {
-      const before = cluster.snapshots.get(id) ?? [];
-      cluster.snapshots.set(id, [...before, { name: snapname, description, parent: before.at(-1)?.name, snaptime: now() }]);
-    }),
-  'DELETE /nodes/\\w+/qemu/(\\d+)/snapshot/(\\w+)': (cluster, [id, name]) => cluster.start('qmdelsnapshot', id, () => cluster.snapshots.set(id, (cluster.snapshots.get(id) ?? []).filter(each => each.name !== name))),
   'GET /cluster/nextid': ({ guests }) => String(Math.max(...guests.map(guest => guest.vmid)) + 1),
   'POST /nodes/(\\w+)/qemu': (cluster, [node], wanted) => {
     if (cluster.guests.some(guest => String(guest.vmid) === wanted.vmid)) {
@@ -118,14 +110,6 @@ export const general: Answers = {
     }
     return cluster.start('qmcreate', wanted.vmid, () => cluster.add(node, wanted));
   },
-  'POST /nodes/(\\w+)/qemu/(\\d+)/clone': (cluster, [node, id], { newid, name }) => cluster.start('qmclone', id, () => cluster.add(node, { ...(cluster.config(id) as Record<string, string>), vmid: newid, name })),
-  'DELETE /nodes/\\w+/qemu/(\\d+)': (cluster, [id]) => {
-    if (cluster.guest(id).status === 'running') {
-      throw new Refusal(`VM ${id} is running: shut it down first`);
-    }
-    return cluster.start('qmdestroy', id, () => cluster.guests.splice(cluster.guests.indexOf(cluster.guest(id)), 1));
-  },
-  'POST /nodes/\\w+/(?:qemu/\\d+/)?(vnc|term)proxy': (_, [kind]) => ({ port: kind === 'vnc' ? '5900' : '5901', ticket: 'PVEVNC:mock', user: 'ops@pve' }),
   'GET /nodes/\\w+/network': () => [
     { iface: 'eno1', type: 'eth', active: 1 },
     { iface: 'vmbr0', type: 'bridge', active: 1, cidr: '10.0.0.2/24', bridge_ports: 'eno1' },
@@ -137,8 +121,6 @@ export const general: Answers = {
     { devpath: '/dev/sda', size: 3576 * GIB, type: 'ssd', model: 'Micron 5300' },
   ],
   'GET /nodes/\\w+/journal': () => Array.from({ length: 40 }, (_, n) => `Dec 18 10:42:${String(n).padStart(2, '0')} node2 quorate-ha[811]: vm:104 runs on node2 <b>${n}</b>`),
-  'GET /nodes/\\w+/qemu/\\d+/agent/network-get-interfaces': () => ({ result: [{ name: 'lo', 'ip-addresses': [{ 'ip-address': '127.0.0.1' }] }, { name: 'eth0', 'ip-addresses': [{ 'ip-address': '10.0.0.52' }, { 'ip-address': '2001:db8::52' }, { 'ip-address': 'fe80::1' }] }] }),
-  'GET /nodes/\\w+/qemu/\\d+/agent/get-osinfo': () => ({ result: { 'pretty-name': 'Debian GNU/Linux 13 (trixie)', 'kernel-release': '6.12.48' } }),
   'GET /nodes/\\w+/storage': ({ storages }) => storages,
   'GET /nodes/\\w+/storage/(\\w+)/content': ({ volumes }, [storage], { content }) => volumes.filter(volume => volume.volid.startsWith(`${storage}:`) && (!content || volume.content === content)),
   'POST /cluster/quorate/join-token': () => ({ information: Buffer.from(JSON.stringify({ ipAddress: '10.0.0.1', fingerprint: 'AA:BB', quorateToken: 'secret' })).toString('base64'), seconds: 10800 }),
@@ -150,12 +132,7 @@ export const general: Answers = {
     rootfs: { used: 21 * GIB, total: 94 * GIB },
     swap: { used: 0, total: 8 * GIB },
   }),
-  'GET /nodes/\\w+/(?:(qemu|storage)/\\w+/)?rrddata': (_, [kind], { timeframe }) => history(kind, timeframe),
   'POST /cluster/ha/quorate/node-maintenance/(\\w+)': (cluster, [node], { action }) => void (cluster.resting = action === 'enable' ? node : ''),
-  'GET /nodes/\\w+/quorate/history': (cluster, _, { path }) => {
-    const id = /(\d+)\.conf$/.exec(path)?.[1] ?? '';
-    return cluster.changes.filter(change => change.id === id);
-  },
   'GET /cluster/backup': ({ jobs }) => jobs,
   'POST /cluster/backup': ({ jobs }, _, { schedule, storage, all, vmid }) => void jobs.push({ id: `job-${jobs.length}`, enabled: 1, schedule, storage, vmid, ...(all ? { all: 1 } : {}), 'next-run': now() + 3600 }),
   'GET /cluster/jobs/schedule-analyze': () => [{ timestamp: now() + 3600 }],
@@ -211,13 +188,6 @@ export const general: Answers = {
   'DELETE /nodes/\\w+/network': cluster => void (cluster.prepared = ''),
   'POST /cluster/ha/resources': (cluster, _, { sid }) => void (cluster.guest(sid.replace('vm:', '')).hastate = 'started'),
   'DELETE /cluster/ha/resources/vm:(\\d+)': (cluster, [id]) => void delete cluster.guest(id).hastate,
-  'GET /nodes/\\w+/qemu/(\\d+)/migrate': () => ({
-    running: 1,
-    allowed_nodes: [],
-    not_allowed_nodes: { node1: { reasons: ["the bridge 'vmbr1' is not on node1"] }, node3: { reasons: ["ide2: the storage 'local' is not shared"] } },
-    local_disks: [{ volid: 'local:iso/virtio-win.iso', drivename: 'ide2', cdrom: 1 }],
-  }),
-  'GET /nodes/\\w+/qemu/(\\d+)/quorate/migration-forecast': () => ({ memory: 4 * GIB, dirtied: 2e7, times: [{ speed: '1 Gbit/s', seconds: 41 }, { speed: '10 Gbit/s', seconds: 4 }] }),
   'GET /nodes/(\\w+)/tasks': ({ tasks }, [node], { vmid, typefilter, since = 0, until = Infinity }) =>
     tasks.filter(each => (vmid ? each.id === vmid : each.node === node) && (!typefilter || each.type === typefilter) && each.starttime >= Number(since) && each.starttime <= Number(until)),
   'GET /nodes/\\w+/tasks/([^/]+)/status': ({ tasks }, [upid]) => {
@@ -230,12 +200,4 @@ export const general: Answers = {
     const end = found?.endtime ? [found.status === 'OK' ? 'TASK OK' : `TASK ERROR: ${found.status}`] : [];
     return [...lines, ...end].map((t, n) => ({ n: n + 1, t })).slice(Number(start));
   },
-  'POST /nodes/\\w+/qemu/(\\d+)/status/(\\w+)': (cluster, [id, what]) => {
-    const guest = cluster.guest(id);
-    if (guest.lock) {
-      throw new Refusal(`VM is locked (${guest.lock})`);
-    }
-    return cluster.start(`qm${what}`, id, () => (guest.status = what === 'start' ? 'running' : 'stopped'), id === '105' ? 'the guest did not shut down within 60 s' : 'OK');
-  },
-  'POST /nodes/\\w+/qemu/(\\d+)/migrate': (cluster, [id], { target }) => cluster.start('qmigrate', id, () => (cluster.guest(id).node = target)),
 };

@@ -3,10 +3,12 @@ import { access } from './access';
 import { general } from './answers';
 import type { Answer } from './api';
 import { containers } from './containers';
+import { guests } from './guests';
 
 const AREAS = [
   access,
   containers,
+  guests,
   general,
 ];
 

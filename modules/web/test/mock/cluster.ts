@@ -150,6 +150,7 @@ export class Cluster {
       onboot: 1,
       agent: 'enabled=1',
       ostype: 'l26',
+      ...(vmid === 102 ? { serial0: 'socket' } : {}),
       ...(vmid % 3 ? {} : { description: 'Stop erp-app first.\n<script>alert(1)</script>' }),
       digest: 'x',
     };

@@ -93,7 +93,7 @@ export const containers: Answers = {
     const rows = Object.keys({ ...current, ...pending }).map(key => ({ key, value: current[key], ...(pending[key] === null ? { delete: 1 } : { pending: pending[key] }) }));
     return [...rows, { key: 'digest', value: 'x' }];
   },
-  [`GET ${CT}/interfaces`]: (cluster, [id]) => (cluster.guest(id).status === 'running' ? [{ name: 'eth0', hwaddr: 'bc:24:11:00:01:50', inet: '10.0.0.150/24' }] : null),
+  [`GET ${CT}/interfaces`]: (cluster, [id]) => (cluster.guest(id).status === 'running' ? [{ name: 'eth0', hwaddr: 'bc:24:11:00:01:50', inet: '10.0.0.150/24', 'ip-addresses': [{ 'ip-address': '10.0.0.150', 'ip-address-type': 'inet', prefix: 24 }] }] : null),
   [`PUT ${CT}/resize`]: (cluster, [id], { disk, size }) =>
     cluster.start('resize', id, () => {
       const { current } = stored(cluster, id);

@@ -21,6 +21,7 @@ export function history(kind: string, timeframe: string): object[] {
       case 'storage':
         return { time, used: 2100 * GIB * (0.7 + (0.3 * index) / count), total: 6400 * GIB };
       case 'qemu':
+      case 'lxc':
         return { time, cpu: 0.34 + 0.15 * wave, maxcpu: 4, mem: GIB * (8 + wave / 2), maxmem: 12 * GIB, netin: 2e6 * (1.5 + wave), netout: 1e6, diskread: 6e6 * (1.4 - wave), diskwrite: 2e6 };
       default:
         return { time, cpu: 0.36 + 0.2 * wave, maxcpu: 16, iowait: 0.03 + 0.02 * wave, loadavg: 5 + 3 * wave, memused: GIB * (110 + 5 * wave), memtotal: 192 * GIB, netin: 2e7 * (1.5 + wave), netout: 1e7 };

@@ -1,0 +1,51 @@
+// The axes and lines of a chart.
+
+export interface Lines {
+  /** Seconds since 1970. */
+  times: number[];
+  /** One or two series; null where nothing is known. */
+  values: (number | null)[][];
+}
+
+/** Seconds since 1970. */
+export interface Period {
+  from: number;
+  to: number;
+}
+
+const STEPS = [1, 2, 5, 10, 20, 50, 100, 200, 500];
+const DAY = 86400;
+
+/**
+ * The lowest round top of an axis.
+ * @param least keeps noise from filling the chart
+ * @param base of the units: 1024 for bytes
+ */
+export function roundTop({ values }: Lines, least: number, base: number): number {
+  const highest = values.flat().reduce<number>((most, value) => Math.max(most, value ?? 0), least);
+  const unit = base ** Math.floor(Math.log2(highest) / Math.log2(base));
+  return (STEPS.find(step => step * unit >= highest) ?? base) * unit;
+}
+
+/** A label of the time axis: 24-hour times, or dates for more than a day. */
+export function timeLabel(seconds: number, { from, to }: Period, language: string): string {
+  const when = new Date(seconds * 1000);
+  if (to - from <= DAY) {
+    return when.toLocaleTimeString(language, { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
+  }
+  return when.toLocaleDateString(language, to - from > 60 * DAY ? { month: 'short', year: 'numeric' } : { day: 'numeric', month: 'short' });
+}
+
+/** SVG paths on a square of 100. A gap breaks the line; a lone value is a dot. */
+export function paths(times: number[], series: (number | null)[], { from, to }: Period, top: number): { line: string; area: string } {
+  const runs: [string, string][][] = [[]];
+  series.forEach((value, index) => {
+    if (value === null || times[index] < from) {
+      runs.push([]);
+    } else {
+      runs[runs.length - 1].push([Math.min(100, (100 * (times[index] - from)) / (to - from)).toFixed(2), (100 - 100 * Math.min(1, value / top)).toFixed(1)]);
+    }
+  });
+  const drawn = runs.filter(run => run.length > 0).map(run => ({ start: run[0][0], path: `M${run.map(point => point.join(' ')).join('L')}h0` }));
+  return { line: drawn.map(run => run.path).join(''), area: drawn.map(run => `${run.path}V100H${run.start}z`).join('') };
+}

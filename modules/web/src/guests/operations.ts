@@ -1,0 +1,78 @@
+// Operations on a guest: who may begin them, and how their tasks end.
+import { onDestroy } from 'svelte';
+import { lookAgain } from '../api/live.svelte';
+import { call, mayOn } from '../api/session.svelte';
+import { tell } from '../frame/messages.svelte';
+import { parse, pathOf, title } from '../tasks/tasks';
+import type { Choice } from '../ui/choice';
+import { t, told } from '../ui/words';
+import type { Guest } from './guests';
+
+const LOOK_EVERY_MS = 700;
+
+interface TaskState {
+  status: string;
+  exitstatus?: string;
+}
+
+export const mayUse = (guest: Pick<Guest, 'vmid'>, privilege: string) => mayOn(`/vms/${guest.vmid}`, privilege);
+
+export const mayConfigure = (guest: Guest) => ['Options', 'CPU', 'Memory', 'Disk', 'Network', 'HWType', 'CDROM'].some(part => mayUse(guest, `VM.Config.${part}`));
+
+/**
+ * Waits for a task to finish.
+ * @param upid null = there is no task
+ * @throws Error the task's error, if it failed
+ */
+export async function ended(upid: string | null) {
+  while (upid) {
+    const task = await call<TaskState>('GET', `${pathOf(upid)}/status`);
+    if (task.status === 'stopped') {
+      lookAgain();
+      const end = task.exitstatus ?? '';
+      if (end !== 'OK' && !end.startsWith('WARNINGS')) {
+        throw new Error(end);
+      }
+      return;
+    }
+    await new Promise(resolve => setTimeout(resolve, LOOK_EVERY_MS));
+  }
+}
+
+function report(guest: Guest, upid: string, error: unknown, remedy?: Choice) {
+  tell({ title: t('{task} failed', { task: title(parse(upid), guest.name) }), text: told((error as Error).message), href: `#/task/${upid}`, remedy });
+}
+
+/**
+ * Returns as soon as the API has accepted an operation. A later failure of its task becomes a message.
+ * @param request answers with the task, or with null if there is none
+ */
+export async function begin(guest: Guest, request: Promise<string | null>, remedy?: Choice) {
+  const upid = await request;
+  lookAgain();
+  if (upid) {
+    ended(upid).catch(error => report(guest, upid, error, remedy));
+  }
+}
+
+/**
+ * For a dialog that waits for its task; call it while the dialog initialises. If the user closes
+ * the dialog meanwhile, a failure becomes a message.
+ * @returns a function that waits, and tells whether the dialog is still open
+ */
+export function taskWaiter(): (guest: Guest, upid: string) => Promise<boolean> {
+  let open = true;
+  onDestroy(() => (open = false));
+  return async (guest, upid) => {
+    lookAgain(/tasks/);
+    try {
+      await ended(upid);
+    } catch (error) {
+      if (!open) {
+        report(guest, upid, error);
+      }
+      throw error;
+    }
+    return open;
+  };
+}
