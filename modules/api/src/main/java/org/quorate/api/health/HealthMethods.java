@@ -48,7 +48,8 @@ public final class HealthMethods implements MethodSet {
             call -> monitor.current().data(subject -> maySee(call, subject))),
         read(
             "/cluster/quorate/incidents",
-            "List the node failures, newest first, with their evidence, phases and guest downtimes.",
+            "List the node failures and losses of quorum, newest first, with their evidence, phases and"
+                + " guest downtimes.",
             call ->
                 incidents.incidents().reversed().stream()
                     .map(incident -> row(call, incident))

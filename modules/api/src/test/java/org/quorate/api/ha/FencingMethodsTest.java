@@ -94,6 +94,10 @@ class FencingMethodsTest extends HaStory {
     return call(Verb.POST, OF_NODE2 + command, parameters);
   }
 
+  private Map<String, Object> lastDrill() {
+    return row(column(call(Verb.GET, ROOT, Map.of("node", "node2")), "drill").getFirst());
+  }
+
   private static List<Object> column(@Nullable Object answer, String key) {
     assertThat(answer).isInstanceOf(List.class);
     return answer instanceof List<?> rows
@@ -324,8 +328,11 @@ class FencingMethodsTest extends HaStory {
     assertThat(new OperatorOff(resources.files()).isSet(NODE2)).isFalse();
     assertThat(column(post("test", Map.of()), "state")).startsWith("ineffective");
 
+    assertThat(lastDrill()).containsEntry("passed", 0);
+
     bmcOfAnotherServer = false;
     assertThat(row(post("drill", Map.of()))).containsKeys("off-seconds", "left-seconds");
+    assertThat(lastDrill()).containsEntry("passed", 1).containsEntry("detail", "bmc");
     assertThat(off).isEmpty();
     assertThat(FenceStates.read(resources.files()).warnings(NODE2)).isEmpty();
   }

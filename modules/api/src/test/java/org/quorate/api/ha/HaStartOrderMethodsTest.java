@@ -44,6 +44,19 @@ class HaStartOrderMethodsTest extends HaStory {
   }
 
   @Test
+  void aChangeKeepsWhatItDoesNotName() {
+    webAfterDb();
+    call(Verb.PUT, ORDER + "/web", Map.of("timeout", "60"));
+    assertThat((List<?>) call(Verb.GET, ORDER, Map.of()))
+        .singleElement()
+        .asInstanceOf(org.assertj.core.api.InstanceOfAssertFactories.MAP)
+        .containsEntry("after", "vm:100")
+        .containsEntry("ready", "tcp:db:5432")
+        .containsEntry("timeout", 60);
+    refused(Verb.PUT, ORDER + "/web", Map.of("after", "vm:101"), "wait for itself");
+  }
+
+  @Test
   void aCircleIsRefusedByNameAndNothingIsWritten() throws IOException {
     webAfterDb();
     String before = Files.readString(directory.resolve("ha/quorate-order.cfg"));

@@ -25,6 +25,7 @@ import org.quorate.cluster.removal.NodeCleanup;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.corosync.conf.ConfNode;
+import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.InvalidInput;
@@ -95,6 +96,10 @@ public final class Admission {
     Map<String, Object> totem = new LinkedHashMap<>();
     totem.put("cluster_name", conf.clusterName());
     totem.put("config_version", Long.toUnsignedString(conf.configVersion()));
+    ConfSettings settings = ConfSettings.of(conf.text()).section("totem");
+    for (String timeout : List.of("token", "token_coefficient", "consensus")) {
+      settings.get(timeout).ifPresent(value -> totem.put(timeout, value));
+    }
     Map<String, Object> interfaces = new TreeMap<>();
     conf.nodes().stream()
         .flatMap(node -> node.links().keySet().stream())

@@ -110,6 +110,7 @@ public final class FenceCheckFiles {
 
   /** Removes all records of a node that leaves the cluster or is replaced by another host. */
   public void forget(NodeName node) throws IOException {
+    new FenceDrills(files).forget(node);
     for (String name : files.tree().list(DIRECTORY)) {
       if (nodeOf(name).filter(node::equals).isPresent()) {
         files.tree().remove(DIRECTORY + "/" + name);

@@ -6,10 +6,12 @@ import static org.quorate.ha.situation.Cluster.nodes;
 import static org.quorate.ha.situation.Cluster.vm;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.situation.Cluster;
+import org.quorate.ha.situation.Situation;
 
 /** Tests the forecast of the effects of node failures. */
 class ForecastTest {
@@ -52,6 +54,22 @@ class ForecastTest {
       assertThat(Forecast.of(cluster.now(), nodes(1), ForecastTimings.ROUNDS).endsMs())
           .isGreaterThan(170_000L);
     }
+  }
+
+  @Test
+  void theDetailsHaveTheMemoryOfEachTargetAndTheCauses() {
+    Situation now =
+        Cluster.of(3, 9).guest(100, 1, 6).guest(101, 2, 6).guest(102, 3, 6).guest(103, 2, 1).now();
+    Map<String, Object> data =
+        new ForecastDetails(now, ForecastTimings.WATCHING)
+            .of(Forecast.of(now, nodes(2), ForecastTimings.WATCHING));
+    assertThat(data)
+        .containsEntry("causes", Map.of("vm:101", Map.of("cause", "placement")))
+        .containsEntry("fencing", List.of(Map.of("node", "node2", "device", 1, "seconds", 3.0)));
+    assertThat(String.valueOf(data.get("targets")))
+        .contains(
+            "assigned=" + (7L << 30) + ", added=" + (1L << 30),
+            "assigned=" + (6L << 30) + ", added=0");
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.ha.explain.DecisionText;
 import org.quorate.ha.explain.PastDecision;
 import org.quorate.health.Finding;
@@ -17,8 +18,11 @@ import org.quorate.health.checks.ClusterFacts;
 import org.quorate.health.incident.Incident;
 import org.quorate.health.incident.IncidentText;
 import org.quorate.health.incident.Incidents;
+import org.quorate.health.incident.QuorumOutage;
+import org.quorate.health.incident.QuorumWatch;
 import org.quorate.health.run.JsonFile;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.notifications.EventType;
 import org.quorate.notifications.Notification;
 import org.quorate.notifications.Severity;
@@ -47,6 +51,11 @@ public final class IncidentLoop {
   /** The recent decisions that this daemon has queued; older ones are dropped. */
   private final Set<PastDecision> queued = new HashSet<>();
 
+  private final OutageReports outages;
+
+  /** Advanced by each run, on every node; reset once an outage is reported. */
+  private QuorumWatch quorum = new QuorumWatch.Joining();
+
   public IncidentLoop(
       NodeName node,
       ClusterFacts cluster,
@@ -56,6 +65,7 @@ public final class IncidentLoop {
     this.cluster = cluster;
     this.queue = queue;
     this.clusterLog = clusterLog;
+    this.outages = new OutageReports(cluster.ha().tree());
     this.file =
         new JsonFile<>(
             cluster.ha().tree(), "priv/health/incidents.json", Incidents.class, Incidents.NONE);
@@ -72,15 +82,17 @@ public final class IncidentLoop {
 
   /** Observes once, and returns whether a failover is in progress. */
   public boolean run() throws IOException {
+    watchQuorum();
     if (!cluster.reporting().isFirst(node)) {
       return false;
     }
     Instant now = cluster.clock().instant();
     ObservedCluster observed = new ObservedCluster(cluster, now.toEpochMilli());
     Incidents before = file.read();
+    List<QuorumOutage> reported = outages.all();
     Incidents.Step step;
     try {
-      step = before.step(observed, now.toEpochMilli());
+      step = before.step(observed, reported, now.toEpochMilli());
     } catch (UncheckedIOException unreadable) {
       throw unreadable.getCause();
     }
@@ -89,8 +101,31 @@ public final class IncidentLoop {
     if (!step.state().equals(before)) {
       file.write(step.state());
     }
+    for (QuorumOutage outage : reported) {
+      outages.remove(outage);
+    }
     reportRemedies(observed.decisions(), now);
     return step.state().incidents().stream().anyMatch(incident -> !incident.notified());
+  }
+
+  private void watchQuorum() throws IOException {
+    long nowMs = cluster.clock().millis();
+    try {
+      ClusterInfo info = cluster.info();
+      quorum =
+          info.clustered()
+              ? quorum.step(
+                  node.value(), info.quorate(), new ObservedCluster(cluster, nowMs), nowMs)
+              : new QuorumWatch.Joining();
+      if (info.quorate() && quorum instanceof QuorumWatch.Ended(QuorumOutage outage)) {
+        outages.add(outage);
+        quorum = new QuorumWatch.Quorate();
+      }
+    } catch (Refused unavailable) {
+      return; // the cluster file system restarts; the next run observes again
+    } catch (UncheckedIOException unreadable) {
+      throw unreadable.getCause();
+    }
   }
 
   private void report(Incidents.Event event, Instant now) {
@@ -101,6 +136,10 @@ public final class IncidentLoop {
           clusterLog.accept(
               Severity.ERROR,
               "node %s was lost (incident %d)".formatted(event.subject(), incident.number()));
+      case QUORUM_LOST ->
+          clusterLog.accept(
+              Severity.ERROR,
+              "the cluster had lost quorum (incident %d)".formatted(incident.number()));
       case FENCED ->
           clusterLog.accept(Severity.WARNING, "node %s is fenced".formatted(event.subject()));
       case FAILED_OVER ->
@@ -141,7 +180,7 @@ public final class IncidentLoop {
             now,
             severity,
             type,
-            new NodeName(incident.nodes().getFirst().name()),
+            incident.nodes().isEmpty() ? node : new NodeName(incident.nodes().getFirst().name()),
             title,
             text));
   }

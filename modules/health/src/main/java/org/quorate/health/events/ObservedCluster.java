@@ -38,7 +38,9 @@ final class ObservedCluster implements IncidentFacts {
 
   private final ClusterFacts cluster;
   private final long nowMs;
-  private final Set<NodeName> reporting;
+
+  /** Read on first use. */
+  private @Nullable Set<NodeName> reporting;
 
   /** By VMID; read on first use. */
   private final Map<Integer, Map<String, Object>> guests = new HashMap<>();
@@ -49,7 +51,13 @@ final class ObservedCluster implements IncidentFacts {
   ObservedCluster(ClusterFacts cluster, long nowMs) {
     this.cluster = cluster;
     this.nowMs = nowMs;
-    this.reporting = cluster.reporting().reports().keySet();
+  }
+
+  private Set<NodeName> reporting() {
+    if (reporting == null) {
+      reporting = cluster.reporting().reports().keySet();
+    }
+    return reporting;
   }
 
   @Override
@@ -163,7 +171,7 @@ final class ObservedCluster implements IncidentFacts {
               long uptime = row.get("uptime") instanceof Number seconds ? seconds.longValue() : 0;
               String node = String.valueOf(row.get("node"));
               // Until its daemon reports again, a rebooted node shows the status from before.
-              boolean current = reporting.contains(new NodeName(node));
+              boolean current = reporting().contains(new NodeName(node));
               return new GuestStatus(
                   node,
                   current && "running".equals(row.get("status")) ? nowMs - uptime * 1000 : 0,

@@ -2,17 +2,20 @@ package org.quorate.health.incident;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import org.quorate.model.GuestType;
 
 /**
- * The unplanned loss of one or more nodes, and what became of their guests. Times are milliseconds
- * since 1970, or 0 for what has not happened.
+ * The unplanned loss of one or more nodes or of quorum, and what became of the guests. Times are
+ * milliseconds since 1970, or 0 for what has not happened.
  *
  * @param number counts from 1; 0 while it may still be a short restart of Corosync
  * @param detectionMs how long Corosync's timeouts take to detect a failure
  * @param notified whether its message was sent
  * @param closed whether nothing more is recorded
+ * @param quorumLoss empty if the cluster kept its quorum
  */
 public record Incident(
     int number,
@@ -20,7 +23,13 @@ public record Incident(
     List<LostNode> nodes,
     List<AffectedGuest> guests,
     boolean notified,
-    boolean closed) {
+    boolean closed,
+    Optional<QuorumLoss> quorumLoss) {
+  /**
+   * @param witness the node that saw it
+   */
+  public record QuorumLoss(String witness, long lostMs, long regainedMs) {}
+
   /** An entry of the node's fencing ledger. */
   public record LedgerEntry(long timeMs, String kind, String by, String detail) {}
 
@@ -37,6 +46,11 @@ public record Incident(
       long returnedMs) {
     public LostNode {
       evidence = List.copyOf(evidence);
+    }
+
+    /** The same loss, which began at that time at the latest. */
+    LostNode lostBy(long timeMs) {
+      return new LostNode(name, Math.min(lostMs, timeMs), evidence, proof, provenMs, returnedMs);
     }
   }
 
@@ -92,11 +106,25 @@ public record Incident(
   public Incident {
     nodes = List.copyOf(nodes);
     guests = List.copyOf(guests);
+    quorumLoss = Objects.requireNonNullElse(quorumLoss, Optional.empty()); // earlier releases
   }
 
-  /** When its first node left the membership. */
+  static Incident suspected(long detectionMs) {
+    return new Incident(0, detectionMs, List.of(), List.of(), false, false, Optional.empty());
+  }
+
+  /** When the cluster regained quorum; 0 if it never lost it. */
+  public long regainedMs() {
+    return quorumLoss.map(QuorumLoss::regainedMs).orElse(0L);
+  }
+
+  /** When its first node left the membership, or quorum was lost. */
   public long lostMs() {
-    return nodes.stream().mapToLong(LostNode::lostMs).min().orElse(0);
+    return LongStream.concat(
+            nodes.stream().mapToLong(LostNode::lostMs),
+            quorumLoss.stream().mapToLong(QuorumLoss::lostMs))
+        .min()
+        .orElse(0);
   }
 
   /** When its last node was proven off; 0 if none was, or one is still offline without proof. */
@@ -113,7 +141,7 @@ public record Incident(
             .filter(node -> node.name().equals(guest.from()))
             .mapToLong(LostNode::lostMs)
             .findFirst()
-            .orElse(lostMs());
+            .orElse(quorumLoss.map(QuorumLoss::lostMs).orElse(lostMs()));
     return guest.fate() == Fate.RESTARTED
         ? OptionalLong.of(detectionMs + Math.max(0, guest.runningMs() - lostMs))
         : OptionalLong.empty();

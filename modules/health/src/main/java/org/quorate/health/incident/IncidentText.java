@@ -43,16 +43,31 @@ public record IncidentText(Incident incident, ZoneId zone) {
     if (down > 0) {
       parts.add(Words.count(down, "guest") + " not recovered");
     }
-    return nodes() + " failed" + (parts.isEmpty() ? "" : ": " + String.join(", ", parts));
+    return cause() + (parts.isEmpty() ? "" : ": " + String.join(", ", parts));
+  }
+
+  private String cause() {
+    return incident
+        .quorumLoss()
+        .map(
+            loss ->
+                (incident.nodes().isEmpty() ? "" : nodes() + " failed, and ")
+                    + "the cluster had no quorum for "
+                    + seconds(loss.regainedMs() - loss.lostMs()))
+        .orElse(nodes() + " failed");
   }
 
   /** The milliseconds of each phase that has ended, in their order. */
   public Map<String, Long> phases() {
     Map<String, Long> phases = new LinkedHashMap<>();
     phases.put("detection", incident.detectionMs());
-    long reachedMs = incident.provenMs();
+    long quorateMs = Math.max(incident.lostMs(), incident.regainedMs());
+    incident.quorumLoss().ifPresent(_ -> phases.put("quorum", quorateMs - incident.lostMs()));
+    long reachedMs = Math.max(incident.provenMs(), incident.regainedMs());
     if (reachedMs != 0) {
-      phases.put("fencing", Math.max(0, reachedMs - incident.lostMs()));
+      if (incident.provenMs() > incident.regainedMs()) {
+        phases.put("fencing", Math.max(0, reachedMs - quorateMs));
+      }
       List<Incident.AffectedGuest> restarted =
           incident.guests().stream()
               .filter(guest -> guest.managed() && guest.fate() == Incident.Fate.RESTARTED)
@@ -150,6 +165,13 @@ public record IncidentText(Incident incident, ZoneId zone) {
 
   private List<Map.Entry<Long, String>> timeline() {
     List<Map.Entry<Long, String>> entries = new ArrayList<>();
+    incident
+        .quorumLoss()
+        .ifPresent(
+            loss -> {
+              entries.add(Map.entry(loss.lostMs(), "quorum was lost, seen by " + loss.witness()));
+              entries.add(Map.entry(loss.regainedMs(), "the cluster is quorate again"));
+            });
     for (Incident.LostNode node : incident.nodes()) {
       entries.add(Map.entry(node.lostMs(), node.name() + " left the cluster"));
       node.evidence().stream()
@@ -193,11 +215,44 @@ public record IncidentText(Incident incident, ZoneId zone) {
     data.put("time", incident.lostMs() / 1000);
     data.put("title", title());
     data.put("open", incident.closed() ? 0 : 1);
+    data.put("lost", incident.lostMs() / 1000.0);
+    data.put("settled", incident.notified() ? 1 : 0);
+    incident.failoverMs().ifPresent(ms -> data.put("failover-seconds", ms / 1000.0));
+    incident
+        .quorumLoss()
+        .ifPresent(
+            loss ->
+                data.put(
+                    "quorum",
+                    Map.of(
+                        "lost",
+                        loss.lostMs() / 1000.0,
+                        "regained",
+                        loss.regainedMs() / 1000.0,
+                        "by",
+                        loss.witness())));
+    data.put(
+        "counts",
+        Map.of(
+            "guests", incident.guests().size(),
+            "recovered",
+                incident.guests().stream()
+                    .filter(guest -> guest.managed() && guest.fate() == Incident.Fate.RESTARTED)
+                    .count(),
+            "down", incident.guests().stream().filter(Incident.AffectedGuest::isDown).count()));
     data.put("nodes", incident.nodes().stream().map(IncidentText::row).toList());
     data.put(
         "phases",
         phases().entrySet().stream()
-            .map(phase -> Map.of("name", phase.getKey(), "seconds", phase.getValue() / 1000.0))
+            .map(
+                phase ->
+                    Map.of(
+                        "name",
+                        phase.getKey(),
+                        "seconds",
+                        phase.getValue() / 1000.0,
+                        "estimated",
+                        phase.getKey().equals("detection") ? 1 : 0))
             .toList());
     data.put(
         "guests",
@@ -255,6 +310,7 @@ public record IncidentText(Incident incident, ZoneId zone) {
         .ifPresent(
             ms -> {
               row.put("to", guest.to());
+              row.put("running", guest.runningMs() / 1000.0);
               row.put("downtime", ms / 1000.0);
             });
     if (!guest.dataLoss().isEmpty()) {

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * | state     | observation                                | next      | event
  * | none      | a node leaves as planned                   | none      |
  * | none      | a node is lost                             | suspected |
+ * | none      | a node reports a past loss of quorum       | confirmed | QUORUM_LOST
  * | suspected | it returns                                 | none      |
  * | suspected | it is fenced, or stays away for 15 s       | confirmed | LOST
  * | confirmed | another node is lost                       | confirmed | LOST
@@ -50,6 +51,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
   /** What has happened. */
   public enum Kind {
     LOST,
+    QUORUM_LOST,
     FENCED,
     FAILED_OVER,
     SETTLED,
@@ -74,14 +76,21 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
     return incidents.stream().filter(incident -> incident.number() > 0).toList();
   }
 
-  public Step step(IncidentFacts facts, long nowMs) {
+  /**
+   * @param outages the reported losses of quorum, oldest first; repeating one changes nothing
+   */
+  public Step step(IncidentFacts facts, List<QuorumOutage> outages, long nowMs) {
     Map<String, IncidentFacts.Presence> nodes = facts.nodes();
     Set<String> stillPlanned = new HashSet<>();
-    List<Incident> next = new ArrayList<>(incidents);
+    List<Incident> reported = incidents;
+    for (QuorumOutage outage : outages) {
+      reported = OutageMerge.merged(reported, outage, facts.detectionMs());
+    }
+    List<Incident> next = new ArrayList<>(reported);
     new TreeMap<>(nodes)
         .forEach(
             (node, presence) -> {
-              if (presence != IncidentFacts.Presence.MEMBER && !isRecordedAsLost(node)) {
+              if (presence != IncidentFacts.Presence.MEMBER && !isRecordedAsLost(next, node)) {
                 if (presence == IncidentFacts.Presence.PLANNED || planned.contains(node)) {
                   stillPlanned.add(node);
                 } else {
@@ -109,7 +118,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
     return new Step(new Incidents(pruned(followed), stillPlanned), events);
   }
 
-  private boolean isRecordedAsLost(String node) {
+  private static boolean isRecordedAsLost(List<Incident> incidents, String node) {
     return incidents.stream()
         .filter(incident -> !incident.closed())
         .flatMap(incident -> incident.nodes().stream())
@@ -118,7 +127,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
 
   /** Nodes that fail before the first message is sent share one incident. */
   private static void add(List<Incident> incidents, String node, IncidentFacts facts, long nowMs) {
-    Incident incident = new Incident(0, facts.detectionMs(), List.of(), List.of(), false, false);
+    Incident incident = Incident.suspected(facts.detectionMs());
     if (!incidents.isEmpty()
         && !incidents.getLast().notified()
         && incidents.getLast().nodes().stream().noneMatch(lost -> lost.name().equals(node))) {
@@ -141,7 +150,8 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
                 .toList(),
             List.copyOf(guests.values()),
             false,
-            false));
+            false,
+            incident.quorumLoss()));
   }
 
   /** Empty if it turns out to be no incident. */
@@ -151,6 +161,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
       Map<String, IncidentFacts.Presence> presence,
       IncidentFacts facts,
       long nowMs) {
+    boolean certain = before.number() > 0 || before.quorumLoss().isPresent();
     List<Incident.LostNode> nodes =
         before.nodes().stream()
             .map(
@@ -161,29 +172,38 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
                         facts,
                         nowMs))
             // A node that returns before the incident is confirmed is no part of it.
-            .filter(node -> before.number() > 0 || node.returnedMs() == 0 || node.provenMs() != 0)
+            .filter(node -> certain || node.returnedMs() == 0 || node.provenMs() != 0)
             .toList();
-    long lostMs = nodes.stream().mapToLong(Incident.LostNode::lostMs).min().orElse(nowMs);
+    long lostMs =
+        Stream.concat(
+                nodes.stream().map(Incident.LostNode::lostMs),
+                before.quorumLoss().map(Incident.QuorumLoss::lostMs).stream())
+            .min(Long::compare)
+            .orElse(nowMs);
     List<Incident.AffectedGuest> guests =
         before.guests().stream()
-            .filter(guest -> nodes.stream().anyMatch(node -> node.name().equals(guest.from())))
+            .filter(
+                guest ->
+                    before.quorumLoss().isPresent()
+                        || nodes.stream().anyMatch(node -> node.name().equals(guest.from())))
             .map(guest -> guest.isDown() ? follow(guest, nodes, lostMs, facts, nowMs) : guest)
             .toList();
     boolean back =
         nodes.stream()
             .allMatch(node -> node.returnedMs() != 0 || !presence.containsKey(node.name()));
     boolean confirmed =
-        before.number() > 0
+        certain
             || nodes.stream().anyMatch(node -> node.provenMs() != 0)
             || (!back && nowMs - lostMs >= SUSPECTED_MS);
     if (!confirmed) {
       return back
           ? Optional.empty()
-          : Optional.of(new Incident(0, before.detectionMs(), nodes, guests, false, false));
+          : Optional.of(
+              new Incident(0, before.detectionMs(), nodes, guests, false, false, Optional.empty()));
     }
     boolean notified =
         before.notified()
-            || nowMs - lostMs >= SETTLED_MS
+            || nowMs - Math.max(lostMs, before.regainedMs()) >= SETTLED_MS
             || guests.stream()
                 .noneMatch(guest -> guest.managed() && guest.fate() == Incident.Fate.DOWN);
     long returnedMs = nodes.stream().mapToLong(Incident.LostNode::returnedMs).max().orElse(0);
@@ -191,7 +211,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
         notified
             && back
             && (guests.stream().noneMatch(Incident.AffectedGuest::isDown)
-                || nowMs - returnedMs >= CLOSED_MS);
+                || nowMs - Math.max(returnedMs, before.regainedMs()) >= CLOSED_MS);
     return Optional.of(
         new Incident(
             before.number() > 0 ? before.number() : nextNumber,
@@ -199,7 +219,8 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
             nodes,
             guests,
             notified,
-            closed));
+            closed,
+            before.quorumLoss()));
   }
 
   private static Incident.LostNode follow(
@@ -288,6 +309,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
     if (incident.number() == 0) {
       return events;
     }
+    incident.quorumLoss().ifPresent(_ -> events.add(new Event(Kind.QUORUM_LOST, incident, "")));
     for (Incident.LostNode node : incident.nodes()) {
       events.add(new Event(Kind.LOST, incident, node.name()));
       if (node.provenMs() != 0) {
@@ -301,7 +323,8 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
                 events.add(new Event(Kind.FAILED_OVER, incident, Integer.toString(guest.vmid()))));
     if (incident.notified()) {
       events.add(new Event(Kind.SETTLED, incident, ""));
-      if (incident.nodes().stream().allMatch(node -> node.returnedMs() != 0)) {
+      if (!incident.nodes().isEmpty()
+          && incident.nodes().stream().allMatch(node -> node.returnedMs() != 0)) {
         events.add(new Event(Kind.RETURNED, incident, ""));
       }
     }

@@ -594,6 +594,27 @@ class ChecksTest {
         .isEqualTo(List.of(Incident.AffectedGuest.down(GuestType.VM, 100, "web", "node2", true)));
   }
 
+  @Test
+  void aLossOfQuorumIsRecordedOnceQuorumReturns() throws Exception {
+    assertThat(incidentsAfterAMinute()).isEmpty();
+    cluster.host(2).member = false;
+    cluster.host(3).member = false;
+    cluster.quorate = false;
+    assertThat(incidentsAfterAMinute()).isEmpty();
+    cluster.host(2).member = true;
+    cluster.host(3).member = true;
+    cluster.quorate = true;
+    assertThat(incidentsAfterAMinute())
+        .singleElement()
+        .satisfies(
+            incident -> {
+              assertThat(incident.quorumLoss()).isPresent();
+              assertThat(incident.nodes()).hasSize(2);
+              assertThat(incident.guests()).hasSize(1);
+            });
+    assertThat(cluster.tree.list("priv/health/quorum-loss")).isEmpty();
+  }
+
   private void fenceDevice(DeviceCheck.State state, int failures) throws IOException {
     new FenceCheckFiles(cluster.files)
         .write(

@@ -27,6 +27,7 @@ class IncidentsTest implements IncidentFacts {
   private final Map<Integer, GuestStatus> guests = new HashMap<>();
   private final Map<String, LedgerView> ledgers = new HashMap<>();
   private final List<String> events = new ArrayList<>();
+  private final List<QuorumOutage> outages = new ArrayList<>();
   private Incidents state = Incidents.NONE;
   private long nowMs = START_MS;
 
@@ -57,7 +58,7 @@ class IncidentsTest implements IncidentFacts {
 
   private void pass(int seconds) {
     for (int i = 0; i < seconds; i++) {
-      Incidents.Step step = state.step(this, nowMs);
+      Incidents.Step step = state.step(this, outages, nowMs);
       step.events().forEach(event -> events.add((event.kind() + " " + event.subject()).strip()));
       state =
           JsonMapper.shared()
@@ -149,6 +150,81 @@ class IncidentsTest implements IncidentFacts {
     JsonNode data = JsonMapper.shared().valueToTree(text().data(vmid -> vmid == 100));
     assertThat(data.at("/guests/0/downtime").asDouble()).isEqualTo(13);
     assertThat(data.toString()).doesNotContain("vm101", "vm200");
+  }
+
+  /** What node1 reports after that time without quorum. */
+  private List<QuorumOutage> withoutQuorum(int seconds) {
+    QuorumWatch watch = new QuorumWatch.Quorate().step("node1", false, this, nowMs);
+    nowMs += seconds * 1000L;
+    return watch.step("node1", true, this, nowMs) instanceof QuorumWatch.Ended(QuorumOutage outage)
+        ? List.of(outage)
+        : List.of();
+  }
+
+  @Test
+  void aLossOfQuorumIsOneIncidentWithTheGuestsThatWereStopped() {
+    lose("node1", 100, 200);
+    nodes.put("node1", Presence.MEMBER);
+    lose("node2", 101);
+    lose("node3", 102);
+    List<QuorumOutage> report = withoutQuorum(300);
+    nodes.put("node2", Presence.MEMBER);
+    pass(2); // node3 is noticed before the report arrives
+    outages.addAll(report);
+    pass(2);
+    fence("node3");
+    pass(20);
+    Stream.of(100, 101, 102).forEach(vmid -> recover(vmid, "node1", ""));
+    pass(5);
+
+    assertThat(events).containsOnlyOnce("QUORUM_LOST", "LOST node2", "LOST node3", "SETTLED");
+    assertThat(text().title())
+        .isEqualTo(
+            "nodes node3, node2 failed, and the cluster had no quorum for 300.0 s: HA restarted 3 guests within 332.0 s");
+    assertThat(text().phases()).containsEntry("quorum", 300_000L).containsEntry("fencing", 4000L);
+    JsonNode data = JsonMapper.shared().valueToTree(text().data(_ -> false));
+    assertThat(data.at("/quorum/by").asString()).isEqualTo("node1");
+    assertThat(data.at("/counts/recovered").asInt()).isEqualTo(3);
+    assertThat(data.at("/phases/0/estimated").asInt()).isEqualTo(1);
+  }
+
+  @Test
+  void aNodeThatWasOnlyCutOffReportsNoLossOfQuorum() {
+    lose("node1", 100);
+    pass(60);
+    nodes.put("node1", Presence.MEMBER);
+    pass(1);
+    outages.add(new QuorumOutage("node1", START_MS, nowMs, List.of("node2", "node3"), List.of()));
+    pass(5);
+    assertThat(text().incident().quorumLoss()).isEmpty();
+  }
+
+  @Test
+  void aPlannedOrShortLossOfQuorumIsNoIncidentUnlessHaGuestsStop() {
+    assertThat(new QuorumWatch.Joining().step("node1", false, this, nowMs))
+        .isEqualTo(new QuorumWatch.Joining());
+    lose("node2");
+    assertThat(withoutQuorum(10)).isEmpty();
+    nodes.put("node2", Presence.PLANNED);
+    nodes.put("node3", Presence.PLANNED);
+    assertThat(withoutQuorum(300)).isEmpty();
+    lose("node1", 100);
+    nodes.put("node1", Presence.MEMBER);
+    outages.addAll(withoutQuorum(300));
+    pass(2);
+    recover(100, "node1", "");
+    pass(2);
+    assertThat(text().title()).startsWith("the cluster had no quorum for 300.0 s: HA restarted 1");
+    assertThat(events).containsExactly("QUORUM_LOST", "FAILED_OVER 100", "SETTLED");
+  }
+
+  @Test
+  void anIncidentOfAnEarlierReleaseHasNoLossOfQuorum() {
+    String stored =
+        """
+        {"number":1,"detectionMs":1,"nodes":[],"guests":[],"notified":true,"closed":true}
+        """;
+    assertThat(JsonMapper.shared().readValue(stored, Incident.class).quorumLoss()).isEmpty();
   }
 
   @Test

@@ -59,10 +59,30 @@ public final class HaStartOrder {
     return OrderFile.parse(resources.files().tree().read(OrderFile.PATH).orElse(""));
   }
 
-  public void add(OrderRule rule) {
+  private void check(OrderRule rule) {
     rule.resources().forEach(resources::refuseUnmanaged);
     rule.after().forEach(resources::refuseUnmanaged);
     rule.after().forEach(sid -> HaProbes.refuseAgent("ready", rule.ready(), sid));
+  }
+
+  public void change(String id, UnaryOperator<OrderRule> change) {
+    resources
+        .edits()
+        .order(
+            file -> {
+              OrderRule rule =
+                  file.all().stream()
+                      .filter(other -> other.id().equals(id))
+                      .findFirst()
+                      .map(change)
+                      .orElseThrow(() -> ObjectKind.START_ORDER.missing(id));
+              check(rule);
+              return file.with(rule);
+            });
+  }
+
+  public void add(OrderRule rule) {
+    check(rule);
     resources
         .edits()
         .order(

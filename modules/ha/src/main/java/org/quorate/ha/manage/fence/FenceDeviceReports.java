@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.quorate.clusterfs.client.ClusterNode;
@@ -14,12 +15,14 @@ import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.fencing.agent.FenceEntry;
 import org.quorate.fencing.agent.FenceFile;
+import org.quorate.fencing.agent.FenceOptions;
 import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.DeviceCheck;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.ha.fencing.device.DeviceChecker;
 import org.quorate.ha.fencing.device.FenceControl;
+import org.quorate.ha.files.FenceDrills;
 import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.model.NodeName;
@@ -51,7 +54,21 @@ public final class FenceDeviceReports {
       if (its.isEmpty()) {
         its.add(row(node, "", "none"));
       }
+      Optional<FenceDrills.Drill> drill = new FenceDrills(control.files()).last(node);
       for (Map<String, Object> row : its) {
+        drill.ifPresent(
+            last ->
+                row.put(
+                    "drill",
+                    Map.of(
+                        "time",
+                        last.timeSeconds(),
+                        "passed",
+                        last.passed() ? 1 : 0,
+                        "detail",
+                        last.detail())));
+        row.put("options", data(states.config().optionsOf(node)));
+        row.put("cluster-options", data(states.config().options()));
         row.putIfAbsent("usable", 0);
         row.put("delay", states.delayMs(node) / 1000);
         row.put("power-on", states.config().optionsOf(node).powerOn() ? 1 : 0);
@@ -59,6 +76,16 @@ public final class FenceDeviceReports {
       rows.addAll(its);
     }
     return rows;
+  }
+
+  /** The settings as they are written. */
+  static Map<String, Object> data(FenceOptions options) {
+    OptionalInt delay = options.delaySeconds();
+    return Map.of(
+        FenceOptions.DELAY,
+        delay.isPresent() ? Integer.toString(delay.getAsInt()) : FenceOptions.AUTO,
+        FenceOptions.POWER_ON,
+        options.powerOn() ? 1 : 0);
   }
 
   private static Map<String, Object> row(NodeName node, String name, String state) {

@@ -297,12 +297,6 @@ public final class HaFenceDevices {
           .fence(file -> read(FenceOptions.DELAY, () -> file.withOptions(node, changes)));
     }
     FenceConfig config = resources.files().fence();
-    FenceOptions options = node.map(config::optionsOf).orElse(config.options());
-    OptionalInt delay = options.delaySeconds();
-    return Map.of(
-        FenceOptions.DELAY,
-        delay.isPresent() ? Integer.toString(delay.getAsInt()) : FenceOptions.AUTO,
-        FenceOptions.POWER_ON,
-        options.powerOn() ? 1 : 0);
+    return FenceDeviceReports.data(node.map(config::optionsOf).orElse(config.options()));
   }
 }

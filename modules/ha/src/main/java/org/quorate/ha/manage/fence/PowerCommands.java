@@ -2,6 +2,7 @@ package org.quorate.ha.manage.fence;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,12 +20,15 @@ import org.quorate.fencing.ledger.Evidence;
 import org.quorate.ha.fencing.device.DeviceChecker;
 import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.ha.fencing.device.NodePower;
+import org.quorate.ha.files.FenceDrills;
 import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.OperatorOff;
 import org.quorate.ha.watchdog.DrillRequests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The operator's commands that change a node's actual or recorded power state. */
 public final class PowerCommands {
@@ -39,6 +43,8 @@ public final class PowerCommands {
 
   /** Fills {@link #BMC_BOOT} with pauses of {@link #OFF_TIME}. */
   private static final int BMC_RETRIES_MAX = 36;
+
+  private static final Logger LOG = LoggerFactory.getLogger(PowerCommands.class);
 
   private final FenceControl control;
   private final PowerOffRules rules;
@@ -232,6 +238,37 @@ public final class PowerCommands {
    * @param device test the priority that this device belongs to
    */
   public Map<String, Object> drill(
+      NodeName node,
+      UserId user,
+      boolean watchdog,
+      Optional<String> device,
+      WatchdogTrigger watchdogs)
+      throws IOException, InterruptedException {
+    try {
+      Map<String, Object> answer = fire(node, user, watchdog, device, watchdogs);
+      recordDrill(
+          node,
+          true,
+          answer.get("switches") instanceof List<?> used
+              ? used.stream().map(String::valueOf).collect(Collectors.joining(", "))
+              : String.valueOf(answer.get("watchdog")));
+      return answer;
+    } catch (IOException failed) {
+      recordDrill(node, false, String.valueOf(failed.getMessage()));
+      throw failed;
+    }
+  }
+
+  private void recordDrill(NodeName node, boolean passed, String detail) {
+    try {
+      new FenceDrills(control.files())
+          .write(node, new FenceDrills.Drill(Instant.now().getEpochSecond(), passed, detail));
+    } catch (IOException unwritable) {
+      LOG.warn("cannot record the fencing drill of {}: {}", node, unwritable.getMessage());
+    }
+  }
+
+  private Map<String, Object> fire(
       NodeName node,
       UserId user,
       boolean watchdog,

@@ -28,7 +28,7 @@ import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.files.PlacementFiles;
 import org.quorate.ha.files.SituationFiles;
 import org.quorate.ha.forecast.Forecast;
-import org.quorate.ha.forecast.ForecastData;
+import org.quorate.ha.forecast.ForecastDetails;
 import org.quorate.ha.forecast.ForecastTimings;
 import org.quorate.ha.forecast.Forecasts;
 import org.quorate.ha.manage.live.LiveCluster;
@@ -236,6 +236,6 @@ public final class HaInsights {
           .filter(nodes -> nodes.size() > 1)
           .forEach(nodes -> all.add(forecasts.losing(nodes)));
     }
-    return all.stream().map(ForecastData::of).toList();
+    return all.stream().map(new ForecastDetails(situation, pace())::of).toList();
   }
 }

@@ -56,6 +56,8 @@ public final class HaStatus {
 
   private static final String STALE = "old timestamp - dead?";
 
+  private static final String DRIFT = "detected time drift!";
+
   private static final DateTimeFormatter CTIME =
       DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.ENGLISH);
 
@@ -167,7 +169,17 @@ public final class HaStatus {
     Map<String, Object> row =
         row("master", "master", master, master + " (" + state + ", " + time(seen) + ")");
     row.put("timestamp", seen);
+    row.put("daemon-state", daemonState(state));
     return row;
+  }
+
+  /** One word for programs. */
+  private static String daemonState(String shown) {
+    return switch (shown) {
+      case STALE -> "unresponsive";
+      case DRIFT -> "time-drift";
+      default -> shown;
+    };
   }
 
   /**
@@ -215,6 +227,7 @@ public final class HaStatus {
     Map<String, Object> row =
         row("lrm", "lrm:" + node, node, node + " (" + state + ", " + time(seen) + ")");
     row.put("timestamp", seen);
+    row.put("daemon-state", emptied && age(seen).isEmpty() ? "maintenance" : daemonState(state));
     if (emptied) {
       row.put("guests-left", left.stream().map(Evacuation.Guest::data).toList());
     }
@@ -261,7 +274,7 @@ public final class HaStatus {
     if (seconds > STALE_SECONDS) {
       return Optional.of(STALE);
     }
-    return seconds < -DRIFT_SECONDS ? Optional.of("detected time drift!") : Optional.empty();
+    return seconds < -DRIFT_SECONDS ? Optional.of(DRIFT) : Optional.empty();
   }
 
   private String time(long seconds) {
