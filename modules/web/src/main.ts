@@ -1,14 +1,15 @@
 import { mount } from 'svelte';
 import { resume } from './api/session.svelte';
 import App from './frame/App.svelte';
+import { showAppearance, wantedLanguage } from './frame/appearance';
 import { speak } from './ui/words';
 import './styles/tokens.css';
 import './styles/components.css';
 import './styles/frame.css';
 
-/** French for those whose browser asks for it, English for everybody else. */
+/** French for those who chose it or whose browser asks for it, English for everybody else. */
 async function translate() {
-  const wanted = navigator.language;
+  const wanted = wantedLanguage();
   if (wanted.startsWith('fr')) {
     document.documentElement.lang = 'fr';
     const [own, api] = await Promise.all([import('./ui/fr.json'), import('./ui/api-fr/index')]);
@@ -18,4 +19,5 @@ async function translate() {
   }
 }
 
+showAppearance();
 Promise.allSettled([translate(), resume()]).then(() => mount(App, { target: document.body }));

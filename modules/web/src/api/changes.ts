@@ -1,7 +1,8 @@
 // Refreshes data as soon as the cluster reports a change, so that pages need not wait for their
 // next poll.
 import { lookAgain } from './live.svelte';
-import { ApiError, request } from './request';
+import { ApiError } from './request';
+import { call } from './session.svelte';
 
 /** Changes often come in bursts, which are fetched together. */
 const GATHER_MS = 150;
@@ -10,7 +11,7 @@ const GATHER_MS = 150;
 const AGAIN_MS = 3000;
 
 /** Paths that show guests, nodes, storages, tasks or HA. */
-const SHOWN = /^\/(?:cluster\/(?:resources|status|tasks|ha|backup|replication)|nodes\/[^/]+\/(?:qemu\/\d+\/(?:config|pending|snapshot)|tasks|quorate\/history))/;
+const SHOWN = /^\/(?:cluster\/(?:resources|status|tasks|ha|backup|replication)|nodes\/[^/]+\/(?:(?:qemu|lxc)\/\d+\/(?:config|pending|snapshot)|tasks|quorate\/history))/;
 
 const pause = (ms: number) => new Promise(done => setTimeout(done, ms));
 
@@ -20,21 +21,29 @@ const visible = () =>
 /** Nodes without the method are only polled. */
 const NOT_IMPLEMENTED = 501;
 
-/** @returns a function that stops it */
-export function follow() {
+/** The response of /cluster/quorate/changes. Nodes of earlier releases send only `after`. */
+export interface News {
+  after: number;
+  node?: string;
+  quorate?: number;
+}
+
+/** @param hear is given each response, and undefined after a failure @returns a function that stops it */
+export function follow(hear: (news?: News) => void) {
   let ended = false;
-  run(() => ended);
+  run(() => ended, hear);
   return () => {
     ended = true;
   };
 }
 
-async function run(ended: () => boolean) {
+async function run(ended: () => boolean, hear: (news?: News) => void) {
   let after = '';
   while (!ended()) {
     await visible();
     try {
-      const answer = await request<{ after: number }>('GET', '/cluster/quorate/changes', after ? { after } : {}, '');
+      const answer = await call<News>('GET', '/cluster/quorate/changes', after ? { after } : {});
+      hear(answer);
       if (after && String(answer.after) !== after && !ended()) {
         lookAgain(SHOWN);
         await pause(GATHER_MS);
@@ -44,6 +53,7 @@ async function run(ended: () => boolean) {
       if (error instanceof ApiError && error.status === NOT_IMPLEMENTED) {
         return;
       }
+      hear(undefined);
       await pause(AGAIN_MS);
     }
   }

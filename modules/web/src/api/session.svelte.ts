@@ -1,9 +1,14 @@
 // The login session. Only the ticket is stored outside memory.
+import { untrack } from 'svelte';
+import { kept } from './kept';
 import { holds, UNRESTRICTED, type Permissions } from './permissions';
-import { ApiError, request, requestWhole, type Verb } from './request';
+import { ApiError, nodesTime, request, requestWhole, type Verb } from './request';
 import { COOKIE, ticketIn } from './ticket';
 
 const RENEW_MS = 15 * 60 * 1000;
+
+/** A node that keeps refusing a valid ticket makes the console verify it only this often. */
+const VERIFY_MS = 60_000;
 
 export interface Session {
   user: string;
@@ -35,6 +40,18 @@ export const refused = () => refusal;
 
 export const current = () => session;
 
+/** Set when the ticket is no longer accepted; reset when the user signs in again, or out. */
+let lapsed = $state(false);
+
+/** Whether the login has expired. The page stays, and requests wait until the user has signed in again. */
+export const expired = () => lapsed;
+
+/** Continues the requests that wait for that. They are dropped when the user signs out. */
+let waiting: (() => void)[] = [];
+
+/** Counts the sign-outs, so that a request is never repeated for a later login. */
+let signOuts = 0;
+
 /** By path; read at login and when the ticket is renewed. */
 let permissions = $state.raw<Permissions>();
 
@@ -59,9 +76,35 @@ export async function signIn(username: string, password: string, challenge = '')
 
 async function enter(answer: TicketAnswer) {
   document.cookie = `${COOKIE}=${encodeURIComponent(answer.ticket)}; path=/; secure; samesite=strict`;
+  if (session && session.user !== answer.username) {
+    // Nothing that the previous user saw or typed may remain.
+    history.replaceState(null, '', '#/');
+    location.reload();
+    await new Promise(() => {});
+  }
+  if (lapsed || !session) {
+    verification.at = 0;
+  }
+  const before = signOuts;
   const privileges = new Set(Object.values(answer.cap).flatMap(area => Object.keys(area)));
-  permissions = answer.username === 'root@pam' ? undefined : await request<Permissions>('GET', '/access/permissions', {}, '').catch(() => undefined);
-  session = { user: answer.username, csrf: answer.CSRFPreventionToken, cluster: answer.clustername ?? '', may: privileges };
+  const held = await readPermissions(answer.username);
+  if (before === signOuts) {
+    permissions = held;
+    session = { user: answer.username, csrf: answer.CSRFPreventionToken, cluster: answer.clustername ?? '', may: privileges };
+    lapsed = false;
+    waiting.splice(0).forEach(proceed => proceed());
+  }
+}
+
+const readPermissions = async (user: string) => (user === 'root@pam' ? undefined : request<Permissions>('GET', '/access/permissions', {}, '').catch(() => permissions));
+
+/** Call it when the permissions may have changed: a guest in a pool has its own path. */
+export async function refreshPermissions() {
+  const asked = session;
+  const held = asked && !lapsed ? await readPermissions(asked.user) : permissions;
+  if (session === asked) {
+    permissions = kept(permissions, held) as Permissions | undefined;
+  }
 }
 
 /** Redirects to the provider of an OpenID realm, which redirects back to this page. */
@@ -90,27 +133,38 @@ async function comeBack() {
   }
 }
 
-export function signOut() {
+function forgetTicket() {
   document.cookie = `${COOKIE}=; path=/; secure; samesite=strict; max-age=0`;
-  session = null;
 }
 
-/** Resumes the session if the browser's ticket is still valid. */
-async function renew() {
-  const kept = ticketIn(document.cookie, Date.now() / 1000);
-  if (!kept) {
-    if (session) {
-      signOut();
-    }
+export function signOut() {
+  forgetTicket();
+  signOuts++;
+  session = null;
+  permissions = permissionsRequest = undefined;
+  lapsed = false;
+  waiting = [];
+}
+
+const isUnauthenticated = (error: unknown) => error instanceof ApiError && error.status === 401;
+
+const ownTicket = () => ticketIn(document.cookie, nodesTime() / 1000);
+
+/** Resumes the session if the browser's ticket is still valid. Another tab may have replaced it. */
+export async function renew() {
+  const own = ownTicket();
+  if (!own) {
+    lapsed = session !== null;
     return;
   }
   const asked = session;
   try {
-    await signIn(kept.user, kept.ticket);
+    await signIn(own.user, own.ticket);
   } catch (error) {
     // An unreachable node does not invalidate the ticket.
-    if (error instanceof ApiError && error.status === 401 && session === asked) {
-      signOut();
+    if (isUnauthenticated(error) && session === asked && ownTicket()?.ticket === own.ticket) {
+      forgetTicket();
+      lapsed = session !== null;
     }
   }
 }
@@ -121,8 +175,24 @@ export async function resume() {
   setInterval(() => session && renew(), RENEW_MS);
 }
 
+/** Is told of a request that changes something when it is sent. @returns what is told of its result, or its error */
+type Observer = (path: string) => (outcome: unknown) => void;
+
+const observers = new Set<Observer>();
+
+/** @returns a function that stops it */
+export function observeWrites(observer: Observer) {
+  observers.add(observer);
+  return () => void observers.delete(observer);
+}
+
 /** Calls the API for the user who is signed in. @param path below /api2/json */
-export const call = <T>(verb: Verb, path: string, parameters: Record<string, string> = {}): Promise<T> => asUser(request<T>(verb, path, parameters, session?.csrf ?? ''));
+export async function call<T>(verb: Verb, path: string, parameters: Record<string, string> = {}): Promise<T> {
+  const interested = verb === 'GET' ? [] : [...observers].map(observer => observer(path));
+  const answer = asUser(() => request<T>(verb, path, parameters, session?.csrf ?? ''));
+  interested.forEach(tell => answer.then(tell, tell));
+  return answer;
+}
 
 let permissionsRequest: Promise<Permissions> | undefined;
 
@@ -137,17 +207,39 @@ export function ownPermissions(): Promise<Permissions> {
 }
 
 /** A GET that also returns the fields beside `data`. */
-export const callWhole = async <T>(path: string): Promise<Partial<T>> => (await asUser(requestWhole<T>('GET', path, {}, ''))) ?? {};
+export const callWhole = async <T>(path: string): Promise<Partial<T>> => (await asUser(() => requestWhole<T>('GET', path, {}, ''))) ?? {};
 
-async function asUser<T>(answer: Promise<T>): Promise<T> {
+/** The latest check of the ticket after a refusal, which all refused requests share. */
+let verification = { at: 0, done: Promise.resolve() };
+
+function verify() {
+  if (!ownTicket() || Date.now() - verification.at > VERIFY_MS) {
+    verification = { at: Date.now(), done: renew() };
+  }
+  return verification.done;
+}
+
+const signedInAgain = () => new Promise<void>(proceed => waiting.push(proceed));
+
+/** A request that was refused for its ticket has done nothing, so it is sent again with a valid one. */
+async function asUser<T>(send: () => Promise<T>): Promise<T> {
+  const before = signOuts;
+  if (untrack(expired)) {
+    await signedInAgain();
+  }
   const asked = session;
   try {
-    return await answer;
+    return await send();
   } catch (error) {
-    // The error may arrive after a new login.
-    if (error instanceof ApiError && error.status === 401 && session === asked) {
-      signOut();
+    if (isUnauthenticated(error) && session && session === asked && !lapsed) {
+      await verify();
     }
-    throw error;
+    if (!isUnauthenticated(error) || !session || before !== signOuts) {
+      throw error;
+    }
   }
+  if (lapsed) {
+    await signedInAgain();
+  }
+  return send();
 }

@@ -1,66 +1,89 @@
 <script lang="ts">
-  // The frame around every page: user, routing and error messages.
-  import { onMount } from 'svelte';
-  import { follow } from '../api/changes';
-  import { live } from '../api/live.svelte';
-  import { may, signOut, type Session } from '../api/session.svelte';
+  // The frame around every page, and the choice of the page.
+  import { onMount, untrack } from 'svelte';
+  import { live, overdueData } from '../api/live.svelte';
+  import { observeWrites, refreshPermissions, type Session } from '../api/session.svelte';
   import type { Measured } from '../charts/samples';
   import { see } from '../charts/seen.svelte';
   import type { Resource } from '../guests/guests';
   import Drawer from '../tasks/Drawer.svelte';
+  import { ticking } from '../ui/clock';
   import Icon from '../ui/Icon.svelte';
   import Lazy, { type Loader } from '../ui/Lazy.svelte';
   import Tabs from '../ui/Tabs.svelte';
+  import { duration } from '../ui/units';
   import { t } from '../ui/words';
+  import Banner from './Banner.svelte';
   import { watchCluster } from './clusterState.svelte';
-  import { close, dialog, open, openLazily } from './dialogs.svelte';
+  import { close, dialog, open } from './dialogs.svelte';
+  import Failures from './Failures.svelte';
+  import Header from './Header.svelte';
   import Keys from './Keys.svelte';
   import { press } from './keys';
-  import Failures from './Failures.svelte';
-  import { PAGES, type PageProperties } from './pages';
-  import { place } from './place.svelte';
+  import { expireMessages, messages } from './messages.svelte';
+  import { audits, PAGES, type PageProperties } from './pages';
+  import { place, refine } from './place.svelte';
+  import { subjectOf } from './title';
   import Tree from './Tree.svelte';
+  import { treeWidth } from './TreeEdge.svelte';
 
   const { session }: { session: Session } = $props();
 
+  /** What the frame itself polls; its parts show the age of that. */
+  const OWN = /^\/cluster\/(?:resources|status|tasks|quorate\/health)$/;
+
   const resources = live<Resource[]>(() => '/cluster/resources', 3);
+  watchCluster(resources);
+  onMount(expireMessages);
+  $effect(() => see((resources.data ?? []) as Measured[], resources.at));
+
+  // A guest that is created in a pool, or moved to one, changes the user's permissions.
+  const pooled = $derived(resources.data?.flatMap(row => ('vmid' in row && row.pool ? [`${row.vmid} ${row.pool}`] : [])).join());
+  $effect(() => void (pooled && untrack(refreshPermissions)));
+  onMount(() => observeWrites(path => () => /^\/(?:access|pools)/.test(path) && refreshPermissions()));
+
   const route = $derived(place());
   const page = $derived(Object.hasOwn(PAGES, route.page) ? PAGES[route.page] : undefined);
   const tab = $derived(page?.under ?? route.page);
-  const tabs = $derived(Object.entries(PAGES).flatMap(([id, { label, allowed }]) => (label && (allowed?.() ?? true) ? [{ id, label: label(), key: id === 'tasks' ? 't' : undefined }] : [])));
-  onMount(follow);
-  watchCluster(resources);
-  $effect(() => see((resources.data ?? []) as Measured[], resources.at));
+  const tabs = $derived(Object.entries(PAGES).flatMap(([id, { label, allowed }]) => (label && (allowed?.() ?? true) ? [{ id, label: label() }] : [])));
+  const forbidden = $derived(page !== undefined && PAGES[tab].allowed === audits && !audits());
+  $effect.pre(() => {
+    if (forbidden && route.page === '') {
+      refine('guests', {});
+    }
+  });
 
-  const title = $derived(tabs.find(({ id }) => id === tab)?.label ?? route.id);
+  const subject = $derived(page ? subjectOf(route, resources.data, PAGES[tab].label?.()) : t('Page not found.'));
+  const oldest = $derived(Math.min(...overdueData().filter(({ path }) => !OWN.test(path)).map(({ at }) => at)));
+  let browsing = $state(false);
 </script>
 
-<svelte:window onkeydown={event => press(event, () => open(Keys, {}))} />
-<svelte:head><title>{title} - {session.cluster || 'Quorate'}</title></svelte:head>
+<svelte:window onkeydown={event => press(event, () => open(Keys, {}))} onhashchange={() => (browsing = false)} />
+<svelte:head><title>{subject} - {session.cluster || 'Quorate'}</title></svelte:head>
 
-<div class="shell">
-  <header class="top">
-    <a class="brand" href="#/"><img src="/console/mark.svg" width="24" height="24" alt="" /> Quorate</a>
-    <span class="state cut">{session.cluster}</span>
-    <span class="room"></span>
-    {#if resources.error}<span class="warn cut" role="status" title={resources.error.message}><Icon shape="warn" /> {t('no connection')}</span>{/if}
-    {#if may('VM.Allocate')}<button class="button" disabled={!resources.data} onclick={() => openLazily(() => import('../guests/CreateGuest.svelte'), { resources })}><Icon shape="add" /><span class="wordy">{t('Create VM')}</span></button>{/if}
-    <span class="dim cut not-phone">{session.user}</span>
-    <button class="button is-quiet" onclick={signOut}>{t('Sign out')}</button>
-  </header>
-  <Tree {resources} shown={['guest', 'console', 'node', 'shell', 'storage'].includes(route.page) ? route.id : ''} />
+<div class="shell" class:is-browsing={browsing} class:is-outdated={resources.stale} style:--tree="{treeWidth()}px">
+  <Header {session} {resources} bind:browsing />
+  <Tree {resources} name={session.cluster} bind:browsing />
+  <Banner {resources} />
   {#if !page || page.label || page.under}<Tabs base="" {tabs} current={tab} label={t('Pages')} />{/if}
-  {#key route.page + route.id}
-    <main class="page">
-      {#if page}
-        <Lazy load={page.load as Loader<PageProperties>} properties={{ resources, id: route.id, tab: route.tab, query: route.query }} />
+  <Failures failures={messages()} />
+  {#key `${route.page}/${route.id}`}
+    <main class="page" class:is-stale={resources.stale}>
+      {#if Number.isFinite(oldest)}
+        <p class="stale-note is-general"><Icon shape="warn" tone="warn" /> {t('Some values on this page are {age} old.', { age: duration((ticking() - oldest) / 1000) })} {t('The node is slow to respond.')}</p>
+      {/if}
+      {#if !page}
+        <div class="head"><h1>{subject}</h1></div>
+        <p><a href="#/">{t('Go to the start page')}</a></p>
+      {:else if forbidden}
+        <div class="head"><h1>{subject}</h1></div>
+        <p>{t('Permission denied: you need the privilege {names} on {path}.', { names: 'Sys.Audit', path: '/' })}</p>
       {:else}
-        <p class="empty">{t('Page not found.')} <a href="#/">{t('Overview')}</a></p>
+        <Lazy load={page.load as Loader<PageProperties>} properties={{ resources, id: route.id, tab: route.tab, query: route.query }} />
       {/if}
     </main>
   {/key}
   <Drawer {resources} />
-  <Failures />
   {#if dialog()}
     {@const { component: Shown, properties } = dialog()!}
     <Shown {...properties} {close} />

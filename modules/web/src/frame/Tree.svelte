@@ -1,39 +1,53 @@
 <script lang="ts">
-  // The resource tree: guests by node, pool or tag. Only visible rows are rendered.
+  // The resource tree. Only visible rows are rendered, and one of them is a Tab stop.
   import { tick } from 'svelte';
   import type { Answer } from '../api/live.svelte';
-  import { find, guestsIn, nodesIn, sign, type Guest, type Resource } from '../guests/guests';
-  import { every } from '../guests/actions';
-  import { placesIn } from '../storage/storages';
-  import Icon from '../ui/Icon.svelte';
+  import type { Resource } from '../guests/guests';
   import Menu from '../ui/Menu.svelte';
-  import Popup from '../ui/Popup.svelte';
-  import { n, t } from '../ui/words';
-  import { isRoomy, keepFolded, keepView, keptFolded, keptView, rowsOf, setRoomy, showDensity, type View } from './tree';
+  import { t } from '../ui/words';
+  import { place } from './place.svelte';
+  import { keepFolded, keepView, keptFolded, keptView, rowsOf, stepFrom, treeOf, VIEWS, type Row, type View } from './tree';
+  import TreeEdge from './TreeEdge.svelte';
+  import TreeMenu from './TreeMenu.svelte';
+  import TreeRow from './TreeRow.svelte';
 
   /** Rows drawn above and below those that are seen, so that scrolling shows no gap. */
   const SPARE = 12;
 
-  /** `shown` is the guest or node whose page is open. */
-  const { resources, shown }: { resources: Answer<Resource[]>; shown: string } = $props();
+  /** `name` is the cluster's; `browsing` = on a phone, the tree is shown over the page. */
+  let { resources, name, browsing = $bindable() }: { resources: Answer<Resource[]>; name: string; browsing: boolean } = $props();
 
+  let search: HTMLElement;
+  let box: HTMLElement;
+  let menu: TreeMenu;
   let wanted = $state('');
-  let box = $state<HTMLElement>();
   let top = $state(0);
   let height = $state(800);
-
-  /** Larger on touch screens and in the comfortable density. */
-  const measured = () => parseFloat(getComputedStyle(document.documentElement).getPropertyValue('--row')) || 26;
-
-  showDensity();
-  let rowHeight = $state(measured());
+  /** It depends on the density and the kind of pointer; 0 while the tree is hidden. */
+  let measured = $state(0);
   let view = $state(keptView());
   let folded = $state.raw<ReadonlySet<string>>(keptFolded());
+  /** The key of the row that had the focus last. */
+  let focused = $state('');
 
+  const root = $derived(resources.data && treeOf(name || t('Datacenter'), view, resources.data, wanted));
   // Search results are shown even in collapsed folders.
-  const rows = $derived(rowsOf(view, nodesIn(resources.data), find(guestsIn(resources.data), wanted), wanted ? undefined : folded, view === 'kind' && !wanted ? placesIn(resources.data) : []));
-  const first = $derived(Math.max(0, Math.floor(top / rowHeight) - SPARE));
+  const rows = $derived(root ? rowsOf(root, wanted ? new Set() : folded) : []);
+  const rowHeight = $derived(measured || 26);
+  const first = $derived(Math.max(0, Math.min(Math.floor(top / rowHeight), rows.length) - SPARE));
   const drawn = $derived(rows.slice(first, first + Math.ceil(height / rowHeight) + 2 * SPARE));
+  const stop = $derived(drawn.find(row => row.key === focused) ?? drawn.find(isCurrent) ?? rows[Math.ceil(top / rowHeight)] ?? drawn[0]);
+
+  function isCurrent({ guest, node, storage, depth }: Row) {
+    const { page, id, query } = place();
+    if (guest) {
+      return ['guest', 'console'].includes(page) && id === String(guest.vmid);
+    }
+    if (node) {
+      return ['node', 'shell'].includes(page) && id === node.node;
+    }
+    return storage ? page === 'storage' && id === storage.storage && (query.get('node') ?? storage.node) === storage.node : depth === 0 && page === '';
+  }
 
   function arrange(wish: View) {
     view = wish;
@@ -47,107 +61,85 @@
 
   const toggle = (key: string) => fold(folded.has(key) ? [...folded].filter(each => each !== key) : [...folded, key]);
 
+  const labels = { node: t('By node'), kind: t('By type'), pool: t('By pool'), tag: t('By tag'), none: t('Guests only') };
   const views = $derived([
-    { label: t('By node'), run: () => arrange('node') },
-    { label: t('By type'), run: () => arrange('kind') },
-    { label: t('By pool'), run: () => arrange('pool') },
-    { label: t('By tag'), run: () => arrange('tag') },
-    { label: t('Guests only'), run: () => arrange('none') },
-    folded.size ? { label: t('Expand all'), run: () => fold([]) } : { label: t('Collapse all'), run: () => fold(rows.filter(row => 'node' in row || 'group' in row).map(row => row.key)) },
-    {
-      label: t('Toggle row density'),
-      run: () => {
-        setRoomy(!isRoomy());
-        rowHeight = measured();
-      },
-    },
+    ...VIEWS.map(each => ({ label: labels[each], checked: each === view, run: () => arrange(each) })),
+    folded.size ? { label: t('Expand all'), run: () => fold([]) } : { label: t('Collapse all'), run: () => fold(rows.filter(row => row.depth > 0 && row.expanded).map(row => row.key)) },
   ]);
 
-  async function walk(event: KeyboardEvent) {
-    const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-    const here = document.activeElement as HTMLElement;
-    const group = rows[Number(here.dataset.index ?? -1)];
-    if (group && ('node' in group || 'group' in group) && folded.has(group.key) === (event.key === 'ArrowRight') && /^Arrow(?:Left|Right)$/.test(event.key)) {
-      event.preventDefault();
-      toggle(group.key);
-    }
-    if (!step || !box) {
+  async function focus(index: number) {
+    box.scrollTop = Math.min(index * rowHeight, Math.max(box.scrollTop, (index + 1) * rowHeight - box.clientHeight));
+    top = box.scrollTop;
+    await tick();
+    (box.querySelector<HTMLElement>(`[data-index="${index}"]`) ?? search).focus();
+  }
+
+  const indexOf = (event: Event) => Number((event.target as HTMLElement).dataset.index);
+
+  function walk(event: KeyboardEvent) {
+    const row = rows[indexOf(event)];
+    const next = row && !event.altKey ? stepFrom(rows, indexOf(event), event.key, Math.floor(height / rowHeight)) : undefined;
+    if (next === undefined) {
       return;
     }
     event.preventDefault();
-    const index = (here.dataset.index ? Number(here.dataset.index) : -1) + step;
-    if (index < 0) {
-      document.getElementById('find')?.focus();
-    } else if (index < rows.length) {
-      if ((index + 1) * rowHeight > box.scrollTop + box.clientHeight) {
-        box.scrollTop = (index + 1) * rowHeight - box.clientHeight;
-      } else if (index * rowHeight < box.scrollTop) {
-        box.scrollTop = index * rowHeight;
-      }
-      top = box.scrollTop;
-      await tick();
-      box.querySelector<HTMLElement>(`[data-index="${index}"]`)?.focus();
+    if (!wanted && event.key === (row.expanded ? 'ArrowLeft' : row.expanded === false && 'ArrowRight')) {
+      toggle(row.key);
+    } else {
+      focus(next);
     }
   }
 
-  let pointed = $state.raw<Guest>();
-  let point = new DOMRect();
-  let open = $state(false);
-
-  /** Opens a guest's context menu at the pointer or the focus. */
-  function menu(event: MouseEvent, guest: Guest) {
-    event.preventDefault();
-    const row = (event.currentTarget as HTMLElement).getBoundingClientRect();
-    point = event.clientX ? new DOMRect(event.clientX, event.clientY) : new DOMRect(row.left + row.height, row.bottom);
-    pointed = guest;
-    const show = () => document.getElementById('pointed')?.showPopover();
-    if (event.buttons) {
-      // Browsers close open popovers when the button is released.
-      addEventListener('pointerup', () => setTimeout(show), { once: true });
-    } else {
-      show();
+  function searchKey(event: KeyboardEvent) {
+    const hit = wanted.trim() ? rows.findIndex(row => row.hit) : -1;
+    if (event.key === 'ArrowDown') {
+      event.preventDefault();
+      focus(Math.max(0, hit));
+    } else if (event.key === 'Enter' && hit >= 0) {
+      event.preventDefault();
+      location.hash = rows[hit].href ?? '';
+      browsing = false;
+      focus(hit);
     }
   }
 </script>
 
-{#snippet twist(key: string, name: string)}
-  <button class="twist" class:is-folded={folded.has(key) && !wanted} tabindex="-1" aria-expanded={!folded.has(key) || wanted !== ''} aria-label={t('Guests of {name}', { name })} onclick={() => toggle(key)}><Icon shape="down" /></button>
-{/snippet}
-
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
-<nav class="tree" aria-label={t('Nodes and guests')} onkeydown={walk}>
-  <div class="find"><input class="input" id="find" type="search" placeholder={t('Search (press /)')} aria-label={t('Search the tree')} bind:value={wanted} /><Menu label={t('View')} quiet choices={views} /></div>
-  <div class="rows" bind:this={box} bind:clientHeight={height} onscroll={() => (top = box?.scrollTop ?? 0)}>
+<nav
+  class="tree"
+  class:is-browsing={browsing}
+  aria-label={t('Nodes and guests')}
+  onkeydown={event => (event.key === 'Escape' ? (browsing = false) : walk(event))}
+  onfocusin={event => (focused = rows[indexOf(event)]?.key ?? focused)}
+  onclick={event => (event.target as Element).closest('a') && (browsing = false)}
+>
+  <div class="find">
+    <input class="input" id="find" type="search" placeholder={t('Search (press /)')} aria-label={t('Search the tree')} bind:this={search} bind:value={wanted} onkeydown={searchKey} oninput={() => (box.scrollTop = top = 0)} />
+    <Menu label={t('View')} quiet choices={views} />
+  </div>
+  <div class="rows" class:is-stale={resources.stale} bind:this={box} bind:clientHeight={height} onscroll={() => (top = box.scrollTop)}>
     <div class="all" style:--rows={rows.length} style:--first={first}>
       {#each drawn as row, offset (row.key)}
-        {#if 'node' in row}
-          {@const online = row.node.status === 'online'}
-          <div class="group">
-            {#if !row.alone}{@render twist(row.key, row.node.node)}{/if}
-            <a class="row {row.alone ? 'guest' : 'node'}" class:is-off={!online} href="#/node/{row.node.node}" data-index={first + offset} aria-current={row.node.node === shown ? 'page' : undefined}>
-              <Icon shape="node" word={online ? t('online') : t('offline')} /><span class="cut">{row.node.node}</span>
-              <span class="end">{online ? n(row.running, '{n} running', '{n} running') : t('offline')}</span>
-            </a>
-          </div>
-        {:else if 'group' in row}
-          <div class="group">
-            {@render twist(row.key, row.group)}
-            <div class="row node" data-index={first + offset} tabindex="-1"><span class="cut" title={row.group}>{row.group}</span>{#if row.running >= 0}<span class="end">{n(row.running, '{n} running', '{n} running')}</span>{/if}</div>
-          </div>
-        {:else if 'place' in row}
-          {@const silent = row.place.rows.some(each => each.status !== 'available')}
-          <a class="row guest" class:is-off={silent} href="#/storage/{row.place.name}" title={row.place.name} data-index={first + offset} aria-current={row.place.name === shown ? 'page' : undefined}>
-            <Icon shape={silent ? 'warn' : 'ok'} tone={silent ? 'warn' : 'ok'} word={silent ? t('unreachable') : t('available')} /><span class="cut">{row.place.name}</span>
-          </a>
-        {:else}
-          {@const { guest } = row}
-          {@const { shape, tone, word } = sign(guest)}
-          <a class="row guest" class:is-off={guest.status !== 'running'} href="#/guest/{guest.vmid}" title={guest.name} data-index={first + offset} oncontextmenu={event => menu(event, guest)} aria-current={String(guest.vmid) === shown ? 'page' : undefined}>
-            <Icon {shape} {tone} {word} /><span class="id">{guest.vmid}</span><span class="cut">{guest.name}</span>
-          </a>
-        {/if}
+        <TreeRow {row} index={first + offset} current={isCurrent(row)} tabbable={row === stop} toggle={() => toggle(row.key)} menu={event => menu.show(event, row)} />
       {/each}
     </div>
+    {#if wanted && rows.length === 1}<p class="none dim" role="status">{t('Nothing matches the search.')}</p>{/if}
   </div>
+  <div class="gauge" bind:clientHeight={measured}></div>
+  <TreeEdge />
 </nav>
-<Popup id="pointed" choices={pointed ? every(pointed) : []} bind:open place={() => point} />
+<TreeMenu {resources} bind:this={menu} />
+
+<style>
+  .tree { grid-area: tree; position: relative; display: flex; flex-direction: column; min-block-size: 0; background: var(--ground); border-inline-end: 1px solid var(--line); }
+  .find { display: flex; align-items: center; gap: var(--s-2); padding: var(--s-3) var(--s-3) var(--s-2); white-space: nowrap; }
+  .rows { flex: 1; overflow: auto; overflow-anchor: none; padding-block-end: var(--s-3); scrollbar-width: thin; }
+  .all { block-size: calc(var(--rows) * var(--row)); padding-block-start: calc(var(--first) * var(--row)); }
+  .none { padding: var(--s-2) var(--s-5); }
+  .gauge { position: absolute; block-size: var(--row); }
+
+  @media (max-width: 719px) {
+    .tree { display: none; grid-area: 2 / 1 / -1; z-index: 3; border: 0; }
+    .is-browsing { display: flex; }
+  }
+</style>

@@ -3,7 +3,7 @@ import type { Component } from 'svelte';
 import Confirm, { type Question } from '../ui/Confirm.svelte';
 import type { Loader } from '../ui/Lazy.svelte';
 import { t } from '../ui/words';
-import { attempt } from './messages.svelte';
+import { reporter } from './messages.svelte';
 
 interface Shown {
   component: Component<Record<string, unknown> & { close: () => void }>;
@@ -20,8 +20,14 @@ export function open<P extends { close: () => void }>(component: Component<P>, p
 }
 
 /** As {@link open}, for a dialog whose code is fetched when it is needed. */
-export const openLazily = <P extends { close: () => void }>(load: Loader<P>, properties: Omit<P, 'close'>) =>
-  attempt(t('Could not load the dialog'), async () => open((await load()).default, properties));
+export async function openLazily<P extends { close: () => void }>(load: Loader<P>, properties: Omit<P, 'close'>) {
+  const report = reporter();
+  try {
+    open((await load()).default, properties);
+  } catch {
+    report({ title: t('Could not load the dialog'), text: t('The node is not responding, or it has been updated. Reload the page when it responds.') });
+  }
+}
 
 /** Runs an action that destroys data, interrupts a service or cannot be undone, once the user has confirmed it. */
 export const confirm = (question: Question) => open(Confirm, question);

@@ -25,7 +25,7 @@ export interface Page {
   under?: string;
 }
 
-const audits = () => mayOn('/', 'Sys.Audit');
+export const audits = () => mayOn('/', 'Sys.Audit');
 
 /** By the first part of the address, in the order of the tabs. */
 export const PAGES: Record<string, Page> = {

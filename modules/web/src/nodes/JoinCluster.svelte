@@ -1,7 +1,6 @@
 <script lang="ts">
-  import { onDestroy } from 'svelte';
   import { ApiError } from '../api/request';
-  import { call, current } from '../api/session.svelte';
+  import { call, expired } from '../api/session.svelte';
   import { ended } from '../guests/actions';
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
@@ -19,11 +18,11 @@
   let force = $state(false);
   const links = $state({ link0: '', link1: '' });
   const read = $derived(joinParameters(information));
-  let joins = false;
+  let joins = $state(false);
 
   // The node now uses the cluster's certificate and tickets, so the page reloads before a password
-  // can be entered. Components that are being destroyed see the previous state.
-  onDestroy(() => queueMicrotask(() => joins && !current() && location.reload()));
+  // can be entered.
+  $effect(() => void (joins && expired() && location.reload()));
 
   async function join() {
     if (!read) {
@@ -37,9 +36,7 @@
         throw error;
       }
     });
-    if (current()) {
-      location.reload();
-    }
+    location.reload();
   }
 </script>
 

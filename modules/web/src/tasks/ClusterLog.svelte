@@ -1,39 +1,35 @@
 <script lang="ts">
-  // The cluster log, newest first.
-  import { live } from '../api/live.svelte';
   import Awaited from '../ui/Awaited.svelte';
-  import Section from '../ui/Section.svelte';
+  import type { Column } from '../ui/columns';
+  import Table from '../ui/Table.svelte';
   import { moment } from '../ui/units';
   import { t } from '../ui/words';
+  import { clusterLog, keyOf, toneOf, type Entry } from './clusterLog';
 
-  const { wanted }: { wanted: string } = $props();
+  /** `node` is empty for all nodes. */
+  const { wanted, node }: { wanted: string; node: string } = $props();
 
-  interface Entry {
-    uid: number;
-    time: number;
-    /** Syslog priority: 3 is an error, 4 a warning. */
-    pri: number;
-    node: string;
-    tag: string;
-    user: string;
-    msg: string;
-  }
+  const log = clusterLog();
+  const rows = $derived((log.data ?? []).filter(entry => (!node || entry.node === node) && [entry.node, entry.tag, entry.user, entry.msg].join(' ').toLowerCase().includes(wanted.toLowerCase())));
 
-  const log = live<Entry[]>(() => '/cluster/log?max=200', 10);
-  const shown = $derived((log.data ?? []).filter(entry => [entry.node, entry.tag, entry.user, entry.msg].join(' ').toLowerCase().includes(wanted.toLowerCase())));
+  const severity = (entry: Entry) => ({ bad: t('Error'), warn: t('Warning'), '': t('Info') })[toneOf(entry)];
+
+  const columns: Column<Entry>[] = [
+    { id: 'message', label: t('Message'), text: entry => entry.msg },
+    { id: 'severity', label: t('Severity'), text: severity, order: entry => entry.pri },
+    { id: 'node', label: t('Node'), text: entry => entry.node },
+    { id: 'service', label: t('Service'), text: entry => entry.tag },
+    { id: 'user', label: t('User'), text: entry => entry.user },
+    { id: 'time', label: t('Time'), text: entry => moment(entry.time), order: entry => entry.time },
+  ];
 </script>
 
-<Section title={t('Cluster log')}>
-  <Awaited of={log} rows={4} />
-  {#if log.data && shown.length === 0}<p class="empty">{t('No log entries.')}</p>{/if}
-  {#if shown.length}
-    <table class="table tasks">
-      <thead><tr><th>{t('Message')}</th><th>{t('Node')}</th><th>{t('Service')}</th><th>{t('Time')}</th></tr></thead>
-      <tbody>
-        {#each shown as entry (`${entry.node} ${entry.uid} ${entry.time}`)}
-          <tr><td class="written" class:bad={entry.pri <= 3} class:warn={entry.pri === 4}>{entry.msg}</td><td data-label={t('on')}>{entry.node}</td><td class="dim">{entry.tag}</td><td class="num dim nowrap">{moment(entry.time)}</td></tr>
-        {/each}
-      </tbody>
-    </table>
-  {/if}
-</Section>
+{#snippet message(entry: Entry)}<span class="written {toneOf(entry)}">{entry.msg}</span>{/snippet}
+{#snippet time(entry: Entry)}<span class="num dim nowrap">{moment(entry.time)}</span>{/snippet}
+
+<Awaited of={log} rows={4} />
+{#if rows.length}
+  <Table name="cluster-log" label={t('Cluster log')} {rows} key={keyOf} {columns} cells={{ message, time }} />
+{:else if log.data}
+  <p class="empty">{log.data.length ? t('Nothing matches the search.') : t('No log entries.')}</p>
+{/if}

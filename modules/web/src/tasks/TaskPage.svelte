@@ -2,12 +2,14 @@
   // One task and its log, while it is written.
   import { onDestroy, tick } from 'svelte';
   import type { Answer } from '../api/live.svelte';
+  import { ApiError } from '../api/request';
   import { call } from '../api/session.svelte';
   import { guestsIn, type Resource } from '../guests/guests';
   import Icon from '../ui/Icon.svelte';
   import { moment } from '../ui/units';
   import { t } from '../ui/words';
   import { TaskLog, type Line } from './log';
+  import { askToStop, mayStop } from './stop';
   import { nameOf, outcome, parse, pathOf, title } from './tasks';
 
   const { resources, id: upid }: { resources: Answer<Resource[]>; id: string } = $props();
@@ -19,6 +21,9 @@
 
   /** The view follows new lines while it is scrolled this close to the end. */
   const NEAR_PX = 200;
+
+  /** A malformed task ID, or no permission: asking again would not help. */
+  const FINAL = [400, 403];
 
   interface State {
     status: string;
@@ -36,7 +41,7 @@
   let left = false;
 
   const task = $derived(parse(upid));
-  const whole = $derived(title(task, nameOf(guestsIn(resources.data), task.id)));
+  const guest = $derived(nameOf(guestsIn(resources.data), task.id));
   const end = $derived(outcome(told?.status === 'stopped' ? { endtime: 1, status: told.exitstatus } : {}));
 
   async function read() {
@@ -58,13 +63,12 @@
       again = now.status === 'running' || more;
     } catch (error) {
       trouble = (error as Error).message;
+      again = !(error instanceof ApiError && FINAL.includes(error.status));
     }
     if (again && !left) {
       timer = window.setTimeout(read, LOOK_EVERY_MS);
     }
   }
-
-  const stop = () => call('DELETE', pathOf(upid)).catch((error: Error) => (trouble = error.message));
 
   const tone = (text: string) => (text.startsWith('TASK ERROR') ? 'bad' : text.startsWith('WARN') ? 'warn' : '');
 
@@ -76,10 +80,10 @@
 </script>
 
 <div class="head">
-  {#if told}<Icon shape={end.shape} tone={end.tone} word={end.word} />{/if}
-  <h1>{whole}</h1>
-  <span class="dim">{told ? end.word : ''} {t('on {node}, started {time} by {user}', { node: task.node, time: moment(task.starttime), user: task.user })}</span>
-  <div class="actions">{#if told?.status === 'running'}<button class="button" onclick={stop}>{t('Stop this task')}</button>{/if}</div>
+  {#if told && !trouble}<Icon shape={end.shape} tone={end.tone} word={end.word} />{/if}
+  <h1>{title(task, guest)}</h1>
+  <span class="dim">{told && !trouble ? end.word : ''} {t('on {node}, started {time} by {user}', { node: task.node, time: moment(task.starttime), user: task.user })}</span>
+  <div class="actions">{#if told?.status === 'running' && mayStop(task)}<button class="button" onclick={() => askToStop(task, guest)}>{t('Stop task…')}</button>{/if}</div>
 </div>
 {#if trouble}<p class="failure" role="alert"><Icon shape="warn" tone="warn" /> {trouble}</p>{/if}
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->

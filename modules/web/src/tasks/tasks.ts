@@ -1,7 +1,7 @@
 // Task descriptions.
-import type { Guest } from '../guests/guests';
-import type { Sign } from '../guests/guests';
-import { t } from '../ui/words';
+import type { Guest, Sign } from '../guests/guests';
+import { language, t, told } from '../ui/words';
+import { nameOfType } from './names';
 
 export interface Task {
   upid: string;
@@ -15,63 +15,19 @@ export interface Task {
   status?: string;
 }
 
-const NAMES: Record<string, () => string> = {
-  qmstart: () => t('Start {whom}'),
-  qmstop: () => t('Stop {whom}'),
-  qmshutdown: () => t('Shut down {whom}'),
-  qmreboot: () => t('Reboot {whom}'),
-  qmreset: () => t('Reset {whom}'),
-  qmsuspend: () => t('Suspend {whom}'),
-  qmpause: () => t('Pause {whom}'),
-  qmresume: () => t('Resume {whom}'),
-  qmigrate: () => t('Migrate {whom}'),
-  qmcreate: () => t('Create {whom}'),
-  qmdestroy: () => t('Remove {whom}'),
-  qmconfig: () => t('Configure {whom}'),
-  qmclone: () => t('Clone {whom}'),
-  qmtemplate: () => t('Convert {whom} to a template'),
-  qmsnapshot: () => t('Snapshot {whom}'),
-  qmdelsnapshot: () => t('Delete a snapshot of {whom}'),
-  qmrollback: () => t('Roll back {whom}'),
-  qmmove: () => t('Move a disk of {whom}'),
-  resize: () => t('Resize a disk of {whom}'),
-  vzdump: () => t('Back up {whom}'),
-  qmrestore: () => t('Restore {whom}'),
-  imgcopy: () => t('Upload a file'),
-  imgdel: () => t('Remove a volume'),
-  download: () => t('Download a file'),
-  qdevicesetup: () => t('Set up QDevice'),
-  vncproxy: () => t('Console of {whom}'),
-  termproxy: () => t('Console of {whom}'),
-  vncshell: () => t('Node shell'),
-  hastart: () => t('HA request: start {whom}'),
-  hastop: () => t('HA request: stop {whom}'),
-  hamigrate: () => t('HA request: migrate {whom}'),
-  startall: () => t('Bulk start'),
-  stopall: () => t('Bulk shutdown'),
-  migrateall: () => t('Bulk migration'),
-  suspendall: () => t('Bulk suspend'),
-  bulkstart: () => t('Bulk start'),
-  clustershutdown: () => t('Cluster shutdown'),
-  bulkshutdown: () => t('Bulk shutdown'),
-  bulkmigrate: () => t('Bulk migration'),
-  bulksuspend: () => t('Bulk suspend'),
-  cephinstall: () => t('Install Ceph'),
-  ...Object.fromEntries(['mon', 'mgr', 'mds', 'osd', 'pool'].flatMap(kind => [[`cephcreate${kind}`, () => t('Create {whom}')], [`cephdestroy${kind}`, () => t('Remove {whom}')]])),
-  clustercreate: () => t('Create cluster'),
-  clusterjoin: () => t('Join cluster'),
-};
-
 /** @param guest the guest's name, where it is known */
 export function title(task: Pick<Task, 'type' | 'id'>, guest?: string): string {
   const whom = guest ? `${guest} (${task.id})` : task.id;
-  const name = NAMES[task.type]?.() ?? (whom ? '{type}: {whom}' : '{type}');
-  return name.replace('{type}', () => task.type).replace('{whom}', () => whom);
+  const name = (task.type === 'vzdump' && !whom ? t('Backup job') : nameOfType(task.type)) ?? (whom ? '{type}: {whom}' : '{type}');
+  return name.replace('{type}', () => task.type).replace('{whom}', () => whom).trim();
 }
+
+/** French has one word for a running guest and another for a running task. */
+export const runningWord = () => (language().startsWith('fr') ? t('in progress') : t('running'));
 
 export function outcome(task: Pick<Task, 'endtime' | 'status'>): Sign {
   if (!task.endtime) {
-    return { shape: 'busy', tone: 'busy', word: t('running') };
+    return { shape: 'busy', tone: 'busy', word: runningWord() };
   }
   if (task.status === 'OK') {
     return { shape: 'ok', tone: 'ok', word: t('done') };
@@ -79,8 +35,8 @@ export function outcome(task: Pick<Task, 'endtime' | 'status'>): Sign {
   return task.status?.startsWith('WARNINGS') ? { shape: 'warn', tone: 'warn', word: t('done, with warnings') } : { shape: 'warn', tone: 'bad', word: t('failed') };
 }
 
-/** The result; for a failure, the task's error. */
-export const result = (task: Pick<Task, 'endtime' | 'status'>) => (outcome(task).tone === 'bad' ? (task.status ?? '') : outcome(task).word);
+/** The result; for a failure, the first line of the task's error. */
+export const result = (task: Pick<Task, 'endtime' | 'status'>) => (outcome(task).tone === 'bad' ? told((task.status ?? '').split('\n')[0]) : outcome(task).word);
 
 /** UPID:NODE:PID:PSTART:STARTTIME:TYPE:ID:USER: */
 export function parse(upid: string): Task {
@@ -98,3 +54,22 @@ export function merged(here: Task[], everywhere: Task[], id: string): Task[] {
 }
 
 export const nameOf = (guests: Guest[], id: string) => guests.find(guest => String(guest.vmid) === id)?.name;
+
+/** An open console or shell, which runs as long as somebody looks. */
+export const isSession = (task: Task) => /^(?:vnc|term|spice)/.test(task.type);
+
+const isWorking = (task: Task) => !task.endtime && !isSession(task);
+
+const LATEST = 3;
+
+/** Each of these polls its log, and a browser has six connections to a node. */
+const WORKING_MAX = 4;
+
+/** For the drawer: the tasks at work, then the latest others. @param tasks newest first */
+export const newest = (tasks: Task[]) => [...tasks.filter(isWorking).slice(0, WORKING_MAX), ...tasks.filter(task => !isWorking(task)).slice(0, LATEST)];
+
+/** How many tasks are at work, and how many failed on the given day. */
+export const tally = (tasks: Task[], day: Date) => ({
+  running: tasks.filter(isWorking).length,
+  failed: tasks.filter(task => outcome(task).tone === 'bad' && new Date((task.endtime ?? 0) * 1000).toDateString() === day.toDateString()).length,
+});

@@ -2,6 +2,8 @@
   // A dialog with a title, fields and an action button.
   import { onMount, type Snippet } from 'svelte';
   import { ApiError } from '../api/request';
+  import { reporter } from '../frame/messages.svelte';
+  import Obstacle from '../frame/Obstacle.svelte';
   import { Form, provideForm } from './form.svelte';
   import Icon from './Icon.svelte';
   import { t } from './words';
@@ -14,6 +16,8 @@
     wide?: boolean;
     /** The action continues when the dialog is closed. */
     lasting?: boolean;
+    /** The action changes nothing in the cluster, so it needs neither a connection nor quorum. */
+    local?: boolean;
     /**
      * The button's action. The dialog stays open if it fails, showing the error, or if it returns
      * false to ask for more input.
@@ -25,7 +29,7 @@
     aside?: Snippet;
   }
 
-  const { title, action, danger, wide, lasting, run, close, children, aside }: Properties = $props();
+  const { title, action, danger, wide, lasting, local, run, close, children, aside }: Properties = $props();
 
   const id = $props.id();
   const form = new Form();
@@ -51,11 +55,16 @@
     busy = true;
     trouble = '';
     form.errors = {};
+    const [report, failed] = [reporter(), t('{task} failed', { task: title })];
     try {
       if ((await run()) !== false && isOpen()) {
         element.close();
       }
     } catch (error) {
+      if (!isOpen()) {
+        report({ title: failed, text: (error as Error).message });
+        return;
+      }
       form.errors = error instanceof ApiError ? error.fields : {};
       trouble = Object.keys(form.errors).length ? form.others.join('; ') : (error as Error).message;
       requestAnimationFrame(() => isOpen() && element.querySelector<HTMLElement>('[aria-invalid="true"]')?.focus());
@@ -71,6 +80,7 @@
       <button class="button is-bare" type="button" aria-label={t('Close')} onclick={() => element.close()}><Icon shape="close" /></button>
     </header>
     <div class="body">{@render children()}</div>
+    {#if action && !local}<Obstacle />{/if}
     <div class="refused" role="alert">{#if trouble}<p><Icon shape="warn" tone="bad" /> {trouble}</p>{/if}</div>
     <footer>
       {@render aside?.()}

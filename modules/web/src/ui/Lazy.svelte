@@ -7,6 +7,7 @@
 
 <script lang="ts" generics="P extends object">
   // A component whose code is fetched when it is first shown.
+  import { cluster } from '../frame/clusterState.svelte';
   import Icon from './Icon.svelte';
   import { t } from './words';
 
@@ -20,6 +21,6 @@
 {:catch}
   <p class="failure" role="status">
     <Icon shape="warn" tone="warn" />
-    <span>{t('This page could not be loaded: the node is not responding, or it has been updated.')} <button class="link" onclick={() => location.reload()}>{t('Try again')}</button></span>
+    <span>{t('This page could not be loaded: the node is not responding, or it has been updated.')} {#if cluster().connected}<button class="link" onclick={() => location.reload()}>{t('Try again')}</button>{/if}</span>
   </p>
 {/await}

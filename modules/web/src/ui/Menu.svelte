@@ -3,6 +3,7 @@
   import type { Choice } from './choice';
   import Icon from './Icon.svelte';
   import Popup from './Popup.svelte';
+  import type { Shape } from './shapes';
 
   interface Properties {
     label: string;
@@ -12,15 +13,17 @@
     quiet?: boolean;
     /** Shows only its arrow. */
     bare?: boolean;
+    /** Stands for the label on a phone. */
+    icon?: Shape;
     choices: Choice[];
   }
 
-  const { label, about, quiet, bare, choices }: Properties = $props();
+  const { label, about, quiet, bare, icon, choices }: Properties = $props();
 
   const id = $props.id();
   let button: HTMLElement;
   let open = $state(false);
 </script>
 
-<button class={quiet ? 'link' : 'button'} bind:this={button} popovertarget={id} aria-haspopup="menu" aria-expanded={open} aria-label={about ? `${label}: ${about}` : undefined}>{#if bare}<span class="unseen">{label}</span>{:else}{label}{/if} <Icon shape="down" /></button>
+<button class={quiet ? 'link' : 'button'} bind:this={button} popovertarget={id} aria-haspopup="menu" aria-expanded={open} aria-label={about ? `${label}: ${about}` : icon && label}>{#if bare}<span class="unseen">{label}</span>{:else if icon}<Icon shape={icon} /><span class="not-phone">{label}</span>{:else}{label}{/if} <Icon shape="down" /></button>
 <Popup {id} {choices} bind:open place={() => button.getBoundingClientRect()} />

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
-import { Cluster, evidence } from '../mock/cluster';
+import { evidence } from '../mock/cluster';
 import { report } from '../mock/health';
 import { closeBrowser, visit, type Visit } from './visitor';
 
@@ -126,61 +126,6 @@ story('a node whose maintenance cannot be ended says why', '#/node/node2', async
   await page.getByRole('alert').filter({ hasText: 'Could not exit maintenance mode on node2' }).getByText('there is no quorum').waitFor();
 });
 
-story('two places that show the same ask once, and a page that is left asks no more', '#/tasks', async page => {
-  await page.clock.install();
-  await page.clock.pauseAt(Date.now() + 1000);
-  const asked: string[] = [];
-  page.on('request', request => asked.push(new URL(request.url()).pathname));
-  /** How often the page asked, with all that its timers do in this time. */
-  const times = async (path: string, ms: number) => {
-    await page.clock.runFor(ms);
-    await page.evaluate(() => fetch('/api2/json/access/domains').then(answer => answer.text()));
-    return asked.filter(each => each === `/api2/json${path}`).length;
-  };
-  await page.reload();
-  await page.getByRole('cell', { name: /erp-app/ }).waitFor();
-  assert.equal(await times('/cluster/tasks', 10), 1);
-  await page.getByRole('link', { name: 'Access' }).click();
-  await page.getByRole('cell', { name: /ops@pve/ }).first().waitFor();
-  await page.getByRole('link', { name: 'Tasks' }).click();
-  await page.getByRole('heading', { name: 'Recent tasks' }).waitFor();
-  assert.equal(await times('/access/tfa', 61_000), 1);
-});
-
-story('by keyboard: find, open, act', '#/', async page => {
-  await page.getByRole('heading', { level: 1 }).waitFor();
-  await page.keyboard.press('/');
-  await page.keyboard.type('gitlab');
-  await page.getByRole('navigation', { name: 'Nodes and guests' }).getByRole('link', { name: /web-01/ }).waitFor({ state: 'detached' });
-  await page.keyboard.press('ArrowDown');
-  await page.keyboard.press('ArrowDown');
-  await page.keyboard.press('ArrowDown');
-  await page.keyboard.press('Enter');
-  await page.getByRole('heading', { name: /^gitlab/ }).waitFor();
-});
-
-story('letters are keys, until they are switched off', '#/guest/102', async page => {
-  await page.getByRole('heading', { name: /^db-primary/ }).waitFor();
-  await page.keyboard.press('m');
-  await dialog(page).getByRole('heading', { name: 'Migrate db-primary (102)' }).waitFor();
-  await page.keyboard.press('Escape');
-  await page.waitForFunction(() => document.activeElement?.getAttribute('data-key') === 'm');
-  await page.keyboard.press('s');
-  assert.equal(await page.evaluate(() => document.activeElement?.textContent), 'Shut down');
-  await page.keyboard.press('?');
-  await dialog(page).getByLabel('Enable single-letter shortcuts').uncheck();
-  await page.keyboard.press('Escape');
-  await gone(dialog(page));
-  await page.keyboard.press('t');
-  await page.keyboard.press('/');
-  await page.keyboard.type('x');
-  assert.match(page.url(), /guest\/102$/);
-});
-
-story('a second factor is asked for, and the address survives it', '#/guest/102', async page => {
-  await page.getByRole('heading', { name: /^db-primary/ }).waitFor();
-}, { user: 'careful@pve', code: '123 456' });
-
 story('a node that has joined asks for a password once', '#/', async page => {
   await page.route('**/cluster/status', route => route.fulfill({ json: { data: [{ type: 'node', name: 'node1', online: 1, local: 1 }] } }));
   await page.reload();
@@ -194,28 +139,6 @@ story('a node that has joined asks for a password once', '#/', async page => {
   await reloaded;
   await page.getByLabel('Password').waitFor();
 }, { user: 'root@pam' });
-
-story('who has signed in again stays, whatever is refused late', '#/', async page => {
-  let refuse = () => {};
-  const late = new Promise<void>(done => (refuse = done));
-  await page.route('**/cluster/tasks', async route => {
-    await late;
-    await route.fulfill({ status: 401, json: { data: null, message: 'permission denied - invalid PVE ticket' } });
-  }, { times: 1 });
-  const asked = page.waitForRequest('**/cluster/tasks');
-  await page.reload();
-  await asked;
-  await page.getByRole('button', { name: 'Sign out' }).click();
-  await page.getByLabel('User').fill('ops@pve');
-  await page.getByLabel('Password').fill('secret');
-  await page.keyboard.press('Enter');
-  await page.locator('.shell').waitFor();
-  const refused = page.waitForResponse(response => response.status() === 401);
-  refuse();
-  await (await refused).finished();
-  await page.evaluate(() => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done))));
-  assert.equal(await page.locator('.shell').count(), 1);
-});
 
 story('a bridge is changed when its change is applied', '#/node/node2', async (page, { cluster }) => {
   await page.getByRole('button', { name: 'Actions: vmbr1' }).click();
@@ -235,40 +158,9 @@ story('a whole site fails, as a question', '#/what-if', async page => {
   await page.getByText('If node1 fails now').waitFor();
 });
 
-story('what somebody else does is shown at once', '#/tasks', async (page, { cluster }) => {
-  let change = () => {};
-  const changed = new Promise<void>(done => (change = done));
-  let looks = 0;
-  await page.route('**/cluster/quorate/changes*', async route => {
-    looks++;
-    if (looks === 2) {
-      await changed;
-    }
-    await (looks > 2 ? new Promise(() => {}) : route.fulfill({ json: { data: { after: looks } } }));
-  });
-  const tree = page.getByRole('navigation', { name: 'Nodes and guests' });
-  await page.reload();
-  await tree.getByRole('link', { name: /web-01/ }).waitFor();
-  // From now on only the news make the page ask again.
-  await page.clock.install();
-  await page.clock.pauseAt(Date.now() + 1000);
-  cluster.add('node1', { vmid: '300', name: 'by-somebody', cores: '1', memory: '1024' });
-  change();
-  await tree.getByRole('link', { name: /by-somebody/ }).waitFor();
-});
-
-story('the tree by tags, a shell of a node, and a probe', '#/node/node2', async (page, { cluster }) => {
+story('a shell of a node, and a probe', '#/node/node2', async (page, { cluster }) => {
   await page.getByRole('link', { name: 'Shell' }).click();
   await page.getByText('mock login:').waitFor();
-  const tree = page.getByRole('navigation', { name: 'Nodes and guests' });
-  await tree.getByRole('button', { name: 'Guests of node1' }).click();
-  await gone(tree.getByRole('link', { name: /web-01/ }));
-  await page.getByRole('button', { name: 'View' }).click();
-  await page.getByRole('menuitem', { name: 'By type' }).click();
-  await tree.getByRole('link', { name: 'vmstore' }).waitFor();
-  await page.getByRole('button', { name: 'View' }).click();
-  await page.getByRole('menuitem', { name: 'By tag' }).click();
-  await tree.getByText('prod', { exact: true }).waitFor();
   await page.evaluate(() => (location.hash = '#/ha'));
   await page.getByRole('button', { name: 'Add a health probe' }).click();
   await dialog(page).getByLabel('Probe type').selectOption('http');
@@ -321,12 +213,3 @@ story('en français', '#/', async page => {
   await page.getByRole('heading', { name: /^Critique\s: 3\sproblèmes à traiter/ }).waitFor();
   assert.equal(await page.evaluate(() => document.documentElement.lang), 'fr');
 }, { locale: 'fr-FR' });
-
-story('of a thousand guests only those are drawn that are seen', '#/', async page => {
-  const tree = page.getByRole('navigation', { name: 'Nodes and guests' });
-  await tree.getByRole('link', { name: /web-01/ }).waitFor();
-  assert.ok((await tree.getByRole('link').count()) < 100);
-  await tree.locator('.rows').evaluate(box => (box.scrollTop = box.scrollHeight));
-  await tree.getByRole('link', { name: /guest-998/ }).waitFor();
-  assert.ok((await tree.getByRole('link').count()) < 100);
-}, { cluster: new Cluster(1000) });

@@ -78,7 +78,6 @@ export const general: Answers = {
   'GET /cluster/ha/quorate/capacity': () => ({ absorbs: 1, kept: 1, text: 'the cluster tolerates 1 node failure with all HA guests recovered; without node1 and node2 there is no quorum' }),
   'GET /cluster/ha/quorate/forecast': (cluster, _, { lose }) => (lose ? [cluster.forecast(lose.split(','))] : cluster.nodes.map(({ node }) => cluster.forecast([node]))),
   'GET /cluster/quorate/health': health,
-  'GET /cluster/tasks': ({ tasks }) => tasks,
   'GET /cluster/ha/quorate/why/vm:(\\d+)': (cluster, [id]) => ({
     sid: `vm:${id}`,
     node: cluster.guest(id).node,
@@ -154,10 +153,6 @@ export const general: Answers = {
   'GET /cluster/options': ({ options }) => options,
   'PUT /cluster/options': ({ options }, _, wanted) => void Object.assign(options, wanted),
   'GET /access/permissions': ({ user }) => ({ '/': privilegesOf(user) }),
-  'GET /cluster/log': () => [
-    { uid: 3, time: now() - 900, pri: 6, node: 'node2', tag: 'quorate-api', user: 'ops@pve', msg: 'end task UPID:node2:qmigrate:104: OK' },
-    { uid: 2, time: now() - 1300, pri: 3, node: 'node2', tag: 'quorate-ha', user: 'root@pam', msg: 'vm:107 failed to start on node2: its state is error now' },
-  ],
   'GET /cluster/replication': ({ replications }) => replications,
   'POST /cluster/replication': ({ replications }, _, { id, target, schedule }) => void replications.push({ id, guest: parseInt(id), target, schedule }),
   'GET /nodes/(\\w+)/replication': ({ guests, replications }, [node]) =>
@@ -190,14 +185,4 @@ export const general: Answers = {
   'DELETE /cluster/ha/resources/vm:(\\d+)': (cluster, [id]) => void delete cluster.guest(id).hastate,
   'GET /nodes/(\\w+)/tasks': ({ tasks }, [node], { vmid, typefilter, since = 0, until = Infinity }) =>
     tasks.filter(each => (vmid ? each.id === vmid : each.node === node) && (!typefilter || each.type === typefilter) && each.starttime >= Number(since) && each.starttime <= Number(until)),
-  'GET /nodes/\\w+/tasks/([^/]+)/status': ({ tasks }, [upid]) => {
-    const found = tasks.find(each => each.upid === upid);
-    return { ...found, status: found?.endtime ? 'stopped' : 'running', ...(found?.endtime ? { exitstatus: found.status } : {}) };
-  },
-  'GET /nodes/\\w+/tasks/([^/]+)/log': ({ tasks }, [upid], { start }) => {
-    const found = tasks.find(each => each.upid === upid);
-    const lines = Array.from({ length: 3 }, (_, n) => `step ${n + 1} of 3`);
-    const end = found?.endtime ? [found.status === 'OK' ? 'TASK OK' : `TASK ERROR: ${found.status}`] : [];
-    return [...lines, ...end].map((t, n) => ({ n: n + 1, t })).slice(Number(start));
-  },
 };

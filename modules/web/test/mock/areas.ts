@@ -4,11 +4,13 @@ import { general } from './answers';
 import type { Answer } from './api';
 import { containers } from './containers';
 import { guests } from './guests';
+import { taskAnswers } from './tasks';
 
 const AREAS = [
   access,
   containers,
   guests,
+  taskAnswers,
   general,
 ];
 
