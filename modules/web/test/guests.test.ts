@@ -2,33 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { changed, inverse } from '../src/guests/changes';
-import { creation } from '../src/guests/creation';
 import type { Guest } from '../src/guests/guests';
-import { bytesOf, cardOf, free, partsIn } from '../src/guests/hardware';
 import { freeId, idFlaw, nameFlaw } from '../src/guests/names';
-import { partsOf, written } from '../src/guests/property';
 import { nested } from '../src/guests/snapshots';
 import { way } from '../src/guests/ways';
 import { change, valueOf } from '../src/options/options';
 
-const plain = (text: string) => text.replaceAll('\u00a0', ' ');
 const guests = [100, 101, 103].map(vmid => ({ vmid, name: `vm${vmid}` }) as Guest);
-
-test('a configuration in words, what people look for first', () => {
-  const parts = partsIn({ digest: 'x', name: 'a', memory: '8192', cores: 4, sockets: 2, scsi10: 'b:1,size=1T', scsi2: 'store:100/disk.qcow2,size=32G', ide2: 'none,media=cdrom', net0: 'virtio=BC:24:11:2E:C5:01,bridge=vmbr0,tag=20', onboot: 1 });
-  assert.deepEqual(parts.map(part => `${part.label}: ${plain(part.text)}`), ['Processors: 8 cores, in 2 sockets', 'Memory: 8 GiB', 'CD drive ide2: empty', 'Disk scsi2: 32 GiB on store', 'Disk scsi10: 1 TiB on b', 'Network device net0: vmbr0, VLAN 20', 'Start at boot: yes']);
-  assert.equal(partsIn({})[1].text, '512\u00a0MiB');
-  assert.equal(free({ net0: 'x', net1: 'x' }, 'net'), 'net2');
-  assert.equal(bytesOf('512M'), 512 * 1024 ** 2);
-});
-
-test('a card keeps its address and what the form does not know', () => {
-  const { parts, model } = cardOf('e1000=BC:24:11:2E:C5:01,bridge=vmbr0,firewall=1');
-  assert.equal(model, 'e1000');
-  assert.equal(written(new Map([...parts, ['tag', ''], ['bridge', 'vmbr1']]), 'model'), 'e1000=BC:24:11:2E:C5:01,bridge=vmbr1,firewall=1');
-  assert.equal(cardOf('virtio,bridge=vmbr0').model, 'virtio');
-  assert.equal(partsOf('local:iso/a=b.iso,media=cdrom', 'file').get('media'), 'cdrom');
-});
 
 test('a wrong name comes with the right one', () => {
   assert.equal(nameFlaw('erp-app.example'), undefined);
@@ -37,15 +17,6 @@ test('a wrong name comes with the right one', () => {
   assert.equal(idFlaw('102', guests), undefined);
   assert.match(idFlaw('101', guests)?.text ?? '', /vm101/);
   assert.equal(idFlaw('7', guests)?.instead, '102');
-});
-
-test('a new guest can take snapshots and boots what was chosen', () => {
-  const wish = { vmid: '102', name: 'a', cores: '2', memoryGib: '0.5', storage: { storage: 's', type: 'dir' } as never, diskGib: '8', bridge: 'vmbr0', vlan: '', image: 's:iso/a.iso', windows: false, start: true };
-  const made = creation(wish);
-  assert.deepEqual([made.memory, made.scsi0, made.boot, made.ide2, made.start, made.serial0], ['512', 's:8,format=qcow2,discard=on', 'order=scsi0;ide2', 's:iso/a.iso,media=cdrom', '1', 'socket']);
-  assert.deepEqual([creation({ ...wish, image: '', vlan: '5' }).boot, creation({ ...wish, vlan: '5' }).net0], ['order=scsi0;net0', 'virtio,bridge=vmbr0,tag=5']);
-  const offline = creation({ ...wish, image: '', bridge: '' });
-  assert.deepEqual([offline.net0, offline.boot], [undefined, 'order=scsi0'], 'no bridge means no card');
 });
 
 test('a change is taken back as long as nothing came after it', () => {

@@ -1,161 +1,141 @@
 <script lang="ts">
-  // Creates a guest with working defaults; only a name is required.
-  import { lookAgain, type Answer } from '../api/live.svelte';
-  import { call, may, ownPermissions } from '../api/session.svelte';
+  // Creates a VM with working defaults; only a name is required.
+  import { onDestroy, tick } from 'svelte';
+  import { live, lookAgain, type Answer } from '../api/live.svelte';
+  import { ApiError } from '../api/request';
+  import { call, may, mayOn } from '../api/session.svelte';
+  import { cluster } from '../frame/clusterState.svelte';
+  import { tell } from '../frame/messages.svelte';
+  import Check from '../ui/Check.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
-  import { size } from '../ui/units';
   import { t } from '../ui/words';
-  import { allocatable, DEFAULT_BRIDGE, networkChoice } from './allowed';
-  import { bridgesOn } from './bridges';
-  import { creation } from './creation';
-  import { guestsIn, onlineIn, type Guest, type NodeRow, type Resource } from './guests';
+  import AllOptions from './create/AllOptions.svelte';
+  import Defaults from './create/Defaults.svelte';
+  import HaRisks from './create/HaRisks.svelte';
+  import { Plan } from './create/plan.svelte';
+  import SourceFields from './create/SourceFields.svelte';
+  import { stepsOf, type Step } from './create/steps';
+  import { guestsIn, onlineIn, pathOf, type NodeRow, type Resource } from './guests';
+  import type { Config } from './hardware';
   import { freeId, idFlaw, nameFlaw } from './names';
   import PoolField from './PoolField.svelte';
-  import { imagesOn, usable, withRoom, type Storage } from './storages';
-  import { ended, label } from './actions';
 
   const { resources, close }: { resources: Answer<Resource[]>; close: () => void } = $props();
 
-  /** NaN without Sys.Audit on the node. */
-  const room = (row: NodeRow) => row.maxmem - row.mem;
+  /** Free memory, which is unknown without Sys.Audit. Nodes in maintenance come last. */
+  const room = (row: NodeRow) => (cluster().maintenance.includes(row.node) ? -1 : row.maxmem - row.mem || 0);
 
   // What there was when the dialog was opened: nothing moves under the pointer.
   // svelte-ignore state_referenced_locally
-  const guests = guestsIn(resources.data);
-  // svelte-ignore state_referenced_locally
-  const nodes = onlineIn(resources.data).sort((a, b) => room(b) - room(a));
-  const templates = guests.filter(guest => guest.template && guest.type === 'qemu');
+  const [guests, nodes] = [guestsIn(resources.data), onlineIn(resources.data).sort((a, b) => room(b) - room(a))];
+  const templates = guests.filter(guest => guest.template && guest.type === 'qemu' && nodes.some(row => row.node === guest.node) && mayOn(`/vms/${guest.vmid}`, 'VM.Clone'));
+  const plan = new Plan(nodes, templates);
 
   let name = $state('');
-  let vmid = $state(freeId(guests));
-  let source = $state<'iso' | 'template' | 'net'>('iso');
-  let template = $state(String(templates[0]?.vmid ?? ''));
-  let image = $state('');
-  let system = $state('l26');
-  let node = $state(nodes[0]?.node ?? '');
-  let cores = $state('2');
-  let memoryGib = $state('4');
-  let diskGib = $state('32');
-  let storage = $state('');
-  let bridge = $state(DEFAULT_BRIDGE);
-  let vlan = $state('');
-  let ha = $state(true);
-  let start = $state(may('VM.PowerMgmt'));
+  let nextId = $state(freeId(guests));
+  let typedId = $state<string>();
+  let expanded = $state(false);
+  /** The VM exists, but a later step failed. */
+  let created = $state(false);
+  let doing = $state('');
   let poolField: PoolField;
+  let details: HTMLElement;
+  let shown = true;
 
-  let disks = $state.raw<Storage[]>([]);
-  let images = $state.raw<string[]>([]);
-  let bridges = $state.raw<string[]>([DEFAULT_BRIDGE]);
+  const vmid = $derived(typedId?.trim() ?? nextId);
+  const templateConfig = live<Config>(() => (plan.template ? `${pathOf(plan.template)}/config` : ''), 60);
 
-  const original = $derived(source === 'template' ? templates.find(each => String(each.vmid) === template) : undefined);
-  const chosen = $derived(disks.find(each => each.storage === storage));
-  const mayUseHa = $derived(nodes.length > 1 && may('Sys.Console') && chosen?.shared === 1);
+  $effect(() => void (plan.templateConfig = templateConfig.data));
+  onDestroy(() => (shown = false));
 
-  call<{ vmid?: number } | string | number>('GET', '/cluster/nextid').then(
-    next => (vmid = String(next)),
+  const numbered = call<string | number>('GET', '/cluster/nextid').then(
+    next => (nextId = String(next)),
     () => {},
   );
 
-  /** The node's resources, which may take a moment to load. */
-  let looked = Promise.resolve();
+  async function reveal(field: string) {
+    expanded = true;
+    await tick();
+    details.querySelector<HTMLElement>(`[name="${field}"]`)?.focus();
+  }
 
-  $effect(() => {
-    const where = original?.node ?? node;
-    if (where) {
-      looked = look(where);
-    }
-  });
-
-  async function look(where: string) {
-    const [permissions, storages, existing] = await Promise.all([ownPermissions(), call<Storage[]>('GET', `/nodes/${where}/storage`).catch(() => []), bridgesOn(where)]);
-    disks = allocatable(permissions, usable(storages, 'images'));
-    if (!disks.some(each => each.storage === storage)) {
-      storage = (disks.find(each => each.shared) ?? disks[0])?.storage ?? '';
-    }
-    const choice = networkChoice(permissions, existing, { bridge, vlan });
-    bridges = choice.bridges;
-    ({ bridge, vlan } = choice.network);
-    if (source === 'iso') {
-      images = await imagesOn(where, storages);
-      image = images.includes(image) ? image : (images[0] ?? '');
+  async function perform(steps: Step[]) {
+    for (const [index, step] of steps.entries()) {
+      doing = step.label;
+      try {
+        await step.run();
+      } catch (error) {
+        if (!created) {
+          throw error;
+        }
+        const undone = steps.slice(index).map(each => each.label);
+        throw new Error(t('VM {id} was created, but these steps were not done: {steps}. {reason}', { id: vmid, steps: undone.join(', '), reason: (error as Error).message }), { cause: error });
+      } finally {
+        doing = '';
+        lookAgain();
+      }
+      created = true;
     }
   }
 
-  async function make() {
-    const [pool] = await Promise.all([poolField.parameter(), looked]);
-    if (!storage) {
-      throw new Error(t('This node has no active storage for disk images: add one, or select another node.'));
+  async function create() {
+    const flaws = Object.entries({ name: nameFlaw(name)?.text, vmid: idFlaw(vmid, guests)?.text }).filter(([, text]) => text);
+    if (flaws.length) {
+      throw new ApiError(0, '', Object.fromEntries(flaws) as Record<string, string>);
     }
-    const copy = original as Guest | undefined;
-    const where = copy?.node ?? node;
-    const task = copy
-      ? await call<string>('POST', `/nodes/${where}/qemu/${copy.vmid}/clone`, { newid: vmid, name, ...pool, ...(storage ? { storage } : {}) })
-      : await call<string>('POST', `/nodes/${where}/qemu`, {
-          ...creation({ vmid, name, cores, memoryGib, storage: chosen, diskGib, bridge, vlan, image: source === 'iso' ? image : '', windows: system === 'win11', start }),
-          ...pool,
-        });
-    lookAgain(/tasks/);
-    await ended(task);
-    if (copy && start) {
-      await ended(await call<string>('POST', `/nodes/${where}/qemu/${vmid}/status/start`));
+    const needsImage = plan.source === 'iso' || plan.source === 'cloud';
+    const [pool] = await Promise.all([poolField.parameter(), numbered, needsImage && !plan.image ? plan.inventory.all : undefined]);
+    await plan.inventory.loaded[plan.node?.node ?? ''];
+    await perform(stepsOf(plan, { vmid, name, pool }));
+  }
+
+  async function run() {
+    try {
+      if (!created) {
+        await create();
+      }
+    } catch (error) {
+      if (!shown) {
+        tell({ title: t('Create VM'), text: (error as Error).message });
+      }
+      expanded ||= error instanceof ApiError && Object.keys(error.fields).some(field => ['cores', 'memory', 'cpu', 'disk', 'storage', 'net0'].includes(field));
+      await tick();
+      throw error;
     }
-    if (ha && mayUseHa) {
-      await call('POST', '/cluster/ha/resources', { sid: `vm:${vmid}`, state: start ? 'started' : 'stopped' });
+    if (shown) {
+      location.hash = `#/guest/${vmid}`;
     }
-    lookAgain();
-    location.hash = `#/guest/${vmid}`;
   }
 </script>
 
-{#snippet starts()}<label class="check"><input type="checkbox" bind:checked={start} /> {t('Start after creation')}</label>{/snippet}
+{#snippet aside()}
+  {#if doing}<span class="dim" role="status">{doing}…</span>{:else if !expanded}<button type="button" class="button is-quiet" onclick={() => reveal('node')}>{t('All options…')}</button>{/if}
+{/snippet}
 
-<Dialog title={t('Create VM')} action={start ? t('Create and start') : t('Create')} wide run={make} {close} aside={starts}>
-  <div class="columns c-form">
+<Dialog title={t('Create VM')} action={created && !doing ? t('Open the VM') : plan.start ? t('Create and start') : t('Create')} wide lasting {run} {close} {aside}>
+  <div class="columns c-form" inert={created || doing !== ''}>
     <div class="stack">
       <div class="pair">
         <Field name="name" label={t('Name')} bind:value={name} check={nameFlaw} />
-        <Field name="vmid" also={['newid']} label={t('ID')} bind:value={vmid} hint={t('next free ID')} type="number" check={value => idFlaw(value, guests)} />
+        <Field name="vmid" also={['newid']} label={t('ID')} hint={typedId === undefined ? t('next free ID') : undefined} type="number" check={value => idFlaw(value, guests)} bind:value={() => typedId ?? nextId, id => (typedId = id)} />
       </div>
-      <PoolField bind:this={poolField} {vmid} preferred={original?.pool} />
-      <fieldset class="field">
-        <legend>{t('Operating system')}</legend>
-        <div class="cards">
-          <label class="card"><span class="check"><input type="radio" bind:group={source} value="iso" /><b>{t('From an ISO image')}</b></span><span class="dim">{t('install it through the console')}</span></label>
-          <label class="card"><span class="check"><input type="radio" bind:group={source} value="template" disabled={templates.length === 0} /><b>{t('From a template')}</b></span><span class="dim">{templates.length ? t('a clone, ready to use') : t('no templates yet')}</span></label>
-          <label class="card"><span class="check"><input type="radio" bind:group={source} value="net" /><b>{t('Network boot')}</b></span><span class="dim">{t('with an empty disk')}</span></label>
-        </div>
-      </fieldset>
-      {#if source === 'template'}
-        <Field name="template" label={t('Template')} bind:value={template} options={templates.map(each => ({ value: String(each.vmid), label: `${label(each)}, ${each.node}` }))} />
-      {:else}
-        <div class="pair even">
-          {#if source === 'iso'}
-            <Field name="ide2" label={t('ISO image')} bind:value={image} options={images.length ? images.map(each => ({ value: each, label: each })) : undefined} placeholder="local:iso/debian-13.iso" />
-          {/if}
-          <Field name="ostype" label={t('OS type')} bind:value={system} options={[{ value: 'l26', label: 'Linux' }, { value: 'win11', label: 'Windows' }]} />
-        </div>
-      {/if}
+      <PoolField bind:this={poolField} {vmid} preferred={plan.template?.pool} />
+      <SourceFields {plan} {close} />
     </div>
-    <div class="stack">
-      {#if !original}
-        <Field name="node" label={t('Node')} bind:value={node} options={nodes.map(each => ({ value: each.node, label: Number.isNaN(room(each)) ? each.node : t('{node}, {size} free', { node: each.node, size: size(room(each)) }) }))} />
-        <div class="pair even">
-          <Field name="cores" label={t('Cores')} bind:value={cores} type="number" />
-          <Field name="memory" label={t('Memory, GiB')} bind:value={memoryGib} type="number" />
+    <div class="stack" bind:this={details}>
+      {#if expanded}<AllOptions {plan} />{:else}<Defaults {plan} {reveal} />{/if}
+      {#if plan.mayUseHa}
+        <div>
+          <Check name="ha" label={t('High availability')} hint={t('If its node fails, the VM restarts on another node.')} bind:checked={() => plan.ha, ha => (plan.chosen.ha = ha)} />
+          {#if plan.ha}<HaRisks {plan} />{/if}
         </div>
       {/if}
-      <div class="pair even">
-        {#if !original}<Field name="scsi0" label={t('Disk, GiB')} bind:value={diskGib} type="number" />{/if}
-        <Field name="storage" label={t('Storage')} bind:value={storage} options={withRoom(disks)} />
-      </div>
-      {#if !original}
-        <div class="pair even">
-          <Field name="net0" label={t('Bridge')} bind:value={bridge} known={bridges} placeholder={t('no network device')} hint={bridges.length ? undefined : t('You do not have the SDN.Use privilege on any bridge of this node.')} />
-          <Field name="tag" label="VLAN" bind:value={vlan} type="number" placeholder={t('none')} />
-        </div>
-      {/if}
-      <label class="check"><input type="checkbox" bind:checked={ha} disabled={!mayUseHa} /> <span>{t('High availability: fail over if the node fails')}{#if !mayUseHa}<br /><span class="dim">{t('Requires a second node and shared storage.')}</span>{/if}</span></label>
+      {#if may('VM.PowerMgmt')}<Check name="start" label={t('Start after creation')} bind:checked={plan.start} />{/if}
     </div>
   </div>
 </Dialog>
+
+<style>
+  .stack { gap: var(--s-4); }
+</style>

@@ -1,32 +1,16 @@
-// A readable description of a guest's configuration.
-import { size } from '../ui/units';
-import { n, t } from '../ui/words';
+// What a guest's configuration says about its hardware.
+import { isOn } from '../api/edit';
+import { t } from '../ui/words';
 import { partsOf } from './property';
 
 export type Config = Record<string, string | number>;
 
-export type Kind = 'processors' | 'memory' | 'disk' | 'cd' | 'card' | 'value';
-
-export interface Part {
-  /** The option, or the first of several that are shown together. */
-  key: string;
-  kind: Kind;
-  label: string;
-  text: string;
-}
-
-const MIB = 1024 ** 2;
-const DRIVE = /^(?:ide|sata|scsi|virtio)\d+$/;
-
-/** These are shown elsewhere on the guest's page. */
-const ELSEWHERE = new Set(['name', 'description', 'tags', 'digest', 'lock', 'parent', 'snaptime', 'meta', 'vmgenid', 'smbios1']);
-const PROCESSORS = ['sockets', 'cores', 'cpu'];
-const MEMORY = ['memory', 'balloon'];
+export const DRIVE = /^(?:ide|sata|scsi|virtio)\d+$/;
 
 /** "vmstore:100/vm-100-disk-0.qcow2" is stored on vmstore. */
-export const storageOf = (volume: string) => (volume.includes(':') ? volume.slice(0, volume.indexOf(':')) : '');
+export const storageOf = (volume: string) => (volume.includes(':') && !volume.startsWith('/') ? volume.slice(0, volume.indexOf(':')) : '');
 
-const UNITS: Record<string, number> = { '': 1, K: 1024, M: MIB, G: 1024 ** 3, T: 1024 ** 4 };
+const UNITS: Record<string, number> = { '': 1, K: 1024, M: 1024 ** 2, G: 1024 ** 3, T: 1024 ** 4 };
 
 /** "32G" in bytes. */
 export function bytesOf(text: string): number {
@@ -36,98 +20,61 @@ export function bytesOf(text: string): number {
 
 export const isCd = (value: string) => partsOf(value, 'file').get('media') === 'cdrom';
 
-function drive(key: string, value: string): Part {
-  const parts = partsOf(value, 'file');
-  const volume = parts.get('file') ?? '';
-  if (isCd(value)) {
-    return { key, kind: 'cd', label: t('CD drive {key}', { key }), text: volume === 'none' ? t('empty') : volume };
-  }
-  const bytes = parts.get('size');
-  const storage = storageOf(volume);
-  const where = storage ? t('on {storage}', { storage }) : volume;
-  return { key, kind: 'disk', label: t('Disk {key}', { key }), text: bytes ? `${size(bytesOf(bytes))} ${where}` : where };
-}
+export const isCloudInitDrive = (key: string, value: string) => DRIVE.test(key) && /^[^,]*[:/](?:vm-\d+-)?cloudinit(?:\.(?:qcow2|raw))?(?:,|$)/.test(value);
+
+export const hasCloudInit = (config: Config) => Object.entries(config).some(([key, value]) => isCloudInitDrive(key, String(value)));
 
 /** "1", or "enabled=1,fstrim_cloned_disks=1" */
-export const hasAgent = (config: Config) => partsOf(String(config.agent ?? '0'), 'enabled').get('enabled') === '1';
+export const hasAgent = (config: Config) => isOn(partsOf(String(config.agent ?? '0'), 'enabled').get('enabled'));
 
 /** A network device's model is the key whose value is its MAC address. */
 export function cardOf(value: string) {
   const parts = partsOf(value, 'model');
-  const [model] = [...parts].find(([name, text]) => name === 'model' || /^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(text)) ?? ['virtio'];
-  return { parts, model: model === 'model' ? (parts.get('model') ?? 'virtio') : model };
-}
-
-function card(key: string, value: string): Part {
-  const { parts, model } = cardOf(value);
-  const vlan = parts.get('tag');
-  const text = [parts.get('bridge') ?? t('no bridge'), vlan && t('VLAN {n}', { n: vlan }), model !== 'virtio' && model, parts.get('link_down') === '1' && t('disconnected')].filter(Boolean).join(', ');
-  return { key, kind: 'card', label: t('Network device {key}', { key }), text };
+  const [keyed] = [...parts].find(([name, text]) => name !== 'macaddr' && /^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(text)) ?? [];
+  return { parts, model: parts.get('model') ?? keyed ?? 'virtio' };
 }
 
 const NAMES: Record<string, () => string> = {
+  acpi: () => t('ACPI support'),
   agent: () => t('Guest agent'),
-  bios: () => t('Firmware'),
+  audio0: () => t('Audio device'),
+  balloon: () => t('Minimum memory'),
+  bios: () => 'BIOS',
   boot: () => t('Boot order'),
+  cipassword: () => t('Password'),
+  ciupgrade: () => t('Upgrade packages'),
+  ciuser: () => t('User'),
+  efidisk0: () => t('EFI disk'),
+  freeze: () => t('Freeze CPU at startup'),
+  hotplug: () => t('Hotplug'),
+  kvm: () => t('KVM hardware virtualization'),
+  localtime: () => t('Use local time for RTC'),
   machine: () => t('Machine'),
+  memory: () => t('Memory'),
+  name: () => t('Name'),
+  nameserver: () => t('DNS servers'),
   onboot: () => t('Start at boot'),
-  ostype: () => t('Operating system'),
+  ostype: () => t('OS type'),
   protection: () => t('Protection'),
+  rng0: () => t('VirtIO RNG'),
   scsihw: () => t('SCSI controller'),
-  startup: () => t('Start order'),
+  searchdomain: () => t('DNS domain'),
+  smbios1: () => t('SMBIOS settings'),
+  sshkeys: () => t('SSH public keys'),
+  startup: () => t('Start/shutdown order'),
+  tablet: () => t('Use tablet for pointer'),
+  tpmstate0: () => t('TPM state'),
   vga: () => t('Display'),
+  vmstatestorage: () => t('VM state storage'),
+  watchdog: () => t('Watchdog'),
 };
-
-/** Full names of abbreviated values. */
-const VALUES: Record<string, string> = { l26: 'Linux', l24: 'Linux 2.4', win11: 'Windows 11', win10: 'Windows 10', win8: 'Windows 8', win7: 'Windows 7', ovmf: 'UEFI', seabios: 'BIOS' };
-
-/** Options that are on or off. */
-export const SWITCHES = new Set(['acpi', 'autostart', 'ciupgrade', 'freeze', 'kvm', 'localtime', 'numa', 'onboot', 'protection', 'reboot', 'tablet', 'template']);
-
-function valueOf(key: string, text: string): string {
-  if (key === 'agent') {
-    return hasAgent({ agent: text }) ? t('yes') : t('no');
-  }
-  if (key === 'boot') {
-    return text.replace(/^order=/, '').replaceAll(';', ', ');
-  }
-  return SWITCHES.has(key) ? (text === '1' ? t('yes') : t('no')) : (VALUES[text] ?? text);
-}
 
 export const labelOf = (key: string) => NAMES[key]?.() ?? key;
 
-/** CPUs, memory, drives and network devices first; the rest by name. */
-export function partsIn(config: Config): Part[] {
-  const texts = Object.fromEntries(Object.entries(config).map(([key, value]) => [key, String(value)]));
-  const sockets = Number(config.sockets ?? 1);
-  const cores = Number(config.cores ?? 1);
-  const own: Part[] = [
-    {
-      key: 'cores',
-      kind: 'processors',
-      label: t('Processors'),
-      text: [n(cores * sockets, '{n} core', '{n} cores'), sockets > 1 && n(sockets, 'in {n} socket', 'in {n} sockets'), texts.cpu].filter(Boolean).join(', '),
-    },
-    { key: 'memory', kind: 'memory', label: t('Memory'), text: size(Number(partsOf(texts.memory ?? '512', 'current').get('current')) * MIB) },
-  ];
-  const rest = Object.keys(texts).filter(key => !ELSEWHERE.has(key) && !PROCESSORS.includes(key) && !MEMORY.includes(key));
-  const by = (test: RegExp) => rest.filter(key => test.test(key)).sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  return [
-    ...own,
-    ...by(DRIVE).map(key => drive(key, texts[key])),
-    ...by(/^net\d+$/).map(key => card(key, texts[key])),
-    ...rest
-      .filter(key => !DRIVE.test(key) && !/^net\d+$/.test(key))
-      .sort()
-      .map((key): Part => ({ key, kind: 'value', label: labelOf(key), text: valueOf(key, texts[key]) })),
-  ];
-}
+/** How many of each a VM can have. */
+const SLOTS: Record<string, number> = { ide: 4, sata: 6, scsi: 31, virtio: 16, net: 32, serial: 4, hostpci: 16, usb: 14, virtiofs: 10 };
 
-/** The first of `scsi0`, `scsi1`, … that a configuration does not have. */
+/** The first of `scsi0`, `scsi1`, … that a configuration does not have; empty if all are taken. */
 export function free(config: Config, family: string): string {
-  let number = 0;
-  while (`${family}${number}` in config) {
-    number++;
-  }
-  return `${family}${number}`;
+  return Array.from({ length: SLOTS[family] ?? 256 }, (_, number) => `${family}${number}`).find(key => !(key in config)) ?? '';
 }

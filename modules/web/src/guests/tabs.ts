@@ -37,6 +37,9 @@ const TABS: GuestTab[] = [
   { id: 'console', label: () => t('Console'), privileges: ['VM.Console'], noTemplates: true, load: () => import('../console/GuestConsole.svelte') },
 
   // Hardware, Cloud-init, Options of a VM
+  { id: 'hardware', label: () => t('Hardware'), type: 'qemu', load: () => import('./hardware/HardwareTab.svelte') },
+  { id: 'cloud-init', label: () => 'Cloud-init', type: 'qemu', load: () => import('./hardware/CloudInitTab.svelte') },
+  { id: 'options', label: () => t('Options'), type: 'qemu', load: () => import('./hardware/OptionsTab.svelte') },
 
   // Resources, Network, DNS, Options of a container
 

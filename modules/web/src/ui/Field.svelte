@@ -49,8 +49,13 @@
 
   let left = $state(false);
   const refused = $derived([name, ...also].map(each => form.errors[each]).find(Boolean));
-  const flaw = $derived<Flaw | undefined>(refused ? { text: refused } : left ? check?.(value) : undefined);
+  const flaw = $derived<Flaw | undefined>(refused ? { text: refused, instead: check?.(value)?.instead } : left ? check?.(value) : undefined);
   const common = $derived({ id, name, 'aria-invalid': flaw ? ('true' as const) : undefined, 'aria-describedby': flaw || warning || hint ? `${id}-note` : undefined, onblur: () => (left = true), oninput: () => [name, ...also].forEach(each => form.forget(each)) });
+
+  function mend(instead: string) {
+    value = instead;
+    common.oninput();
+  }
 </script>
 
 <div class="field">
@@ -66,7 +71,7 @@
     {#if known}<datalist id="{id}-known">{#each known as each (each)}<option value={each}></option>{/each}</datalist>{/if}
   {/if}
   {#if flaw}
-    <p class="error" id="{id}-note"><Icon shape="warn" /><span>{flaw.text} {#if flaw.instead}<button type="button" class="link" onclick={() => (value = flaw.instead ?? '')}>{t('Use {value}', { value: flaw.instead })}</button>{/if}</span></p>
+    <p class="error" id="{id}-note"><Icon shape="warn" /><span>{flaw.text} {#if flaw.instead}<button type="button" class="link" onclick={() => mend(flaw.instead ?? '')}>{t('Use {value}', { value: flaw.instead })}</button>{/if}</span></p>
   {:else if warning}
     <p class="hint" id="{id}-note"><Icon shape="warn" tone="warn" /> {warning}</p>
   {:else if hint}

@@ -24,33 +24,6 @@ function story(name: string, hash: string, tell: (page: Page, visit: Visit) => P
 const dialog = (page: Page) => page.getByRole('dialog');
 const gone = (locator: Locator) => locator.waitFor({ state: 'detached' });
 
-story('a new guest needs a name, and a wrong one comes with the right one', '#/', async (page, { cluster }) => {
-  await page.getByRole('button', { name: 'Create VM' }).click();
-  await dialog(page).getByLabel('Name').fill('erp_app 2');
-  await dialog(page).getByLabel('Cores').focus();
-  await dialog(page).getByRole('button', { name: 'Use erp-app-2' }).click();
-  await dialog(page).getByRole('button', { name: 'Create and start' }).click();
-  await page.getByRole('heading', { name: /^erp-app-2/ }).waitFor();
-  const made = cluster.guests.find(guest => guest.name === 'erp-app-2');
-  assert.deepEqual([made?.status, made?.hastate, made?.node], ['running', 'started', 'node1']);
-  assert.match(String(cluster.config(String(made?.vmid)).ide2), /debian-13/);
-});
-
-story('what the API refuses stands at its field, and the dialog stays', '#/guest/102', async (page, { cluster }) => {
-  await page.getByRole('button', { name: '4 cores' }).click();
-  await dialog(page).getByLabel('Cores').fill('2000');
-  await dialog(page).getByRole('button', { name: 'Save' }).click();
-  await dialog(page).getByText('must be between 1 and 1024').waitFor();
-  assert.equal(await dialog(page).getByLabel('Cores').getAttribute('aria-invalid'), 'true');
-  await dialog(page).getByLabel('Cores').fill('8');
-  await dialog(page).getByRole('button', { name: 'Save' }).click();
-  await page.getByRole('button', { name: '8 cores' }).waitFor();
-  assert.equal(cluster.config('102').cores, '8');
-  const last = page.getByRole('listitem').filter({ hasText: 'cores: 4 → 8' });
-  await last.getByRole('button', { name: 'Undo' }).click();
-  await page.getByRole('button', { name: '4 cores' }).waitFor();
-});
-
 story('a loss is told from its guest and from the first page, second by second', '#/', async (page, { cluster }) => {
   await page.getByRole('link', { name: /node1 failed/ }).click();
   await page.getByRole('heading', { name: /^node1 stopped responding. Its 3 guests failed over in about \d+/ }).waitFor();

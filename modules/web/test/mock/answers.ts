@@ -94,21 +94,7 @@ export const general: Answers = {
     ],
   }),
   'GET /nodes/\\w+/qemu/(\\d+)/config': (cluster, [id]) => cluster.config(id),
-  'PUT /nodes/\\w+/qemu/(\\d+)/config': (cluster, [id], wanted) => {
-    if (Number(wanted.cores) > 1024) {
-      throw new Refusal('Parameter verification failed.', 400, { cores: 'must be between 1 and 1024' });
-    }
-    cluster.change(id, wanted);
-  },
-  'GET /nodes/\\w+/qemu/(\\d+)/pending': (_, [id]) => (id === '100' ? [{ key: 'memory', value: '4096', pending: '8192' }] : []),
-  'PUT /nodes/\\w+/qemu/(\\d+)/resize': (cluster, [id], { disk, size }) => cluster.start('resize', id, () => cluster.change(id, { [disk]: String(cluster.config(id)[disk]).replace(/size=\w+/, `size=${size}`) })),
   'GET /cluster/nextid': ({ guests }) => String(Math.max(...guests.map(guest => guest.vmid)) + 1),
-  'POST /nodes/(\\w+)/qemu': (cluster, [node], wanted) => {
-    if (cluster.guests.some(guest => String(guest.vmid) === wanted.vmid)) {
-      throw new Refusal('Parameter verification failed.', 400, { vmid: `VM ${wanted.vmid} exists already` });
-    }
-    return cluster.start('qmcreate', wanted.vmid, () => cluster.add(node, wanted));
-  },
   'GET /nodes/\\w+/network': () => [
     { iface: 'eno1', type: 'eth', active: 1 },
     { iface: 'vmbr0', type: 'bridge', active: 1, cidr: '10.0.0.2/24', bridge_ports: 'eno1' },

@@ -5,12 +5,14 @@ import type { Answer } from './api';
 import { containers } from './containers';
 import { guests } from './guests';
 import { taskAnswers } from './tasks';
+import { hardware } from './hardware';
 
 const AREAS = [
   access,
   containers,
   guests,
   taskAnswers,
+  hardware,
   general,
 ];
 
