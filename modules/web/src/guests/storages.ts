@@ -37,9 +37,3 @@ export async function targetsOn(node: string, content: string): Promise<Storage[
 
 /** Choices, each with its free space. */
 export const withRoom = (storages: Storage[]): Option[] => storages.map(each => ({ value: each.storage, label: t('{storage}, {size} free', { storage: each.storage, size: size(each.avail) }) }));
-
-/** ISO images on all of a node's storages, except unreadable ones. */
-export async function imagesOn(node: string, storages: Storage[]): Promise<string[]> {
-  const lists = await Promise.all(usable(storages, 'iso').map(({ storage }) => call<Volume[]>('GET', `/nodes/${node}/storage/${storage}/content`, { content: 'iso' }).catch(() => [])));
-  return lists.flat().map(volume => volume.volid);
-}

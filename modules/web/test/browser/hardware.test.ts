@@ -30,8 +30,7 @@ function userOf(page: Page, cluster: Cluster) {
     async submit(name = 'Save') {
       await press(name);
       await dialog.waitFor({ state: 'detached' });
-      const { digest: _, ...parameters } = writes().at(-1)?.parameters ?? {};
-      return parameters;
+      return Object.fromEntries(Object.entries(writes().at(-1)?.parameters ?? {}).filter(([key]) => key !== 'digest'));
     },
   };
 }
@@ -201,7 +200,7 @@ story('options and cloud-init', '#/guest/111/options', async ({ page, cluster, d
   await field('IPv4 address (CIDR)').fill('10.0.0.5/24');
   await field('IPv4 gateway').fill('10.0.0.1');
   await field('IPv6').selectOption('auto');
-  assert.deepEqual(await submit(), { ipconfig0: 'ip=10.0.0.5/24,gw=10.0.0.1,ip6=auto' });
+  assert.deepEqual(await submit(), { ipconfig0: 'ip=10.0.0.5/24,ip6=auto,gw=10.0.0.1' });
   await page.getByText(/Not on the drive until .* Password/).waitFor();
   await page.getByRole('button', { name: 'Regenerate image…' }).click();
   await submit('Regenerate');

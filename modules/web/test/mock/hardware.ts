@@ -62,9 +62,9 @@ export const hardware: Answers = {
       throw refused('vmid', `VM ${wanted.vmid} exists already`);
     }
     return cluster.start('qmcreate', wanted.vmid, () => {
-      const { vmid: _, ...config } = stored(wanted.vmid, wanted);
+      const { vmid, ...config } = wanted;
       cluster.add(node, wanted);
-      Object.assign(cluster.config(wanted.vmid), config);
+      Object.assign(cluster.config(vmid), stored(vmid, config));
     });
   },
   'GET /nodes/\\w+/capabilities/qemu/cpu': () => ['EPYC', 'host', 'kvm64', 'max', 'x86-64-v2-AES', 'x86-64-v3'].map(name => ({ name, vendor: name === 'EPYC' ? 'AuthenticAMD' : 'default', custom: 0 })),

@@ -1,7 +1,7 @@
 // Changes of a guest's configuration.
 import { lookAgain } from '../../api/live.svelte';
 import { call } from '../../api/session.svelte';
-import { ended } from '../actions';
+import { ended } from '../operations';
 import { pathOf, type Guest } from '../guests';
 import type { Config } from '../hardware';
 

@@ -4,7 +4,7 @@
   import { address } from '../../frame/route';
   import Field from '../../ui/Field.svelte';
   import { t } from '../../ui/words';
-  import { label } from '../actions';
+  import { label } from '../guests';
   import { systems } from '../hardware/names';
   import { named } from '../settings/kinds';
   import { usable } from '../storages';

@@ -4,7 +4,7 @@ import { call } from '../../api/session.svelte';
 import { bytesIn } from '../../ui/SizeField.svelte';
 import { GIB, MIB } from '../../ui/sizes';
 import { t } from '../../ui/words';
-import { ended } from '../actions';
+import { ended } from '../operations';
 import { bytesOf, type Config } from '../hardware';
 import { cloudInitKey } from '../hardware/additions';
 import { valueAt } from '../settings/values';

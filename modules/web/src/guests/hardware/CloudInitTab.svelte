@@ -5,9 +5,8 @@
   import { confirm } from '../../frame/dialogs.svelte';
   import Icon from '../../ui/Icon.svelte';
   import { t } from '../../ui/words';
-  import { label } from '../actions';
   import { refresh } from '../change/change';
-  import { pathOf, type Guest } from '../guests';
+  import { label, pathOf, type Guest } from '../guests';
   import { hasCloudInit, labelOf } from '../hardware';
   import { mayChange } from '../settings/editing';
   import { configsIn, type PendingRow } from '../settings/kinds';

@@ -6,9 +6,9 @@
   import Confirm from '../../ui/Confirm.svelte';
   import Field from '../../ui/Field.svelte';
   import { t } from '../../ui/words';
-  import { ended, label as nameOf } from '../actions';
+  import { ended } from '../operations';
   import { digestOf, refresh } from '../change/change';
-  import { pathOf } from '../guests';
+  import { label as nameOf, pathOf } from '../guests';
   import type { Editor } from '../settings/kinds';
   import { valueAt } from '../settings/values';
   import type { Storage } from '../storages';

@@ -6,9 +6,9 @@
   import Confirm from '../../ui/Confirm.svelte';
   import Field from '../../ui/Field.svelte';
   import { t } from '../../ui/words';
-  import { ended, label as nameOf } from '../actions';
+  import { ended } from '../operations';
   import { digestOf, refresh } from '../change/change';
-  import { guestsIn, pathOf, type Resource } from '../guests';
+  import { label as nameOf, guestsIn, pathOf, type Resource } from '../guests';
   import { free, type Config } from '../hardware';
   import type { Editor } from '../settings/kinds';
 

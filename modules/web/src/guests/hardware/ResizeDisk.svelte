@@ -6,9 +6,9 @@
   import SizeField, { bytesIn } from '../../ui/SizeField.svelte';
   import { exactSize, GIB, MIB } from '../../ui/sizes';
   import { t } from '../../ui/words';
-  import { ended, label as nameOf } from '../actions';
+  import { ended } from '../operations';
   import { digestOf, refresh } from '../change/change';
-  import { pathOf } from '../guests';
+  import { label as nameOf, pathOf } from '../guests';
   import { bytesOf } from '../hardware';
   import type { Editor } from '../settings/kinds';
   import { valueAt } from '../settings/values';

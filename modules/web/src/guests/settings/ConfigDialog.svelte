@@ -4,7 +4,7 @@
   import { ApiError } from '../../api/request';
   import Dialog from '../../ui/Dialog.svelte';
   import { t, told } from '../../ui/words';
-  import { label as nameOf } from '../actions';
+  import { label as nameOf } from '../guests';
   import { change } from '../change/change';
   import { Draft, provideDraft } from './draft.svelte';
   import Input from './Input.svelte';

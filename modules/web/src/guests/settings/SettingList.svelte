@@ -9,9 +9,8 @@
   import Menu from '../../ui/Menu.svelte';
   import Section from '../../ui/Section.svelte';
   import { t } from '../../ui/words';
-  import { label } from '../actions';
   import { refresh } from '../change/change';
-  import { pathOf, type Guest } from '../guests';
+  import { label, pathOf, type Guest } from '../guests';
   import type { Config } from '../hardware';
   import { edit, mayChange } from './editing';
   import { configsIn, rowsOf, type Kind, type PendingRow, type Row } from './kinds';

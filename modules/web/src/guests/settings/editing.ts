@@ -3,9 +3,8 @@ import { current, mayOn } from '../../api/session.svelte';
 import { confirm, open, openLazily } from '../../frame/dialogs.svelte';
 import type { Choice } from '../../ui/choice';
 import { t } from '../../ui/words';
-import { label } from '../actions';
 import { change } from '../change/change';
-import type { Guest } from '../guests';
+import { label, type Guest } from '../guests';
 import ConfigDialog from './ConfigDialog.svelte';
 import type { Kind, Subject } from './kinds';
 
