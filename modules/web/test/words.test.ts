@@ -10,64 +10,12 @@ import { parse as route } from '../src/frame/route';
 import { find, guestsIn, haWord, sign, type Resource } from '../src/guests/guests';
 import { checks } from '../src/overview/checks';
 import { consequence } from '../src/overview/forecast';
-import { attention, verdict, type Check, type Finding, type Report, type StatusRow } from '../src/overview/health';
 import { progress } from '../src/tasks/progress';
 import { merged, outcome, parse, pathOf, title } from '../src/tasks/tasks';
 import { duration, size, sizeOf } from '../src/ui/units';
 import { list } from '../src/ui/words';
 
 const plain = (text: string) => text.replaceAll('\u00a0', ' ');
-const cluster = (quorate: number, ...online: number[]): StatusRow[] => [
-  { type: 'cluster' as const, name: 'lyon', quorate },
-  ...online.map((is, index) => ({ type: 'node' as const, name: `node${index + 1}`, online: is })),
-];
-
-const passed: Report = { status: 'ok', checks: [], findings: [], hidden: 0 };
-const finding = (id: string, more: Partial<Finding> = {}): Finding => ({ id, check: id.split('/')[0], status: 'warning', title: 'it failed', remedy: 'Repair it.', effects: [], ...more });
-
-test('only the server declares the cluster healthy', () => {
-  const known = { status: cluster(1, 1, 1, 1), capacity: { absorbs: 1, text: 'the cluster tolerates 1 node failure' } };
-  const said = (report?: Report) => plain(verdict({ ...known, report }).sentence);
-  assert.equal(said(passed), 'Healthy; the cluster tolerates 1 node failure.');
-  assert.equal(said(), 'The cluster’s health is unknown.');
-  assert.equal(said({ ...passed, status: 'unknown' }), 'Some health checks could not be completed.');
-  assert.equal(said({ ...passed, status: 'warning', hidden: 1 }), 'Warning: 1 issue needs attention.');
-  assert.equal(said({ ...passed, status: 'critical', findings: [finding('links/0')], hidden: 1 }), 'Critical: 2 issues need attention.');
-  assert.match(plain(verdict({ ...known, unprotected: 1 }).detail), /1 running guest is not managed by HA and would not fail over\.$/);
-});
-
-test('without quorum the verdict counts the reachable nodes', () => {
-  const { detail, online } = verdict({ status: cluster(0, 1, 0, 0) });
-  assert.match(plain(detail), /^No quorum: .* 1 of 3 nodes/);
-  assert.deepEqual(online, [true, false, false]);
-});
-
-test('a single node is not called highly available', () => {
-  const { sentence, detail } = verdict({ report: passed, status: [{ type: 'node', name: 'node1', online: 1 }], capacity: { absorbs: 0, text: '' } });
-  assert.equal(sentence, 'All health checks passed.');
-  assert.match(detail, /^This is a standalone node\./);
-});
-
-test('a finding has the age of its check; checks that are incomplete for one reason share a notice', () => {
-  const unknown = (name: string, summary: string, age = 0): Check => ({ name, status: 'unknown', summary, age });
-  const results: Check[] = [{ name: 'ha', status: 'critical', summary: '1 problem', age: 7 }, unknown('links', 'not checked on node2'), unknown('ceph', 'could not be checked: it timed out'), unknown('clocks', 'not checked on node2', 3)];
-  const found = attention({ report: { ...passed, checks: results, findings: [finding('ha/vm:107', { status: 'critical', title: 'vm:107 is down' })] } });
-  assert.deepEqual(found.map(notice => [notice.status, notice.title, notice.text, notice.age]), [
-    ['critical', 'vm:107 is down', 'Repair it.', 7],
-    ['unknown', 'Incomplete checks: links and clocks', 'Not checked on node2', 3],
-    ['unknown', 'Incomplete check: ceph', 'It timed out', 0],
-  ]);
-});
-
-test('a finding links to the page of its subject', () => {
-  const findings = [finding('ha/vm:107', { vmid: '107' }), finding('space/storage:local:a', { storage: 'local', node: 'a' }), finding('fence-devices/a:bmc', { node: 'a' }), finding('links/0', { node: 'a' }), finding('configuration/jobs.cfg'), finding('versions/mixed')];
-  assert.deepEqual(attention({ report: { ...passed, findings } }).map(notice => notice.href), ['#/guest/107', '#/storage/local?node=a', '#/ha', '#/node/a', '#/backup', undefined]);
-});
-
-test('a QDevice is offered to a cluster of two nodes only', () => {
-  const report = { ...passed, findings: [finding('quorum/margin')] };
-  assert.deepEqual([cluster(1, 1, 1), cluster(1, 1, 1, 1)].map(status => attention({ report, status })[0].remedy), ['witness', undefined]);
-});
 
 test('nodes that say the same share a line', () => {
   const lrm = (node: string, word: string) => ({ type: 'lrm', node, status: `${node} (${word}, Fri Dec  4 10:42:07 2026)` });

@@ -30,6 +30,7 @@ export const audits = () => mayOn('/', 'Sys.Audit');
 /** By the first part of the address, in the order of the tabs. */
 export const PAGES: Record<string, Page> = {
   '': { label: () => t('Overview'), allowed: audits, load: () => import('../overview/Overview.svelte') },
+  health: { label: () => t('Health'), allowed: audits, load: () => import('../overview/HealthPage.svelte') },
   'what-if': { label: () => t('What if'), allowed: audits, load: () => import('../overview/WhatIf.svelte') },
   incidents: { label: () => t('Incidents'), allowed: audits, load: () => import('../incidents/Incidents.svelte') },
   incident: { under: 'incidents', load: () => import('../incidents/IncidentPage.svelte') },

@@ -1,21 +1,43 @@
 <script lang="ts">
   // One finding.
+  import { place } from '../frame/place.svelte';
+  import { parse } from '../frame/route';
+  import type { Guest } from '../guests/guests';
   import Icon from '../ui/Icon.svelte';
   import { t, told } from '../ui/words';
+  import Affected from './Affected.svelte';
   import { remedies } from './remedies';
-  import { sentence, sign, type Finding } from './report';
+  import { named, sentence, sign, type Finding } from './report';
 
-  const { finding }: { finding: Finding } = $props();
+  const { finding, guests }: { finding: Finding; guests: Guest[] } = $props();
+
+  const EFFECTS_SHOWN = 3;
 
   const { shape, word } = $derived(sign(finding.status));
-  const buttons = $derived(remedies(finding).filter(remedy => remedy.href !== location.hash));
+  const offered = $derived(remedies(finding, guests.find(guest => String(guest.vmid) === finding.vmid)));
+  const buttons = $derived(offered.filter(({ href }) => !href || !isShown(href)));
+  const hint = $derived(offered.find(remedy => remedy.hint)?.hint);
+
+  let all = $state(false);
+  const effects = $derived((all ? finding.effects : finding.effects.slice(0, EFFECTS_SHOWN)).map(title => named(told(title), guests)));
+
+  function isShown(href: string) {
+    const { page, id } = parse(href);
+    return page === place().page && id === place().id;
+  }
 </script>
 
 <section class="notice" class:is-bad={finding.status === 'critical'}>
   <Icon {shape} {word} />
-  <h2>{sentence(finding.title)}</h2>
-  <p class="text">{told(finding.remedy)}</p>
-  {#if finding.effects.length}<p class="text">{t('Effects: {effects}', { effects: finding.effects.map(told).join('; ') })}</p>{/if}
+  <h2>{named(sentence(finding.title), guests)}</h2>
+  <Affected {finding} />
+  {#if effects.length}
+    <p class="text">
+      {t('Effects: {effects}', { effects: effects.join(' · ') })}
+      {#if finding.effects.length > effects.length}<button class="link" onclick={() => (all = true)}>{t('and {n} more', { n: finding.effects.length - effects.length })}</button>{/if}
+    </p>
+  {/if}
+  <p class="text">{hint ?? told(finding.remedy)}</p>
   {#if buttons.length}
     <div class="actions">
       {#each buttons as { label, href, run } (label)}
@@ -24,3 +46,9 @@
     </div>
   {/if}
 </section>
+
+<style>
+  .actions {
+    flex-wrap: wrap;
+  }
+</style>

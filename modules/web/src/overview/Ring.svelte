@@ -1,5 +1,5 @@
 <script lang="ts">
-  // One arc per node; that of an offline node is thin and red.
+  // One arc per voter; that of an offline node is thin and red.
   import { t } from '../ui/words';
 
   const { online }: { online: boolean[] } = $props();
@@ -20,6 +20,6 @@
   }
 </script>
 
-<svg class="votes" viewBox="3 3 26 26" width="56" height="56" role="img" aria-label={t('{there} of {all} nodes are online', { there, all: online.length })}>
+<svg class="votes" viewBox="3 3 26 26" width="56" height="56" role="img" aria-label={t('{there} of {all} votes', { there, all: online.length })}>
   {#each online as is, index (index)}<path class={is ? 'vote' : 'gone'} d={arc(index)} />{/each}<text x="16" y="19">{there}/{online.length}</text>
 </svg>

@@ -1,7 +1,7 @@
 // The live health report, for every page that shows a verdict.
-import { createSubscriber } from 'svelte/reactivity';
-import { live, lookAgain, type Answer } from '../api/live.svelte';
+import { live, lookAgain, OVERDUE_MS, type Answer } from '../api/live.svelte';
 import { mayOn } from '../api/session.svelte';
+import { ticking } from '../ui/clock';
 import { select, type Check, type Finding, type Report, type Selection } from './report';
 import type { StatusRow } from './rows';
 
@@ -11,17 +11,6 @@ const EVERY_SECONDS = 5;
 
 /** Four polls. */
 const OLD_MS = 20_000;
-
-const ticking = createSubscriber(update => {
-  const clock = setInterval(update, 1000);
-  return () => clearInterval(clock);
-});
-
-/** The time in ms since 1970; what reads it is updated every second. */
-export function now() {
-  ticking();
-  return Date.now();
-}
 
 /** The online nodes in the last response. */
 let members: string | undefined;
@@ -38,6 +27,8 @@ export interface Health {
   readonly answer: Answer<Report>;
   /** Undefined while it loads, after a failed request, when it is old, and from a change of membership to the next answer. */
   readonly report: Report | undefined;
+  /** Whether there is no report, but one is expected at any moment. */
+  readonly pending: boolean;
   /** The number of findings; undefined as the report is. */
   readonly count: number | undefined;
   check(name: string): Check | undefined;
@@ -62,7 +53,7 @@ export function health(): Health {
     }
   });
 
-  const report = $derived(!answer.error && answer.at >= changed && now() - answer.at < OLD_MS ? answer.data : undefined);
+  const report = $derived(!answer.error && answer.at >= changed && ticking() - answer.at < OLD_MS ? answer.data : undefined);
   return {
     answer,
     get allowed() {
@@ -70,6 +61,9 @@ export function health(): Health {
     },
     get report() {
       return report;
+    },
+    get pending() {
+      return allowed && !report && !answer.error && ticking() - (answer.waitingSince || Infinity) < OVERDUE_MS;
     },
     get count() {
       return report && report.findings.length + report.hidden;

@@ -1,36 +1,58 @@
-// The buttons of a finding: the page that deals with it, and its remedy where the console has one.
-import { current } from '../api/session.svelte';
-import { openLazily } from '../frame/dialogs.svelte';
+// The buttons of a finding: the pages that deal with it, and its remedy where the console has one.
+import { lookAgain } from '../api/live.svelte';
+import { call, current, mayOn } from '../api/session.svelte';
+import { confirm, openLazily } from '../frame/dialogs.svelte';
+import { attempt } from '../frame/messages.svelte';
+import { label, pathOf, type Guest } from '../guests/guests';
+import { exitMaintenance } from '../nodes/actions';
 import { t } from '../ui/words';
+import { linksOf, type Link } from './links';
 import type { Finding } from './report';
 
-export interface Remedy {
+export interface Remedy extends Partial<Link> {
   label: string;
-  href?: string;
   run?: () => void;
+  /** Replaces the server's remedy, which names the command for this button. */
+  hint?: string;
 }
 
-const PAGES: [id: RegExp, href: string, label: () => string][] = [
-  [/^(ha|fence-devices|watchdogs)\//, '#/ha', () => t('High availability')],
-  [/^failover\//, '#/what-if', () => t('What if')],
-  [/^ceph\//, '#/ceph', () => 'Ceph'],
-  [/^backups\//, '#/backup', () => t('Backup')],
-  [/^replication\//, '#/replication', () => t('Replication')],
-  [/^configuration\//, '#/health', () => t('Details')],
-];
+const arm = () =>
+  attempt(t('Could not arm HA'), async () => {
+    await call('POST', '/cluster/ha/status/arm-ha');
+    lookAgain(/ha|health/);
+  });
 
-function subject({ vmid, storage, node }: Finding): Remedy[] {
-  if (vmid) {
-    return [{ label: t('Open guest'), href: `#/guest/${vmid}` }];
+const eject = (guest: Guest, drive: string) =>
+  confirm({
+    title: t('Eject the CD of {guest}', { guest: label(guest) }),
+    text: t('The guest loses access to the image in {drive}, and can then migrate.', { drive }),
+    action: t('Eject'),
+    run: async () => {
+      await call('PUT', `${pathOf(guest)}/config`, { [drive]: 'none,media=cdrom' });
+      lookAgain(/config|ha|health/);
+    },
+  });
+
+function action({ id, title, node }: Finding, guest: Guest | undefined): Remedy | undefined {
+  const managesHa = mayOn('/', 'Sys.Console');
+  const drive = /: ((?:ide|sata|scsi)\d+): '[^']+' is on local storage: eject it first/.exec(title)?.[1];
+  if (id === 'quorum/margin' && current()?.user === 'root@pam') {
+    return { label: t('Add a QDevice…'), run: () => openLazily(() => import('../nodes/Witness.svelte'), {}), hint: t('Add a third vote: another node, or a QDevice.') };
   }
-  if (storage) {
-    return [{ label: t('Open storage'), href: `#/storage/${encodeURIComponent(storage)}${node ? `?node=${node}` : ''}` }];
+  if (id === 'ha/disarmed' && managesHa) {
+    return { label: t('Arm HA'), run: arm, hint: t('Arm it when the work is done.') };
   }
-  return node ? [{ label: t('Open node'), href: `#/node/${node}` }] : [];
+  if (node && id === `ha/maintenance:${node}` && managesHa) {
+    return { label: t('Exit maintenance mode'), run: () => exitMaintenance(node), hint: t('HA places no guests on it until maintenance mode ends.') };
+  }
+  if (id.startsWith('ha/maintenance-stuck:') && drive && guest && mayOn(`/vms/${guest.vmid}`, 'VM.Config.CDROM')) {
+    return { label: t('Eject CD…'), run: () => eject(guest, drive) };
+  }
+  return undefined;
 }
 
-export function remedies(finding: Finding): Remedy[] {
-  const page = PAGES.filter(([id]) => id.test(finding.id)).map(([, href, label]) => ({ label: label(), href }));
-  const witness = finding.id === 'quorum/margin' && current()?.user === 'root@pam';
-  return [...page, ...subject(finding), ...(witness ? [{ label: t('Add a QDevice…'), run: () => openLazily(() => import('../nodes/Witness.svelte'), {}) }] : [])];
+/** @param guest the finding's subject, if it is one */
+export function remedies(finding: Finding, guest?: Guest): Remedy[] {
+  const own = action(finding, guest);
+  return [...linksOf(finding), ...(own ? [own] : [])];
 }

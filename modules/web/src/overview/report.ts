@@ -1,4 +1,5 @@
 // The server's health report: its shape, and selections from it. The console adds no verdict of its own.
+import { label, type Guest } from '../guests/guests';
 import type { Shape } from '../ui/shapes';
 import { capital, t, told } from '../ui/words';
 
@@ -68,6 +69,13 @@ export const select = (report: Report, selection: Selection): Finding[] =>
 
 /** A title or summary of the server as a sentence. One that begins with an identifier, such as vm:100, keeps its case. */
 export const sentence = (text: string) => told(text).replace(/^[\p{Ll}’]+ /u, capital);
+
+/** Replaces an HA resource's ID by its guest's name where it is the subject; commands keep it. */
+export const named = (text: string, guests: Guest[]) =>
+  text.replace(/(?<=^|, )(?:vm|ct):(\d+)/g, (sid, vmid: string) => {
+    const guest = guests.find(one => String(one.vmid) === vmid);
+    return guest ? label(guest) : sid;
+  });
 
 export function sign(status: Status): { shape: Shape; tone: string; word: string } {
   switch (status) {

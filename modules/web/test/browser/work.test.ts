@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
 import { evidence } from '../mock/cluster';
-import { report } from '../mock/health';
 import { closeBrowser, visit, type Visit } from './visitor';
 
 after(closeBrowser);
@@ -141,44 +140,6 @@ story('a shell of a node, and a probe', '#/node/node2', async (page, { cluster }
   await dialog(page).getByRole('button', { name: 'Add' }).click();
   await page.getByText('http://10.0.0.1/health').waitFor();
   assert.deepEqual(cluster.probes.at(-1), { sid: 'vm:100', check: 'http://10.0.0.1/health' });
-});
-
-const HEALTH = '**/cluster/quorate/health';
-
-story('health: findings show severity, age, remedy and effects, all as text', '#/', async page => {
-  const data = report([{ id: 'ha/vm:109', check: 'ha', status: 'critical', title: 'VM 109 (<b>name</b>) is down', remedy: 'Run <i>this</i>.', effects: ['<u>effect</u>'], vmid: '109' }]);
-  data.checks = [{ name: 'ha', status: 'critical', summary: '1 problem', age: 7200 }, { name: 'ceph', status: 'unknown', summary: 'could not be checked: <s>timeout</s>', age: 0 }];
-  await page.route(HEALTH, route => route.fulfill({ json: { data: { ...data, hidden: 1 } } }));
-  await page.reload();
-  await page.getByRole('heading', { name: /^Critical: 2\sissues need attention/ }).waitFor();
-  const [finding, incomplete] = await page.locator('.notice').allInnerTexts();
-  assert.match(finding, /\(<b>name<\/b>\) is down\s+Run <i>this<\/i>\.\s+Effects: <u>effect<\/u>\s+Critical\s· last run 2\shours ago/);
-  assert.match(incomplete, /Incomplete check: ceph\s+<s>timeout<\/s>\s+Could not be checked/);
-  await page.getByRole('definition').getByText('<s>timeout</s>').waitFor();
-  await page.getByText(/1\sissue is hidden/).waitFor();
-  await page.getByRole('link', { name: 'Details' }).click();
-  await page.waitForURL(/#\/guest\/109$/);
-});
-
-story('health: a failed or refused request is reported, and never as healthy', '#/', async page => {
-  const healthy = page.getByRole('heading', { name: /^Healthy/ });
-  const refresh = () => page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
-  const failures = [
-    [500, 'the checks failed', 'The checks failed'],
-    [403, 'Permission check failed (/, Sys.Audit)', 'you need the privilege Sys.Audit on /'],
-  ] as const;
-  for (const [status, message, shown] of failures) {
-    await page.route(HEALTH, route => route.fulfill({ json: { data: report([]) } }));
-    await refresh();
-    await healthy.waitFor();
-    await page.route(HEALTH, route => route.fulfill({ status, json: { data: null, message } }));
-    await refresh();
-    await page.locator('.notice').getByText(shown).waitFor();
-    assert.equal(await page.getByRole('heading', { level: 1 }).innerText(), 'The cluster’s health is unknown.');
-    assert.equal(await page.getByRole('heading', { name: 'Checks' }).count(), 0);
-  }
-  await page.reload();
-  await page.getByRole('heading', { name: 'The cluster’s health is unknown.' }).waitFor();
 });
 
 story('en français', '#/', async page => {

@@ -2,7 +2,6 @@
 import type { FenceDevice, HaRule } from '../../src/ha/rules';
 import { Refusal, type Answers } from './api';
 import { GIB, LOST_AGO, now } from './cluster';
-import { health } from './health';
 import { CHALLENGE, isAnswer } from './securityKeys';
 
 const STAMP = 'Fri Dec 18 10:42:07 2026';
@@ -57,11 +56,10 @@ export const general: Answers = {
   'GET /cluster/resources': ({ guests, nodes, storages }) => [
     ...guests.map(guest => ({ ...guest, ...(guest.status === 'running' ? traffic(guest.vmid) : {}) })),
     ...nodes,
-    ...nodes.flatMap(({ node }) =>
-      storages.map(({ storage, type, shared, content, active, used, total }) => ({ id: `storage/${node}/${storage}`, type: 'storage', node, storage, status: active ? 'available' : 'unknown', disk: used, maxdisk: total, shared, content, plugintype: type })),
+    ...nodes.filter(node => node.status === 'online').flatMap(({ node }) =>
+      storages.map(({ storage, type, shared, content, active, used, total }) => ({ id: `storage/${node}/${storage}`, type: 'storage', node, storage, status: active ? 'available' : 'unknown', disk: used, maxdisk: total, shared, content, plugintype: type, ...(active ? {} : { absent: 70, reason: 'it is not responding' }) })),
     ),
   ],
-  'GET /cluster/status': ({ nodes }) => [{ type: 'cluster', name: 'lyon', quorate: 1, nodes: 3 }, ...nodes.map(node => ({ type: 'node', name: node.node, online: 1 }))],
   'POST /cluster/ha/status/disarm-ha': (cluster, _, { minutes }) => void (cluster.armedAgain = now() + Number(minutes) * 60),
   'POST /cluster/ha/status/arm-ha': cluster => void (cluster.armedAgain = 0),
   'GET /cluster/ha/status/current': ({ nodes, guests, resting, armedAgain }) => [
@@ -77,7 +75,6 @@ export const general: Answers = {
   'POST /cluster/config/qdevice': (_, __, { authority, certificate }) => (certificate ? { done: 'yes' } : authority ? { paste: 'corosync-qnetd-certutil -s', answer: 'certificate' } : { paste: 'corosync-qnetd-certutil -i', answer: 'authority' }),
   'GET /cluster/ha/quorate/capacity': () => ({ absorbs: 1, kept: 1, text: 'the cluster tolerates 1 node failure with all HA guests recovered; without node1 and node2 there is no quorum' }),
   'GET /cluster/ha/quorate/forecast': (cluster, _, { lose }) => (lose ? [cluster.forecast(lose.split(','))] : cluster.nodes.map(({ node }) => cluster.forecast([node]))),
-  'GET /cluster/quorate/health': health,
   'GET /cluster/ha/quorate/why/vm:(\\d+)': (cluster, [id]) => ({
     sid: `vm:${id}`,
     node: cluster.guest(id).node,

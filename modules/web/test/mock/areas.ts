@@ -6,6 +6,7 @@ import { containers } from './containers';
 import { guests } from './guests';
 import { taskAnswers } from './tasks';
 import { hardware } from './hardware';
+import { health } from './health';
 
 const AREAS = [
   access,
@@ -13,6 +14,7 @@ const AREAS = [
   guests,
   taskAnswers,
   hardware,
+  health,
   general,
 ];
 

@@ -1,0 +1,36 @@
+<script lang="ts">
+  // The main health checks, and every other one that did not pass.
+  import Icon from '../ui/Icon.svelte';
+  import Section from '../ui/Section.svelte';
+  import { n, t, told } from '../ui/words';
+  import { health } from './health.svelte';
+  import { sign, signOf, type Check } from './report';
+  import { titleOf } from './titles';
+  import Unavailable from './Unavailable.svelte';
+
+  const ALWAYS = ['quorum', 'links', 'clocks', 'fence-devices', 'watchdogs', 'ha', 'failover', 'backups', 'certificates', 'versions'];
+  const IF_USED = ['qdevice', 'ceph', 'replication'];
+
+  const checked = health();
+  const checks = $derived(checked.report?.checks ?? []);
+  const isShown = (check: Check) => check.status !== 'ok' || ALWAYS.includes(check.name) || (IF_USED.includes(check.name) && !check.unused);
+
+  // Checks that are incomplete for the same reason share a row; without quorum, nearly all are.
+  const unknown = $derived(checks.filter(check => check.status === 'unknown'));
+  const shared = $derived(
+    [...new Set(unknown.map(check => check.summary))].map(summary => ({ summary, count: unknown.filter(check => check.summary === summary).length })).filter(({ count }) => count > 1),
+  );
+  const own = $derived(checks.filter(check => isShown(check) && !(check.status === 'unknown' && shared.some(({ summary }) => summary === check.summary))));
+</script>
+
+{#snippet all()}<a href="#/health">{t('All checks')}</a>{/snippet}
+
+<Section title={t('Checks')} end={all}>
+  <Unavailable of={checked} rows={8} />
+  {#if checks.length}
+    <dl class="props">
+      {#each own as check (check.name)}<div><dt><Icon {...signOf(check)} /> {titleOf(check.name)}</dt><dd>{told(check.summary)}</dd></div>{/each}
+      {#each shared as { summary, count } (summary)}<div><dt><Icon {...sign('unknown')} /> {n(count, '{n}\u00a0check', '{n}\u00a0checks')}</dt><dd>{told(summary)}</dd></div>{/each}
+    </dl>
+  {/if}
+</Section>

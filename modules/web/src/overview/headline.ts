@@ -1,0 +1,39 @@
+// The report in one sentence. Only the server's status `ok` is presented as healthy.
+import { list, n, t } from '../ui/words';
+import { sign, type Report } from './report';
+import type { StatusRow } from './rows';
+
+/** @param tolerated node failures, by the server's failover capacity */
+export function headline(report: Report | undefined, tolerated = 0): string {
+  if (!report) {
+    return t('The cluster’s health is unknown.');
+  }
+  if (report.status === 'ok') {
+    return tolerated ? n(tolerated, 'Healthy; the cluster tolerates 1 node failure.', 'Healthy; the cluster tolerates {n} node failures.') : t('All health checks passed.');
+  }
+  const { findings } = report;
+  if (findings.some(finding => finding.id === 'quorum/lost')) {
+    return t('No quorum: nothing can be started or changed.');
+  }
+  const offline = findings.filter(finding => finding.id.startsWith('nodes/offline:') && finding.status === 'critical').map(finding => finding.node ?? '');
+  if (offline.length) {
+    return n(offline.length, '{nodes} is offline.', '{nodes} are offline.', { nodes: list(offline) });
+  }
+  const count = findings.length + report.hidden;
+  const atRisk = report.status === 'warning' && report.checks.some(check => check.name === 'failover' && check.status === 'warning');
+  const severity = atRisk ? t('HA at risk') : sign(report.status).word;
+  return count ? n(count, '{severity}: {n}\u00a0issue needs attention.', '{severity}: {n}\u00a0issues need attention.', { severity }) : t('Some health checks could not be completed.');
+}
+
+/** What /cluster/status says. */
+export function membership(status: StatusRow[]): string {
+  const cluster = status.find(row => row.type === 'cluster');
+  const nodes = status.filter(row => row.type === 'node');
+  const online = nodes.filter(node => node.online).length;
+  if (!cluster) {
+    return `${t('This is a standalone node.')} ${t('If it fails, its guests stay down until it returns. Join a cluster so that they can fail over.')}`;
+  }
+  return cluster.quorate
+    ? n(nodes.length, 'The cluster is quorate with {online} of {n} node.', 'The cluster is quorate with {online} of {n} nodes.', { online })
+    : n(online, 'Only {n} of {all} nodes is reachable from this node.', 'Only {n} of {all} nodes are reachable from this node.', { all: nodes.length });
+}

@@ -1,0 +1,38 @@
+// The pages that deal with a finding.
+import { t } from '../ui/words';
+import type { Finding } from './report';
+
+export interface Link {
+  label: string;
+  href: string;
+  /** Replaces the server's remedy, which names the command that prints what this page shows. */
+  hint?: string;
+}
+
+/** By the finding's ID; the first that matches. */
+const PAGES: [id: RegExp, link: () => Link][] = [
+  [/^(fence-devices|watchdogs)\//, () => ({ label: t('Fencing'), href: '#/ha/fencing' })],
+  [/^ha\/(?!maintenance)/, () => ({ label: t('High availability'), href: '#/ha' })],
+  [/^failover\/capacity/, () => ({ label: t('What if'), href: '#/what-if', hint: t('What if shows which guests would not fail over, and why.') })],
+  [/^failover\//, () => ({ label: t('What if'), href: '#/what-if', hint: t('It stays down if its node fails.') })],
+  [/^ceph\//, () => ({ label: 'Ceph', href: '#/ceph' })],
+  [/^backups\//, () => ({ label: t('Backup'), href: '#/backup' })],
+  [/^replication\//, () => ({ label: t('Replication'), href: '#/replication' })],
+  [/^notifications\//, () => ({ label: t('Notifications'), href: '#/notifications' })],
+  [/^configuration\//, () => ({ label: t('Details'), href: '#/health', hint: t('The Health page lists the reason for each line.') })],
+];
+
+function subject({ vmid, storage, node }: Finding): Link[] {
+  if (vmid) {
+    return [{ label: t('Open guest'), href: `#/guest/${vmid}` }];
+  }
+  if (storage) {
+    return [{ label: t('Open storage'), href: `#/storage/${encodeURIComponent(storage)}${node ? `?node=${node}` : ''}` }];
+  }
+  return node ? [{ label: t('Open node'), href: `#/node/${node}` }] : [];
+}
+
+export function linksOf(finding: Finding): Link[] {
+  const page = PAGES.find(([id]) => id.test(finding.id))?.[1]();
+  return [...(page ? [page] : []), ...subject(finding)];
+}

@@ -1,0 +1,29 @@
+// The names of the health checks.
+import { t } from '../ui/words';
+
+const TITLES: Record<string, () => string> = {
+  'quorum': () => t('Quorum'),
+  'nodes': () => t('Nodes'),
+  'qdevice': () => 'QDevice',
+  'links': () => t('Links'),
+  'clocks': () => t('Clocks'),
+  'names': () => t('Name resolution'),
+  'versions': () => t('Versions'),
+  'certificates': () => t('Certificates'),
+  'space': () => t('Disk space'),
+  'storages': () => t('Storages'),
+  'ceph': () => 'Ceph',
+  'watchdogs': () => t('Watchdogs'),
+  'fence-devices': () => t('Fencing'),
+  'ha': () => 'HA',
+  'failover': () => t('Failover'),
+  'guests': () => t('Guests'),
+  'backups': () => t('Backups'),
+  'replication': () => t('Replication'),
+  'firewall': () => t('Firewall'),
+  'configuration': () => t('Configuration'),
+  'notifications': () => t('Notifications'),
+};
+
+/** A check of a newer release keeps its ID. */
+export const titleOf = (check: string) => TITLES[check]?.() ?? check;
