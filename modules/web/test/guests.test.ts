@@ -6,7 +6,6 @@ import type { Guest } from '../src/guests/guests';
 import { freeId, idFlaw, nameFlaw } from '../src/guests/names';
 import { nested } from '../src/guests/snapshots';
 import { way } from '../src/guests/ways';
-import { change, valueOf } from '../src/options/options';
 
 const guests = [100, 101, 103].map(vmid => ({ vmid, name: `vm${vmid}` }) as Guest);
 
@@ -46,14 +45,4 @@ test('a CD and local disks keep no guest that can do without or take them along'
   assert.deepEqual(way(conditions, 'node3', {}).obstacles, ['hostpci0 is a device of this host']);
   assert.deepEqual(way(conditions, 'node2', { hastate: 'started' }).obstacles, ['scsi0: not shared']);
   assert.deepEqual(way({ ...conditions, running: 0 }, 'node2', {}).obstacles, ['scsi0: not shared']);
-});
-
-test('an option of the cluster keeps its other parts', () => {
-  const network = { key: 'migration', part: 'network', label: '' };
-  const options = { migration: { type: 'secure', network: '10.0.0.0/24' }, keyboard: 'fr' };
-  assert.equal(valueOf(options, network), '10.0.0.0/24');
-  assert.deepEqual(change(options, network, '10.0.2.0/24'), { migration: 'type=secure,network=10.0.2.0/24' });
-  assert.deepEqual(change(options, network, ''), { migration: 'type=secure' });
-  assert.deepEqual(change({}, network, ''), { delete: 'migration' });
-  assert.deepEqual(change(options, { key: 'keyboard', label: '' }, ''), { delete: 'keyboard' });
 });

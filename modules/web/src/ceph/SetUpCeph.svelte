@@ -2,12 +2,12 @@
   // Sets up Ceph with monitors on three nodes. Completed steps are skipped, so it can be retried.
   import { lookAgain } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
-  import { ended } from '../guests/actions';
-  import Dialog from '../ui/Dialog.svelte';
+  import { ended } from '../guests/operations';
+  import Confirm from '../ui/Confirm.svelte';
   import Field from '../ui/Field.svelte';
   import Icon from '../ui/Icon.svelte';
-  import { t } from '../ui/words';
-  import type { Daemon } from './ceph';
+  import { list, t } from '../ui/words';
+  import { hasMonitor, type Daemon } from './ceph';
 
   const { nodes, close }: { nodes: string[]; close: () => void } = $props();
 
@@ -36,7 +36,7 @@
     if (!begun) {
       await step(t('Ceph configuration'), () => task(`/nodes/${first}/ceph/init`, { ...(network ? { network } : {}), ...(copies ? { 'cluster-network': copies } : {}) }));
     }
-    const there = await call<Daemon[]>('GET', `/nodes/${first}/ceph/mon`).catch(() => []);
+    const there = hasMonitor(begun) ? await call<Daemon[]>('GET', `/nodes/${first}/ceph/mon`) : [];
     for (const node of nodes.slice(0, MONITORS).filter(each => !there.some(monitor => monitor.host === each))) {
       await step(t('Monitor on {node}', { node }), () => task(`/nodes/${node}/ceph/mon/${node}`));
     }
@@ -48,8 +48,7 @@
   }
 </script>
 
-<Dialog title={t('Set up Ceph')} action={t('Set up')} {run} {close}>
-  <p>{t('Ceph replicates guest disks across nodes, so that guests can run on any node. It requires three nodes, each with an unused disk.')}</p>
+<Confirm title={t('Set up Ceph')} text={t('Ceph’s packages are installed on {names}, and monitors are created on up to three of them. No disk is changed yet.', { names: list(nodes) })} action={t('Set up')} {run} {close}>
   <div class="pair even">
     <Field name="network" label={t('Public network')} bind:value={network} placeholder="10.0.3.0/24" hint={t('10 Gbit/s or faster, for monitor and guest traffic.')} />
     <Field name="cluster-network" label={t('Cluster network (replication)')} bind:value={copies} placeholder={t('same as public network')} />
@@ -57,4 +56,4 @@
   {#if steps.length}
     <ul class="lines" role="status">{#each steps as each (each.what)}<li><Icon shape={each.done ? 'ok' : 'busy'} tone={each.done ? 'ok' : 'busy'} word={each.done ? t('done') : t('running')} /> {each.what}</li>{/each}</ul>
   {/if}
-</Dialog>
+</Confirm>

@@ -1,5 +1,7 @@
-// Ceph's status from the API, and its descriptions for users.
-import { n, t } from '../ui/words';
+// Ceph in the API.
+import { lookAgain } from '../api/live.svelte';
+import { mayOn } from '../api/session.svelte';
+import { ended } from '../guests/operations';
 
 /** A row of /cluster/ceph/health. */
 export interface Trouble {
@@ -32,6 +34,9 @@ export interface Pool {
   size: number;
   min_size: number;
   pg_num: number;
+  pg_autoscale_mode?: string;
+  crush_rule_name?: string;
+  type?: string;
   bytes_used: number;
   /** A fraction. */
   percent_used: number;
@@ -53,14 +58,21 @@ export function osdsIn(branch: Branch | Osd | undefined): Osd[] {
   return 'status' in branch ? [branch] : (branch.children ?? []).flatMap(osdsIn);
 }
 
-/** The health in one sentence. */
-export function verdict(troubles: Trouble[], osds: Osd[]): string {
-  const down = osds.filter(osd => osd.status !== 'up').length;
-  if (troubles.some(trouble => trouble.severity === 'error')) {
-    return t('Some Ceph data is unavailable.');
-  }
-  if (down) {
-    return n(down, '{n} of {all} OSDs is down.', '{n} of {all} OSDs are down.', { all: osds.length });
-  }
-  return troubles.length ? n(troubles.length, 'Ceph is available; {n}\u00a0issue needs attention.', 'Ceph is available; {n}\u00a0issues need attention.') : t('Ceph is healthy: all data is fully replicated.');
+/** What each part of the page is given. */
+export interface CephProperties {
+  /** The online node that answers for the cluster. */
+  node: string;
+  /** All online nodes. */
+  nodes: string[];
 }
+
+export const mayChange = () => mayOn('/', 'Sys.Modify');
+
+/** Waits for the task that a request starts. */
+export async function finished(request: Promise<string | null>) {
+  await ended(await request);
+  lookAgain(/ceph|resources|health/);
+}
+
+/** Whether Ceph can be asked. @param config the text of ceph.conf */
+export const hasMonitor = (config: string) => /^\s*mon[ _]host\s*=[ \t]*\S/m.test(config);

@@ -2,7 +2,7 @@
   import { lookAgain } from '../api/live.svelte';
   import { ApiError } from '../api/request';
   import { call } from '../api/session.svelte';
-  import { ended } from '../guests/actions';
+  import { ended } from '../guests/operations';
   import Dialog from '../ui/Dialog.svelte';
   import Field, { type Flaw } from '../ui/Field.svelte';
   import { t } from '../ui/words';

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { ApiError } from '../api/request';
   import { call, expired } from '../api/session.svelte';
-  import { ended } from '../guests/actions';
+  import { ended } from '../guests/operations';
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
   import { t } from '../ui/words';

@@ -1,27 +1,43 @@
 <script lang="ts">
-  // Lists the guests that will migrate, and those that need manual action.
-  import { lookAgain } from '../api/live.svelte';
-  import { call } from '../api/session.svelte';
-  import type { Guest } from '../guests/guests';
-  import Dialog from '../ui/Dialog.svelte';
-  import { n, t } from '../ui/words';
+  // Before maintenance mode: which guests the server will migrate, and which it cannot.
+  import { live, lookAgain, type Answer } from '../api/live.svelte';
+  import { call, mayOn } from '../api/session.svelte';
+  import { guestsIn, type Resource } from '../guests/guests';
+  import Awaited from '../ui/Awaited.svelte';
+  import Check from '../ui/Check.svelte';
+  import Confirm from '../ui/Confirm.svelte';
+  import Icon from '../ui/Icon.svelte';
+  import { list, n, t, told } from '../ui/words';
+  import LeftGuests from './LeftGuests.svelte';
+  import { vmidOf, type LeftGuest } from './maintenance';
 
-  const { node, guests, close }: { node: string; guests: Guest[]; close: () => void } = $props();
+  const { node, resources, close }: { node: string; resources: Answer<Resource[]>; close: () => void } = $props();
 
-  const running = $derived(guests.filter(guest => guest.status === 'running'));
-  const going = $derived(running.filter(guest => guest.hastate));
-  const staying = $derived(running.filter(guest => !guest.hastate));
+  const audits = mayOn('/', 'Sys.Audit');
+  const preview = live<{ guests: LeftGuest[]; 'ceph-obstacle': string }>(() => (audits ? `/cluster/ha/quorate/node-maintenance/${node}` : ''), 5);
+  const staying = $derived(preview.data?.guests.filter(guest => guest.stays) ?? []);
+  const guests = $derived(guestsIn(resources.data));
+  const leaving = $derived(preview.data?.guests.filter(guest => !guest.stays).map(vmidOf) ?? []);
+  const named = (vmid: number) => `${guests.find(guest => guest.vmid === vmid)?.name ?? ''} (${vmid})`;
+  const ceph = $derived(preview.data?.['ceph-obstacle']);
+  let force = $state(false);
 
-  async function empty() {
-    await call('POST', `/cluster/ha/quorate/node-maintenance/${node}`, { action: 'enable' });
-    lookAgain(/ha|resources/);
+  async function run() {
+    await call('POST', `/cluster/ha/quorate/node-maintenance/${node}`, { action: 'enable', ...(ceph && force ? { force: '1' } : {}) });
+    lookAgain(/ha|resources|health/);
   }
 </script>
 
-<Dialog title={t('Put {node} into maintenance mode', { node })} action={t('Enter maintenance mode')} run={empty} {close}>
-  <p>{going.length === 0 ? t('No HA guests are running on this node.') : n(going.length, '{n} HA guest is migrated to another node and returns after maintenance.', '{n} HA guests are migrated to other nodes and return after maintenance.')} {going.length ? t('Live migration is used where possible.') : ''}</p>
+<Confirm title={t('Put {node} into maintenance mode', { node })} text={t('HA migrates its guests to other nodes, and back after the maintenance. VMs keep running; containers are restarted.')} action={t('Enter maintenance mode')} {run} {close}>
+  {#if audits}<Awaited of={preview} rows={2} />{/if}
+  {#if preview.data?.guests.length === 0}<p>{t('No guests are running on this node.')}</p>{/if}
+  {#if leaving.length}<p><Icon shape="ok" tone="ok" /> {n(leaving.length, '{n} guest will leave: {names}.', '{n} guests will leave: {names}.', { names: list(leaving.map(named)) })}</p>{/if}
   {#if staying.length}
-    <p><b>{n(staying.length, '{n} guest is not managed by HA and stays on this node: migrate it or shut it down.', '{n} guests are not managed by HA and stay on this node: migrate them or shut them down.')}</b></p>
-    <ul class="lines">{#each staying as guest (guest.id)}<li><a href="#/guest/{guest.vmid}" onclick={close}>{guest.name}</a> <span class="dim num">{guest.vmid}</span></li>{/each}</ul>
+    <p><Icon shape="warn" tone="warn" /> <b>{n(staying.length, '{n} guest will stay on the node:', '{n} guests will stay on the node:')}</b></p>
+    <LeftGuests left={staying} {resources} />
   {/if}
-</Dialog>
+  {#if ceph}
+    <p><Icon shape="warn" tone="bad" /> {t('Ceph cannot tolerate the downtime of {node} now: {reason}', { node, reason: told(ceph) })}</p>
+    <Check name="force" label={t('Enter maintenance mode anyway')} hint={t('Guest I/O blocks while the node is down.')} bind:checked={force} />
+  {/if}
+</Confirm>

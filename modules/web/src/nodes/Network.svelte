@@ -1,23 +1,22 @@
 <script lang="ts">
   // A node's interfaces and their pending changes.
   import { live, lookAgain } from '../api/live.svelte';
-  import { call, callWhole, may } from '../api/session.svelte';
-  import { open } from '../frame/dialogs.svelte';
-  import { attempt } from '../frame/messages.svelte';
-  import { ended } from '../guests/actions';
-  import Awaited from '../ui/Awaited.svelte';
-  import Menu from '../ui/Menu.svelte';
-  import Section from '../ui/Section.svelte';
+  import { call, callWhole, mayOn } from '../api/session.svelte';
+  import { confirm } from '../frame/dialogs.svelte';
+  import { ended } from '../guests/operations';
+  import type { Choice } from '../ui/choice';
+  import type { Column } from '../ui/columns';
+  import TableSection from '../ui/TableSection.svelte';
   import { t } from '../ui/words';
-  import ChangeInterface from './ChangeInterface.svelte';
-  import type { Interface } from './network';
+  import { editInterface, typeLabel, type Interface } from './network';
+  import type { NodeProperties } from './node';
 
-  const { node }: { node: string } = $props();
+  const { node, path }: NodeProperties = $props();
 
-  const path = $derived(`/nodes/${node}/network`);
-  const network = live<Interface[]>(() => path, 60);
-  let waiting = $state('');
-  let busy = $state(false);
+  const network = live<Interface[]>(() => `${path}/network`, 60);
+  const modifies = $derived(mayOn(path, 'Sys.Modify'));
+  const all = $derived(network.data ?? []);
+  let pending = $state('');
 
   // Pending changes are returned beside the rows. Responses can arrive out of order.
   $effect(() => {
@@ -25,83 +24,81 @@
       return;
     }
     let newest = true;
-    callWhole<{ changes?: string }>(path).then(
-      answer => {
-        if (newest) {
-          waiting = answer.changes ?? '';
-        }
-      },
+    callWhole<{ changes?: string }>(`${path}/network`).then(
+      answer => newest && (pending = answer.changes ?? ''),
       () => {},
     );
-    return () => {
-      newest = false;
-    };
+    return () => (newest = false);
   });
 
-  const cards = $derived((network.data ?? []).filter(one => one.type !== 'bridge').map(one => one.iface));
-  const about = (card: Interface) => [card.cidr, card.cidr6, card.bridge_ports && t('ports {ports}', { ports: card.bridge_ports }), card.slaves && t('ports {ports}', { ports: card.slaves })].filter(Boolean).join(', ') || card.type;
+  async function refreshed(request: Promise<string | null>) {
+    await ended(await request);
+    lookAgain(/network|tasks/);
+  }
 
-  const change = (refused: string, verb: 'PUT' | 'DELETE', where: string) =>
-    attempt(refused, async () => {
-      busy = true;
-      try {
-        await ended(await call<string | null>(verb, where)); // applying them is a task
-      } finally {
-        busy = false;
-      }
-      lookAgain(/network|tasks/);
+  const apply = () =>
+    confirm({
+      title: t('Apply the network changes on {node}', { node }),
+      text: t('The changed interfaces are reloaded, which can interrupt the connections of the node and its guests. Changes that disconnect the node from the cluster are rolled back automatically.'),
+      action: t('Apply'),
+      run: () => refreshed(call('PUT', `${path}/network`)),
     });
 
-  const choices = (card: Interface) => [
-    { label: t('Edit…'), run: () => open(ChangeInterface, { node, before: card, cards }) },
-    { label: t('Remove'), hint: t('takes effect when the changes are applied'), danger: true, run: () => change(t('Could not remove {what}', { what: card.iface }), 'DELETE', `${path}/${encodeURIComponent(card.iface)}`) },
+  const revert = () =>
+    confirm({
+      title: t('Revert the pending network changes on {node}', { node }),
+      text: t('The pending changes are discarded. The running network is not affected.'),
+      action: t('Revert'),
+      run: () => refreshed(call('DELETE', `${path}/network`)),
+    });
+
+  const remove = (card: Interface) =>
+    confirm({
+      title: t('Remove the interface {name} on {node}', { name: card.iface, node }),
+      text: t('The removal is pending until you apply it. Guests and services that use the interface then lose their connection.'),
+      action: t('Remove'),
+      run: () => refreshed(call('DELETE', `${path}/network/${encodeURIComponent(card.iface)}`)),
+    });
+
+  const actions = (card: Interface): Choice[] =>
+    modifies ? [{ label: t('Edit…'), run: () => editInterface(node, all, card) }, { label: t('Remove…'), danger: true, run: () => remove(card) }] : [];
+
+  const yes = (on?: number) => (on ? t('yes') : t('no'));
+  const columns: Column<Interface>[] = [
+    { id: 'iface', label: t('Name'), text: card => card.iface },
+    { id: 'type', label: t('Type'), text: card => typeLabel(card.type) },
+    { id: 'active', label: t('Active'), text: card => yes(card.active) },
+    { id: 'autostart', label: t('Autostart'), text: card => yes(card.autostart) },
+    { id: 'aware', label: t('VLAN aware'), optional: true, text: card => (card.type === 'bridge' ? yes(card.bridge_vlan_aware) : '') },
+    { id: 'ports', label: t('Ports'), text: card => card.bridge_ports ?? card.slaves ?? card['vlan-raw-device'] ?? '' },
+    { id: 'cidr', label: t('Address'), text: card => [card.cidr, card.cidr6].filter(Boolean).join(', ') },
+    { id: 'gateway', label: t('Gateway'), text: card => [card.gateway, card.gateway6].filter(Boolean).join(', ') },
+    { id: 'mtu', label: 'MTU', optional: true, text: card => String(card.mtu ?? '') },
+    { id: 'comments', label: t('Comment'), text: card => card.comments?.trim() ?? '' },
   ];
 </script>
 
-{#snippet add()}{#if may('Sys.Modify')}<button class="link" onclick={() => open(ChangeInterface, { node, cards })}>{t('Add an interface')}</button>{/if}{/snippet}
-
-<Section title={t('Network')} end={add}>
-  <Awaited of={network} />
-  {#if waiting}
-    <div class="prepared">
+<TableSection name="network" title={t('Network interfaces')} of={network} rows={all} key={card => card.iface} {columns} {actions} empty={t('No network interfaces.')} buttons={modifies ? [{ label: t('Add an interface'), run: () => editInterface(node, all) }] : []}>
+  {#if pending}
+    <div class="pending">
       <p><b>{t('Pending changes (not applied yet):')}</b></p>
-      <pre class="diff">{waiting}</pre>
-      {#if may('Sys.Modify')}
-        <div class="actions">
-          <button class="button is-main" aria-busy={busy} onclick={() => change(t('Could not apply the changes'), 'PUT', path)}>{t('Apply')}</button>
-          <button class="button" onclick={() => change(t('Could not revert the changes'), 'DELETE', path)}>{t('Revert')}</button>
-          <span class="dim">{t('Changes that disconnect the node from the cluster are rolled back automatically.')}</span>
-        </div>
-      {/if}
+      <pre>{pending}</pre>
+      {#if modifies}<p><button class="button is-main" onclick={apply}>{t('Apply…')}</button> <button class="button" onclick={revert}>{t('Revert…')}</button></p>{/if}
     </div>
   {/if}
-  <dl class="props">
-    {#each network.data ?? [] as card (card.iface)}
-      <div>
-        <dt>{card.iface}</dt>
-        <dd class="service"><span>{about(card)}{#if card.comments}&ensp;<span class="dim">{card.comments}</span>{/if}</span>{#if may('Sys.Modify')}<Menu label={t('Actions')} about={card.iface} quiet choices={choices(card)} />{/if}</dd>
-      </div>
-    {/each}
-  </dl>
-</Section>
+</TableSection>
 
 <style>
-  .prepared {
+  .pending {
     margin-block: var(--s-3) var(--s-4);
   }
-  .diff {
-    max-block-size: 240px;
+  pre {
     margin: var(--s-2) 0;
     padding: var(--s-2) var(--s-3);
-    overflow: auto;
     border-radius: var(--radius-m);
     background: var(--ground);
     font: var(--t-s) / 1.6 var(--mono);
-  }
-  .actions {
-    display: flex;
-    flex-wrap: wrap;
-    align-items: center;
-    gap: var(--s-2);
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
   }
 </style>

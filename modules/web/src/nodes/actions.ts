@@ -3,7 +3,7 @@ import { lookAgain, type Answer } from '../api/live.svelte';
 import { call, current, mayOn } from '../api/session.svelte';
 import { openLazily } from '../frame/dialogs.svelte';
 import { attempt } from '../frame/messages.svelte';
-import { guestsIn, type NodeRow, type Resource } from '../guests/guests';
+import type { NodeRow, Resource } from '../guests/guests';
 import type { Choice } from '../ui/choice';
 import { t } from '../ui/words';
 
@@ -13,21 +13,26 @@ export const exitMaintenance = (node: string) =>
     lookAgain(/ha|resources|health/);
   });
 
+export interface NodeAction extends Choice {
+  /** It is a button on the node's page. */
+  main?: boolean;
+}
+
 /** What the user may do with the node in its present state. */
-export function nodeActions(row: NodeRow, resources: Answer<Resource[]>, inMaintenance: boolean): Choice[] {
+export function nodeActions(row: NodeRow, resources: Answer<Resource[]>, inMaintenance: boolean): NodeAction[] {
   const { node } = row;
-  const guests = guestsIn(resources.data).filter(guest => guest.node === node);
   const online = row.status === 'online';
   const powers = mayOn(`/nodes/${node}`, 'Sys.PowerMgmt');
   const managesHa = mayOn('/', 'Sys.Console');
-  const power = (command: 'reboot' | 'shutdown') => () => openLazily(() => import('./Power.svelte'), { node, command, guests });
-  const offered: [boolean, Choice][] = [
+  const power = (command: 'reboot' | 'shutdown') => () => openLazily(() => import('./Power.svelte'), { node, command, resources });
+  const offered: [boolean, NodeAction][] = [
     [online && mayOn(`/nodes/${node}`, 'Sys.Console'), { label: t('Shell'), run: () => (location.hash = `#/node/${encodeURIComponent(node)}/shell`) }],
-    [online && managesHa && !inMaintenance, { label: t('Enter maintenance mode…'), run: () => openLazily(() => import('./Maintenance.svelte'), { node, guests }) }],
-    [managesHa && inMaintenance, { label: t('Exit maintenance mode'), run: () => exitMaintenance(node) }],
+    [!online && powers, { label: t('Power on…'), main: true, run: () => openLazily(() => import('./PowerOn.svelte'), { node }) }],
+    [online && managesHa && !inMaintenance, { label: t('Enter maintenance mode…'), main: true, run: () => openLazily(() => import('./Maintenance.svelte'), { node, resources }) }],
+    [managesHa && inMaintenance, { label: t('Exit maintenance mode'), main: true, run: () => exitMaintenance(node) }],
     [online && powers, { label: t('Reboot…'), run: power('reboot') }],
     [online && powers, { label: t('Shut down…'), danger: true, run: power('shutdown') }],
-    [!online && current()?.user === 'root@pam', { label: t('Remove from cluster…'), danger: true, run: () => openLazily(() => import('./RemoveNode.svelte'), { node }) }],
+    [!online && current()?.user === 'root@pam', { label: t('Remove from cluster…'), hint: t('only for a node that will never return'), danger: true, run: () => openLazily(() => import('./RemoveNode.svelte'), { node }) }],
   ];
   return offered.flatMap(([allowed, choice]) => (allowed ? [choice] : []));
 }

@@ -1,31 +1,33 @@
 <script lang="ts">
-  // Datacenter options; each value opens its editor.
-  import { live } from '../api/live.svelte';
+  // The settings of the whole cluster.
+  import type { Answer } from '../api/live.svelte';
   import { may } from '../api/session.svelte';
-  import { open } from '../frame/dialogs.svelte';
-  import Awaited from '../ui/Awaited.svelte';
+  import type { Resource } from '../guests/guests';
+  import Tabs from '../ui/Tabs.svelte';
   import { t } from '../ui/words';
-  import ChangeOption from './ChangeOption.svelte';
-  import { settings, valueOf, type Options, type Setting } from './options';
+  import CorosyncLinks from './CorosyncLinks.svelte';
+  import Datacenter from './Datacenter.svelte';
+  import Mappings from './Mappings.svelte';
+  import MetricServers from './MetricServers.svelte';
 
-  const options = live<Options>(() => '/cluster/options', 15);
+  const { resources, id }: { resources: Answer<Resource[]>; id: string } = $props();
 
-  function text(setting: Setting, known: Options) {
-    const value = valueOf(known, setting);
-    return setting.choices?.find(choice => choice.value === value)?.label ?? (value || t('default'));
-  }
+  const tabs = [
+    { id: '', label: t('General') },
+    ...(['Mapping.Audit', 'Mapping.Use', 'Mapping.Modify'].some(may) ? [{ id: 'mappings', label: t('Resource mappings') }] : []),
+    { id: 'metrics', label: t('Metric servers') },
+    { id: 'links', label: t('Corosync links') },
+  ];
 </script>
 
 <div class="head"><h1>{t('Datacenter options')}</h1></div>
-<Awaited of={options} rows={8} />
-{#if options.data}
-  {@const known = options.data}
-  <dl class="props">
-    {#each settings() as setting (setting.key)}
-      <div>
-        <dt>{setting.label}</dt>
-        <dd>{#if may('Sys.Modify')}<button class="link" title={t('Edit')} onclick={() => open(ChangeOption, { options: known, setting })}>{text(setting, known)}</button>{:else}{text(setting, known)}{/if}</dd>
-      </div>
-    {/each}
-  </dl>
+<Tabs base="options" {tabs} current={id} label={t('Datacenter options')} />
+{#if id === 'mappings'}
+  {#each ['pci', 'usb', 'dir'] as const as kind (kind)}<Mappings {kind} {resources} />{/each}
+{:else if id === 'metrics'}
+  <MetricServers />
+{:else if id === 'links'}
+  <CorosyncLinks />
+{:else}
+  <Datacenter />
 {/if}

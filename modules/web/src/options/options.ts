@@ -1,52 +1,112 @@
-// The editable datacenter options, with their descriptions and allowed values.
-import type { Option } from '../ui/Field.svelte';
+// The datacenter options: their labels, and how a form's values map to them.
+import { edits, type Values } from '../api/edit';
+import { partsOf, written, type Parts } from '../guests/property';
+import type { FormField } from '../ui/FormDialog.svelte';
 import { t } from '../ui/words';
 
-/** As the API returns them: an option with several parts is an object. */
+/** As the API returns them: most options with several parts are objects. */
 export type Options = Record<string, string | number | Record<string, string>>;
 
-export interface Setting {
-  /** The API's parameter. */
-  key: string;
-  /** Of an option that has several parts. */
-  part?: string;
-  label: string;
-  hint?: string;
-  placeholder?: string;
-  choices?: Option[];
+/** Options that are edited together. A field's name is the option, or OPTION.PART. */
+export interface Group {
+  title: string;
+  fields: FormField[];
 }
 
-export const settings = (): Setting[] => [
+const limit = (part: string, label: string): FormField => ({ name: `bwlimit.${part}`, label, type: 'number', placeholder: t('unlimited') });
+
+export const groups = (): Group[] => [
   {
-    key: 'ha',
-    part: 'shutdown_policy',
-    label: t('HA shutdown policy'),
-    choices: [
-      { value: '', label: t('conditional: freeze on reboot, fail over on shutdown') },
-      { value: 'migrate', label: t('migrate: live-migrate guests first') },
-      { value: 'failover', label: t('failover: restart guests on other nodes') },
-      { value: 'freeze', label: t('freeze: wait for the node to return') },
+    title: t('High availability'),
+    fields: [
+      {
+        name: 'ha.shutdown_policy',
+        label: t('Shutdown policy'),
+        hint: t('What happens to HA guests when their node shuts down or reboots.'),
+        options: [
+          { value: '', label: t('conditional: freeze on reboot, fail over on shutdown') },
+          { value: 'migrate', label: t('migrate: live-migrate guests first') },
+          { value: 'failover', label: t('failover: restart guests on other nodes') },
+          { value: 'freeze', label: t('freeze: wait for the node to return') },
+        ],
+      },
+      {
+        name: 'crs.ha',
+        label: t('HA scheduling'),
+        hint: t('How HA chooses a node for a guest.'),
+        options: [
+          { value: '', label: t('basic: by the number of guests') },
+          { value: 'static', label: t('static: by configured CPUs and memory') },
+          { value: 'dynamic', label: t('dynamic: by measured usage') },
+        ],
+      },
+      { name: 'crs.ha-rebalance-on-start', label: t('Rebalance on start'), type: 'check', hint: t('A guest starts on the best node instead of its present one.') },
+      { name: 'crs.ha-auto-rebalance', label: t('Automatic rebalancing'), type: 'check', hint: t('HA migrates running guests to balance the nodes. Needs static or dynamic scheduling.') },
     ],
   },
-  { key: 'migration', part: 'network', label: t('Migration network'), placeholder: '10.0.2.0/24', hint: t('Default: the address of the target’s host name.') },
-  { key: 'bwlimit', label: t('Bandwidth limits, KiB/s'), placeholder: 'migration=500000,clone=200000' },
-  { key: 'max_workers', label: t('Max. workers per bulk action'), placeholder: '4' },
-  { key: 'mac_prefix', label: t('MAC address prefix'), placeholder: 'BC:24:11' },
-  { key: 'keyboard', label: t('Console keyboard layout'), placeholder: 'fr' },
-  { key: 'email_from', label: t('Email sender address'), placeholder: 'root@example.org' },
-  { key: 'http_proxy', label: t('HTTP proxy'), placeholder: 'http://10.0.0.1:3128' },
+  {
+    title: t('Migration and replication'),
+    fields: [
+      { name: 'migration.network', label: t('Migration network'), placeholder: '10.0.2.0/24', hint: t('Default: the address of the target’s host name.') },
+      { name: 'migration.type', label: t('Migration type'), options: [{ value: '', label: t('secure: encrypted') }, { value: 'insecure', label: t('insecure: memory is sent unencrypted') }] },
+      { name: 'replication.network', label: t('Replication network'), placeholder: '10.0.2.0/24' },
+    ],
+  },
+  {
+    title: t('Bandwidth limits, KiB/s'),
+    fields: [limit('default', t('Default limit')), limit('migration', t('Migration')), limit('clone', t('Cloning')), limit('move', t('Disk move')), limit('restore', t('Backup restore'))],
+  },
+  {
+    title: t('Guests'),
+    fields: [
+      { name: 'next-id.lower', label: t('Next free VMID: lower limit'), type: 'number', placeholder: '100' },
+      { name: 'next-id.upper', label: t('Next free VMID: upper limit'), type: 'number' },
+      { name: 'max_workers', label: t('Max. workers per bulk action'), type: 'number', hint: t('How many guests are processed in parallel.') },
+    ],
+  },
+  {
+    title: t('Mail, proxy and login'),
+    fields: [
+      { name: 'email_from', label: t('Email sender address'), placeholder: 'root@example.org' },
+      { name: 'http_proxy', label: t('HTTP proxy'), placeholder: 'http://10.0.0.1:3128', hint: t('For downloads, Gotify and webhooks.') },
+      { name: 'webauthn.id', label: t('WebAuthn domain'), placeholder: 'example.org', hint: t('Security keys work on every node in this domain. After a change, the registered keys no longer work.') },
+    ],
+  },
+  { title: t('Notes'), fields: [{ name: 'description', label: t('Notes'), type: 'area', hint: t('Markdown is supported.') }] },
 ];
 
-/** What is written; empty = the default. */
-export function valueOf(options: Options, { key, part }: Setting): string {
+/** Stored for other software; see "Options without effect" in the reference of the configuration files. */
+export const WITHOUT_EFFECT = ['consent-text', 'console', 'fencing', 'keyboard', 'language', 'mac_prefix', 'migration_unsecure', 'notify', 'registered-tags', 'tag-style', 'u2f', 'user-tag-access'];
+
+/** The part that an option's text may give without its name. */
+const FIRST: Record<string, string> = { bwlimit: 'default', crs: 'ha', ha: 'shutdown_policy', migration: 'type', replication: 'type', 'next-id': 'lower', webauthn: 'rp' };
+
+/** The stored values that mean the same as none. */
+const DEFAULTS: Values = { 'ha.shutdown_policy': 'conditional', 'crs.ha': 'basic', 'migration.type': 'secure' };
+
+function parts(options: Options, key: string): Parts {
   const value = options[key] ?? '';
-  return typeof value === 'object' ? (value[part ?? ''] ?? '') : String(value);
+  return typeof value === 'object' ? new Map(Object.entries(value)) : partsOf(String(value), FIRST[key] ?? '');
 }
 
-/** The parameters that set it, with the option's other parts as they are. */
-export function change(options: Options, { key, part }: Setting, value: string): Record<string, string> {
-  const had = options[key];
-  const parts = part ? Object.entries({ ...(typeof had === 'object' ? had : {}), [part]: value }).filter(([, text]) => text !== '') : [];
-  const written = part ? parts.map(([name, text]) => `${name}=${text}`).join(',') : value;
-  return written ? { [key]: written } : { delete: key };
+/** An option as it is written in the file. */
+export const textOf = (options: Options, key: string) => (typeof options[key] === 'object' ? written(parts(options, key), '') : String(options[key] ?? ''));
+
+/** @param name of a field @returns empty for the default */
+export function valueOf(options: Options, name: string): string {
+  const [key, part] = name.split('.');
+  const value = part ? String(parts(options, key).get(part) ?? '') : textOf(options, key);
+  return value === DEFAULTS[name] ? '' : value;
+}
+
+/** The parameters for the changed fields; the other parts of their options stay as they are. */
+export function changes(options: Options, before: Values, values: Values): Values {
+  const now: Options = { ...options };
+  const keys = Object.keys(values).filter(name => values[name] !== before[name]).map(name => {
+    const [key, part] = name.split('.');
+    now[key] = part ? Object.fromEntries(parts(now, key).set(part, values[name])) : values[name];
+    return key;
+  });
+  const texts = (of: Options) => Object.fromEntries(keys.map(key => [key, textOf(of, key)]));
+  return edits(texts(options), texts(now));
 }

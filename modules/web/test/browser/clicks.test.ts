@@ -16,7 +16,7 @@ const USUAL: Record<string, Step[]> = {
   'add a node': ['Add a node', 'Copy', /^Copied$/],
   'add a fence device': ['High availability', 'Add a fence device', ['Device address', '10.0.0.103'], ['Password', 'hush'], 'Add'],
   'add an NFS storage': ['Storage', 'Add a storage', ['Name', 'vms'], ['Server', '10.0.0.9'], ['Export', '/srv/vms'], 'Add'],
-  'give Ceph a disk': ['Ceph', 'Create an OSD', 'Add'],
+  'give Ceph a disk': ['Ceph', 'Create an OSD', 'Create'],
   'add a Ceph pool': ['Ceph', 'Add a pool', ['Name', 'vm-pool'], 'Add'],
   'create a VM from an ISO image and start it': ['Create VM', ['Name', 'first'], 'Create and start'],
   "change a guest's memory": ['erp-app', 'Hardware', 'Edit: Memory', ['Memory', '16 GiB'], 'Save'],
@@ -35,7 +35,7 @@ const USUAL: Record<string, Step[]> = {
   'reboot a node': ['node2', 'More', 'Reboot…', 'Reboot'],
   'disarm HA for an hour': ['High availability', 'Disarm HA…', 'Disarm'],
   "open a node's shell": ['node2', 'Shell', /mock login/],
-  "say what a node's shutdown means for its guests": ['Options', 'migrate: live-migrate', ['HA shutdown policy', 'failover'], 'Save'],
+  "say what a node's shutdown means for its guests": ['Options', 'Edit: High availability', ['Shutdown policy', 'failover'], 'Save'],
 };
 
 /** On a host that is in no cluster. */
@@ -150,7 +150,6 @@ all('in a cluster', USUAL);
 all('on a new host', ALONE, lone, { '/cluster/status': { json: { data: [{ type: 'node', name: 'node1', online: 1, local: 1 }] } } });
 all('with two nodes', TWO_NODES, pair);
 all('without Ceph', WITHOUT_CEPH, new Cluster(), {
-  '/cluster/ceph/health': { status: 500, json: { data: null, message: 'Ceph is not set up' } },
   '/nodes/node1/ceph/cfg/raw': { json: { data: '' } },
   '/nodes/node1/ceph/mgr': { json: { data: [] } },
 });

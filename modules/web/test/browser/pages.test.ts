@@ -10,6 +10,9 @@ after(closeBrowser);
 
 const PAGES = ['#/', '#/health', '#/what-if?lose=node2', '#/incidents', '#/incident/node1', '#/guests', '#/guest/102', '#/guest/100/hardware', '#/guest/102/cloud-init', '#/guest/102/options', '#/guest/102/snapshots', '#/guest/102/tasks', '#/guest/102/history', '#/guest/111/console', '#/console/111', '#/node/node2', '#/ha', '#/storage', '#/storage/vmstore', '#/ceph', '#/backup', '#/replication', '#/access', '#/access/groups', '#/access/tokens', '#/access/two-factor', '#/access/permissions', '#/access/roles', '#/access/realms', '#/access/pools', '#/tasks', '#/tasks/log'];
 
+PAGES.push(...['guests', 'network', 'system', 'certificates', 'disks', 'services', 'updates', 'log', 'tasks'].map(tab => `#/node/node2/${tab}`));
+PAGES.push('#/update', '#/notifications', '#/ceph/monitors', '#/ceph/cephfs', '#/ceph/flags', '#/options', '#/options/mappings', '#/options/metrics', '#/options/links');
+
 /** As a page is: from its heading on, with all that is asked for. */
 async function settled(page: Page, hash: string) {
   await page.evaluate(wanted => (location.hash = wanted), hash);

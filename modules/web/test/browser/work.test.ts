@@ -90,14 +90,6 @@ story('an address from the web names the file, also while it is typed', '#/stora
   await dialog(page).getByPlaceholder('debian 13.iso', { exact: true }).waitFor();
 });
 
-story('a node whose maintenance cannot be ended says why', '#/node/node2', async (page, { cluster }) => {
-  cluster.resting = 'node2';
-  await page.route('**/node-maintenance/node2', route => route.fulfill({ status: 500, json: { data: null, message: 'there is no quorum' } }));
-  await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
-  await page.getByRole('button', { name: 'Exit maintenance mode' }).click();
-  await page.getByRole('alert').filter({ hasText: 'Could not exit maintenance mode on node2' }).getByText('there is no quorum').waitFor();
-});
-
 story('a node that has joined asks for a password once', '#/', async page => {
   await page.route('**/cluster/status', route => route.fulfill({ json: { data: [{ type: 'node', name: 'node1', online: 1, local: 1 }] } }));
   await page.reload();
@@ -111,17 +103,6 @@ story('a node that has joined asks for a password once', '#/', async page => {
   await reloaded;
   await page.getByLabel('Password').waitFor();
 }, { user: 'root@pam' });
-
-story('a bridge is changed when its change is applied', '#/node/node2', async (page, { cluster }) => {
-  await page.getByRole('button', { name: 'Actions: vmbr1' }).click();
-  await page.getByRole('menuitem', { name: 'Edit…' }).click();
-  await dialog(page).getByLabel('IPv4 address').fill('10.0.9.2/24');
-  await dialog(page).getByRole('button', { name: 'Save as pending' }).click();
-  await page.getByText('+\taddress 10.0.9.2/24').waitFor();
-  await page.getByRole('button', { name: 'Apply' }).click();
-  await gone(page.getByText('Pending changes (not applied yet)'));
-  assert.equal(cluster.prepared, '');
-});
 
 story('a whole site fails, as a question', '#/what-if', async page => {
   await page.getByLabel('site lyon').check();

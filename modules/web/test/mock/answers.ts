@@ -92,28 +92,9 @@ export const general: Answers = {
   }),
   'GET /nodes/\\w+/qemu/(\\d+)/config': (cluster, [id]) => cluster.config(id),
   'GET /cluster/nextid': ({ guests }) => String(Math.max(...guests.map(guest => guest.vmid)) + 1),
-  'GET /nodes/\\w+/network': () => [
-    { iface: 'eno1', type: 'eth', active: 1 },
-    { iface: 'vmbr0', type: 'bridge', active: 1, cidr: '10.0.0.2/24', bridge_ports: 'eno1' },
-    { iface: 'vmbr1', type: 'bridge', active: 1, bridge_ports: 'eno2' },
-  ],
-  'GET /nodes/\\w+/services': () => ['corosync', 'quorate-api', 'quorate-clusterfs', 'quorate-ha', 'chrony', 'postfix'].map(service => ({ service, desc: '', state: service === 'postfix' ? 'dead' : 'running', 'active-state': service === 'postfix' ? 'inactive' : 'active', 'unit-state': 'enabled' })),
-  'GET /nodes/\\w+/disks/list': () => [
-    { devpath: '/dev/nvme0n1', size: 894 * GIB, type: 'nvme', model: 'SAMSUNG MZQL2960HCJR-00A07', used: 'LVM' },
-    { devpath: '/dev/sda', size: 3576 * GIB, type: 'ssd', model: 'Micron 5300' },
-  ],
-  'GET /nodes/\\w+/journal': () => Array.from({ length: 40 }, (_, n) => `Dec 18 10:42:${String(n).padStart(2, '0')} node2 quorate-ha[811]: vm:104 runs on node2 <b>${n}</b>`),
   'GET /nodes/\\w+/storage': ({ storages }) => storages,
   'GET /nodes/\\w+/storage/(\\w+)/content': ({ volumes }, [storage], { content }) => volumes.filter(volume => volume.volid.startsWith(`${storage}:`) && (!content || volume.content === content)),
   'POST /cluster/quorate/join-token': () => ({ information: Buffer.from(JSON.stringify({ ipAddress: '10.0.0.1', fingerprint: 'AA:BB', quorateToken: 'secret' })).toString('base64'), seconds: 10800 }),
-  'GET /nodes/(\\w+)/status': () => ({
-    kversion: 'Linux version 6.12.48 (debian)',
-    pveversion: 'pve-manager/9.1.1/quorate',
-    loadavg: ['0.42', '0.51', '0.48'],
-    cpuinfo: { model: 'AMD EPYC 9124 16-Core Processor', cpus: 16, sockets: 1 },
-    rootfs: { used: 21 * GIB, total: 94 * GIB },
-    swap: { used: 0, total: 8 * GIB },
-  }),
   'POST /cluster/ha/quorate/node-maintenance/(\\w+)': (cluster, [node], { action }) => void (cluster.resting = action === 'enable' ? node : ''),
   'GET /cluster/backup': ({ jobs }) => jobs,
   'POST /cluster/backup': ({ jobs }, _, { schedule, storage, all, vmid }) => void jobs.push({ id: `job-${jobs.length}`, enabled: 1, schedule, storage, vmid, ...(all ? { all: 1 } : {}), 'next-run': now() + 3600 }),
@@ -133,8 +114,6 @@ export const general: Answers = {
   },
   'POST /cluster/ha/quorate/fence/([\\w-]+)/test': ({ devices }, [name]) =>
     (devices.find(each => each.device === name)?.nodes ?? []).map(node => (name === 'pdu' ? { node, power: 'unknown', detail: 'exit code 1: Unable to connect/login to fencing device' } : { node, power: 'on', detail: '' })),
-  'GET /cluster/options': ({ options }) => options,
-  'PUT /cluster/options': ({ options }, _, wanted) => void Object.assign(options, wanted),
   'GET /access/permissions': ({ user }) => ({ '/': privilegesOf(user) }),
   'GET /cluster/replication': ({ replications }) => replications,
   'POST /cluster/replication': ({ replications }, _, { id, target, schedule }) => void replications.push({ id, guest: parseInt(id), target, schedule }),
@@ -142,13 +121,6 @@ export const general: Answers = {
     replications
       .filter(({ guest }) => guests.some(each => each.vmid === guest && each.node === node))
       .map(({ id }, index) => ({ id, last_sync: now() - 400 - index * 90, next_sync: now() + 500, duration: 3.2, fail_count: index, ...(index ? { error: 'node3 has no storage "local-zfs"' } : {}) })),
-  'GET /cluster/ceph/health': () => [{ check: 'OSD_NEARFULL', severity: 'warning', summary: '1 nearfull osd(s)', remedy: "Delete unused data, or add a disk with 'pveceph osd create', before the OSD is full and writes are blocked." }],
-  'GET /nodes/\\w+/ceph/osd': ({ nodes }) => ({
-    flags: '',
-    root: { leaf: 0, children: [{ leaf: 0, children: nodes.map(({ node }, index) => ({ leaf: 0, children: [0, 1].map(number => ({ leaf: 1, id: index * 2 + number, name: `osd.${index * 2 + number}`, host: node, status: 'up', in: 1, device_class: 'ssd', total_space: 3600 * GIB, bytes_used: (index && number ? 1900 : 3100) * GIB, pgs: 64 })) })) }] },
-  }),
-  'GET /nodes/\\w+/ceph/pool': () => [{ pool_name: 'vm-pool', size: 3, min_size: 2, pg_num: 128, bytes_used: 5200 * GIB, percent_used: 0.61 }],
-  'GET /nodes/\\w+/ceph/mon': ({ nodes }) => nodes.map(({ node }) => ({ name: node, host: node, state: 'running', quorum: 1, ceph_version_short: '18.2.7' })),
   'GET /cluster/ha/rules': ({ rules }) => rules,
   'POST /cluster/ha/rules': ({ rules }, _, wanted) => {
     if (!wanted.resources) {
@@ -161,9 +133,6 @@ export const general: Answers = {
     { site: 'lyon', nodes: 'node1,node2' },
     { site: 'paris', nodes: 'node3' },
   ],
-  'PUT /nodes/\\w+/network/(\\w+)': (cluster, [iface], { cidr }) => void (cluster.prepared = `--- /etc/network/interfaces\n+++ /etc/network/interfaces.new\n iface ${iface} inet static\n+\taddress ${cidr}\n`),
-  'PUT /nodes/\\w+/network': cluster => cluster.start('srvreload', 'networking', () => (cluster.prepared = '')),
-  'DELETE /nodes/\\w+/network': cluster => void (cluster.prepared = ''),
   'POST /cluster/ha/resources': (cluster, _, { sid }) => void (cluster.guest(sid.replace('vm:', '')).hastate = 'started'),
   'DELETE /cluster/ha/resources/vm:(\\d+)': (cluster, [id]) => void delete cluster.guest(id).hastate,
   'GET /nodes/(\\w+)/tasks': ({ tasks }, [node], { vmid, typefilter, since = 0, until = Infinity }) =>

@@ -2,11 +2,14 @@
 import { access } from './access';
 import { general } from './answers';
 import type { Answer } from './api';
+import { ceph } from './ceph';
 import { containers } from './containers';
+import { datacenter } from './datacenter';
 import { guests } from './guests';
 import { taskAnswers } from './tasks';
 import { hardware } from './hardware';
 import { health } from './health';
+import { nodes } from './nodes';
 
 const AREAS = [
   access,
@@ -15,6 +18,9 @@ const AREAS = [
   taskAnswers,
   hardware,
   health,
+  nodes,
+  ceph,
+  datacenter,
   general,
 ];
 

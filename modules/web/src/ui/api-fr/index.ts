@@ -1,10 +1,12 @@
 // French for the API's messages, one file for each area. ../patterns.ts describes the patterns.
+import datacenter from './datacenter.json';
 import health from './health.json';
 import placement from './placement.json';
 import status from './status.json';
 import units from './units.json';
 
 export default {
+  ...datacenter,
   ...health,
   ...placement,
   ...status,

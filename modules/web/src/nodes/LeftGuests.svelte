@@ -1,0 +1,62 @@
+<script lang="ts">
+  // Guests that do not leave a node by themselves, each with the server's reason and its remedy.
+  import { lookAgain, type Answer } from '../api/live.svelte';
+  import { call, mayOn } from '../api/session.svelte';
+  import { close, openLazily } from '../frame/dialogs.svelte';
+  import { guestsIn, pathOf, type Guest, type Resource } from '../guests/guests';
+  import { partsOf, written } from '../guests/property';
+  import { t, told } from '../ui/words';
+  import { localCds, vmidOf, type LeftGuest } from './maintenance';
+
+  const { left, resources }: { left: LeftGuest[]; resources: Answer<Resource[]> } = $props();
+
+  const guests = $derived(guestsIn(resources.data));
+  const failures = $state<Record<string, string>>({});
+
+  async function eject(guest: Guest, each: LeftGuest) {
+    failures[each.sid] = '';
+    try {
+      const config = await call<Record<string, string>>('GET', `${pathOf(guest)}/config`);
+      const emptied = (drive: string) => written(partsOf(config[drive] ?? '', 'file').set('file', 'none').set('media', 'cdrom').set('size', ''), 'file');
+      await call('PUT', `${pathOf(guest)}/config`, Object.fromEntries(localCds(each).map(drive => [drive, emptied(drive)])));
+      lookAgain(/ha|health|config/);
+    } catch (error) {
+      failures[each.sid] = (error as Error).message;
+    }
+  }
+</script>
+
+<ul class="lines">
+  {#each left as each (each.sid)}
+    {@const vmid = vmidOf(each)}
+    {@const guest = guests.find(known => known.vmid === vmid)}
+    <li>
+      <span>
+        <a class="name" href="#/guest/{vmid}" onclick={close}>{guest?.name ? `${guest.name} (${vmid})` : vmid}</a>
+        {told(each.reason)}
+        {#if failures[each.sid]}<span class="bad" role="alert">{failures[each.sid]}</span>{/if}
+      </span>
+      {#if guest && localCds(each).length}
+        {#if mayOn(`/vms/${vmid}`, 'VM.Config.CDROM')}<button class="button" type="button" onclick={() => eject(guest, each)}>{t('Eject the CD')}</button>{/if}
+      {:else if guest && mayOn(`/vms/${vmid}`, 'VM.Migrate')}
+        <button class="button" type="button" onclick={() => openLazily(() => import('../guests/Migrate.svelte'), { guests: [guest] })}>{t('Migrate…')}</button>
+      {/if}
+    </li>
+  {/each}
+</ul>
+
+<style>
+  li {
+    display: flex;
+    align-items: center;
+    justify-content: space-between;
+    gap: var(--s-3);
+    overflow-wrap: anywhere;
+  }
+  .button {
+    flex: none;
+  }
+  .bad {
+    display: block;
+  }
+</style>

@@ -1,0 +1,76 @@
+<script lang="ts">
+  import { live, lookAgain } from '../../api/live.svelte';
+  import { nodesTime } from '../../api/request';
+  import { call, mayOn } from '../../api/session.svelte';
+  import { confirm, open } from '../../frame/dialogs.svelte';
+  import type { Choice } from '../../ui/choice';
+  import type { Column } from '../../ui/columns';
+  import { download } from '../../ui/download';
+  import TableSection from '../../ui/TableSection.svelte';
+  import { duration } from '../../ui/units';
+  import { language, t } from '../../ui/words';
+  import type { NodeProperties } from '../node';
+  import UploadCertificate from './UploadCertificate.svelte';
+
+  const { node, path }: NodeProperties = $props();
+
+  interface Certificate {
+    filename: string;
+    subject: string;
+    issuer: string;
+    notbefore: number;
+    notafter: number;
+    san: string[];
+    fingerprint: string;
+    pem: string;
+  }
+
+  const CUSTOM = 'pveproxy-ssl.pem';
+  const USES: Record<string, string> = { 'pve-root-ca.pem': t('Cluster CA'), 'pve-ssl.pem': t('Node certificate'), [CUSTOM]: t('Custom certificate') };
+
+  const certificates = live<Certificate[]>(() => `${path}/certificates/info`, 60);
+  const modifies = $derived(mayOn(path, 'Sys.Modify'));
+  const replaces = $derived(certificates.data?.some(each => each.filename === CUSTOM) ?? false);
+
+  const day = (seconds: number) => new Date(seconds * 1000).toLocaleDateString(language(), { dateStyle: 'medium' });
+  const remaining = (each: Certificate) => each.notafter - nodesTime() / 1000;
+
+  const columns: Column<Certificate>[] = [
+    { id: 'use', label: t('Certificate'), text: each => USES[each.filename] ?? each.filename },
+    { id: 'subject', label: t('Subject'), text: each => each.subject },
+    { id: 'issuer', label: t('Issuer'), optional: true, text: each => each.issuer },
+    { id: 'san', label: t('Alternative names'), text: each => each.san.join(', ') },
+    { id: 'notbefore', label: t('Valid since'), optional: true, text: each => day(each.notbefore), order: each => each.notbefore },
+    { id: 'notafter', label: t('Expires'), text: each => day(each.notafter), order: each => each.notafter },
+    { id: 'fingerprint', label: t('Fingerprint'), optional: true, text: each => each.fingerprint },
+  ];
+
+  const remove = () =>
+    confirm({
+      title: t('Remove the custom certificate of {node}', { node }),
+      text: t('The certificate and its private key are deleted. The node then presents the certificate of the cluster CA, which your browser may ask you to accept.'),
+      action: t('Remove'),
+      run: () => call('DELETE', `${path}/certificates/custom`).then(() => lookAgain(/certificates/)),
+    });
+
+  const actions = (each: Certificate): Choice[] => [
+    { label: t('Download'), run: () => download(each.filename, 'application/x-pem-file', each.pem) },
+    ...(modifies && each.filename === CUSTOM ? [{ label: t('Remove…'), danger: true, run: remove }] : []),
+  ];
+  const buttons = $derived(modifies && certificates.data ? [{ label: t('Upload a custom certificate'), run: () => open(UploadCertificate, { node, replaces }) }] : []);
+</script>
+
+{#snippet notafter(each: Certificate)}
+  <span class="nowrap">{day(each.notafter)}</span>
+  {#if remaining(each) > 0}<span class="dim nowrap">{t('in {time}', { time: duration(remaining(each)) })}</span>{:else}<span class="badge is-bad">{t('expired')}</span>{/if}
+{/snippet}
+{#snippet subject(each: Certificate)}<span class="long">{each.subject}</span>{/snippet}
+{#snippet fingerprint(each: Certificate)}<span class="long">{each.fingerprint}</span>{/snippet}
+
+<TableSection name="certificates" title={t('Certificates')} of={certificates} rows={certificates.data} key={each => each.filename} {columns} cells={{ notafter, subject, fingerprint }} {actions} {buttons} empty={t('No certificates.')} />
+
+<style>
+  .long {
+    overflow-wrap: anywhere;
+  }
+</style>

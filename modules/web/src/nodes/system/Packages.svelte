@@ -1,0 +1,91 @@
+<script lang="ts">
+  // A node's available updates, installed versions and repositories. The rolling update installs them.
+  import { flag } from '../../api/edit';
+  import { live, lookAgain } from '../../api/live.svelte';
+  import { call, current, mayOn } from '../../api/session.svelte';
+  import { confirm } from '../../frame/dialogs.svelte';
+  import { ended } from '../../guests/operations';
+  import type { Choice } from '../../ui/choice';
+  import type { Column } from '../../ui/columns';
+  import Icon from '../../ui/Icon.svelte';
+  import TableSection from '../../ui/TableSection.svelte';
+  import { t } from '../../ui/words';
+  import type { NodeProperties } from '../node';
+
+  const { node, path }: NodeProperties = $props();
+
+  interface Package {
+    Package: string;
+    Title: string;
+    OldVersion?: string;
+    Version: string;
+  }
+
+  interface Source {
+    Enabled: number;
+    URIs: string[];
+    Suites: string[];
+    Components: string[];
+  }
+
+  type Repository = Source & { file: string; index: number };
+
+  const modifies = $derived(mayOn(path, 'Sys.Modify'));
+  const updates = live<Package[]>(() => (modifies ? `${path}/apt/update` : ''), 300);
+  const versions = live<Package[]>(() => `${path}/apt/versions`, 300);
+  const sources = live<{ digest: string; files: { path: string; repositories: Source[] }[] }>(() => `${path}/apt/repositories`, 300);
+  const repositories = $derived(sources.data?.files.flatMap(file => file.repositories.map((source, index) => ({ ...source, file: file.path, index }))));
+
+  let refreshing = $state(false);
+  let failure = $state('');
+
+  async function refresh() {
+    if (refreshing) {
+      return;
+    }
+    [refreshing, failure] = [true, ''];
+    try {
+      await ended(await call<string>('POST', `${path}/apt/update`));
+      lookAgain(/apt/);
+    } catch (error) {
+      failure = (error as Error).message;
+    }
+    refreshing = false;
+  }
+
+  function toggle({ Enabled, URIs, Suites, file, index }: Repository) {
+    const name = [...URIs, ...Suites].join(' ');
+    const digest = sources.data?.digest ?? '';
+    confirm({
+      title: Enabled ? t('Disable the repository {name} on {node}', { name, node }) : t('Enable the repository {name} on {node}', { name, node }),
+      text: Enabled ? t('The node gets no more updates from it.') : t('The next update installs packages from it.'),
+      action: Enabled ? t('Disable') : t('Enable'),
+      run: () => call('POST', `${path}/apt/repositories`, { path: file, index: String(index), enabled: flag(!Enabled), digest }).then(() => lookAgain(/apt/)),
+    });
+  }
+
+  const buttons: Choice[] = [
+    { label: t('Refresh the package lists'), run: refresh },
+    ...(current()?.user === 'root@pam' ? [{ label: t('Install with a rolling update'), run: () => (location.hash = '#/update') }] : []),
+  ];
+  const name: Column<Package> = { id: 'package', label: t('Package'), text: each => each.Package };
+  const installed: Column<Package> = { id: 'old', label: t('Installed version'), text: each => each.OldVersion ?? '' };
+  const title: Column<Package> = { id: 'title', label: t('Description'), text: each => each.Title };
+  const columns: Column<Repository>[] = [
+    { id: 'uris', label: 'URI', text: each => each.URIs.join(' ') },
+    { id: 'suites', label: t('Suites'), text: each => each.Suites.join(' ') },
+    { id: 'components', label: t('Components'), text: each => each.Components.join(' ') },
+    { id: 'enabled', label: t('Enabled'), text: each => (each.Enabled ? t('yes') : t('no')) },
+    { id: 'file', label: t('File'), optional: true, text: each => each.file },
+  ];
+  const actions = (each: Repository) => (modifies ? [{ label: each.Enabled ? t('Disable…') : t('Enable…'), run: () => toggle(each) }] : []);
+</script>
+
+{#if modifies}
+  <TableSection name="updates" title={t('Available updates')} of={updates} rows={updates.data} key={each => each.Package} columns={[name, installed, { id: 'new', label: t('New version'), text: each => each.Version }, title]} {buttons} empty={t('The node’s present package lists show no updates. Refresh them to look for new ones.')}>
+    {#if refreshing}<p class="failure" role="status"><Icon shape="busy" tone="busy" /><span>{t('Refreshing the package lists…')}</span></p>{/if}
+    {#if failure}<p class="failure" role="alert"><Icon shape="warn" tone="bad" /><span>{failure}</span></p>{/if}
+  </TableSection>
+{/if}
+<TableSection name="versions" title={t('Installed packages')} of={versions} rows={versions.data} key={each => each.Package} columns={[name, installed, title]} empty={t('None of the cluster’s packages is installed through APT.')} />
+<TableSection name="repositories" title={t('Repositories')} of={sources} rows={repositories} key={each => `${each.file} ${each.index}`} {columns} {actions} empty={t('No APT repositories.')} />

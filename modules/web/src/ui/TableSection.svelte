@@ -1,0 +1,55 @@
+<script lang="ts" generics="Row">
+  // A section with one list: its loading, error and empty states, and the buttons beside its heading.
+  import type { Snippet } from 'svelte';
+  import type { Answer } from '../api/live.svelte';
+  import Awaited from './Awaited.svelte';
+  import type { Choice } from './choice';
+  import type { Column } from './columns';
+  import Section from './Section.svelte';
+  import Table from './Table.svelte';
+
+  interface Properties {
+    name: string;
+    title: string;
+    of: Answer<unknown>;
+    rows: Row[] | undefined;
+    key: (row: Row) => string;
+    columns: Column<Row>[];
+    cells?: Record<string, Snippet<[Row]>>;
+    actions?: (row: Row) => Choice[];
+    /** What to say if there are no rows. */
+    empty: string;
+    buttons?: Choice[];
+    /** Above the list. */
+    children?: Snippet;
+  }
+
+  const { name, title, of, rows = [], key, columns, cells, actions, empty, buttons = [], children }: Properties = $props();
+</script>
+
+{#snippet end()}
+  <span class="buttons">{#each buttons as button (button.label)}<button class="link" onclick={button.run}>{button.label}</button>{/each}</span>
+{/snippet}
+
+<Section {title} {end}>
+  {@render children?.()}
+  <Awaited {of} rows={2} />
+  {#if rows.length}
+    <Table {name} label={title} {rows} {key} {columns} {cells} {actions} />
+  {:else if of.data !== undefined && !of.error}
+    <p class="none dim">{empty}</p>
+  {/if}
+</Section>
+
+<style>
+  .buttons {
+    display: flex;
+    flex-wrap: wrap;
+    justify-content: end;
+    gap: var(--s-3) var(--s-4);
+    font-size: var(--t-m);
+  }
+  .none {
+    padding-block: var(--s-3);
+  }
+</style>
