@@ -44,6 +44,8 @@
   ];
 </script>
 
+{#snippet name(check: Check)}<span class="nowrap">{titleOf(check.name)}</span>{/snippet}
+
 {#snippet status(check: Check)}
   {@const { shape, tone, word } = signOf(check)}
   <span class="nowrap"><Icon {shape} {tone} /> {word}</span>
@@ -62,7 +64,7 @@
   <Hidden count={checked.report?.hidden} />
   <Section title={t('Checks')}>
     <Unavailable of={checked} rows={8} />
-    {#if checked.report}<Table name="checks" label={t('Checks')} rows={checked.report.checks} key={check => check.name} columns={checkColumns} cells={{ status, result }} />{/if}
+    {#if checked.report}<Table name="checks" label={t('Checks')} rows={checked.report.checks} key={check => check.name} columns={checkColumns} cells={{ check: name, status, result }} />{/if}
   </Section>
   <Section title={t('Configuration notices')}>
     <Awaited of={notices} />

@@ -10,8 +10,9 @@ export interface Link {
 }
 
 /** By the finding's ID; the first that matches. */
-const PAGES: [id: RegExp, link: () => Link][] = [
+const PAGES: [id: RegExp, link: (finding: Finding) => Link][] = [
   [/^(fence-devices|watchdogs)\//, () => ({ label: t('Fencing'), href: '#/ha/fencing' })],
+  [/^ha\/(vm|ct|probe):/, ({ title }) => ({ label: t('High availability'), href: '#/ha', hint: title.endsWith("state 'error'") ? t('The guest’s page gives the reason. Once it is corrected, set the requested state to disabled, then to started.') : t('The guest’s page gives the reason.') })],
   [/^ha\/(?!maintenance)/, () => ({ label: t('High availability'), href: '#/ha' })],
   [/^failover\/capacity/, () => ({ label: t('What if'), href: '#/what-if', hint: t('What if shows which guests would not fail over, and why.') })],
   [/^failover\//, () => ({ label: t('What if'), href: '#/what-if', hint: t('It stays down if its node fails.') })],
@@ -22,17 +23,18 @@ const PAGES: [id: RegExp, link: () => Link][] = [
   [/^configuration\//, () => ({ label: t('Details'), href: '#/health', hint: t('The Health page lists the reason for each line.') })],
 ];
 
-function subject({ vmid, storage, node }: Finding): Link[] {
+function subject({ check, vmid, storage, node }: Finding): Link[] {
   if (vmid) {
     return [{ label: t('Open guest'), href: `#/guest/${vmid}` }];
   }
   if (storage) {
-    return [{ label: t('Open storage'), href: `#/storage/${encodeURIComponent(storage)}${node ? `?node=${node}` : ''}` }];
+    const hint = check === 'storages' ? t('Check its directory, or its server and the network. If a node should not use it, restrict the storage to the other nodes.') : undefined;
+    return [{ label: t('Open storage'), hint, href: `#/storage/${encodeURIComponent(storage)}${node ? `?node=${node}` : ''}` }];
   }
   return node ? [{ label: t('Open node'), href: `#/node/${node}` }] : [];
 }
 
 export function linksOf(finding: Finding): Link[] {
-  const page = PAGES.find(([id]) => id.test(finding.id))?.[1]();
+  const page = PAGES.find(([id]) => id.test(finding.id))?.[1](finding);
   return [...(page ? [page] : []), ...subject(finding)];
 }

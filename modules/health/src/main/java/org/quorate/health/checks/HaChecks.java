@@ -53,7 +53,9 @@ public record HaChecks(
             .filter(service -> service.requested() != RequestedState.IGNORED)
             .count();
     if (managed == 0) {
-      return CheckOutcome.unused("no guest is managed by HA");
+      return cluster.ha().managerStatus().maintenanceRequests().isEmpty()
+          ? CheckOutcome.unused("no guest is managed by HA")
+          : CheckOutcome.of("", new MaintenanceFindings(cluster).of(status.call()));
     }
     List<Map<String, Object>> rows = status.call();
     Map<String, Finding> findings = new LinkedHashMap<>();

@@ -198,6 +198,8 @@ class ChecksTest {
     assertThat(findings.getLast().affected().line()).endsWith("still run there: VM 200 (plain).\n");
     cluster.guest("");
     assertThat(only("ha").id()).isEqualTo("ha/maintenance:node2");
+    cluster.write("ha/resources.cfg", "");
+    assertThat(only("ha").affected().line()).endsWith("VM 100 (web), VM 200 (plain).\n");
   }
 
   @Test
