@@ -90,3 +90,10 @@
     <OwnPassword bind:value={own} />
   </Dialog>
 {/if}
+
+<style>
+  .log {
+    block-size: auto;
+    min-block-size: 0;
+  }
+</style>

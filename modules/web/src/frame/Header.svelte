@@ -41,6 +41,7 @@
   <span class="room"></span>
   {#if may('VM.Allocate')}
     <button class="button" aria-label={t('Create VM')} disabled={!resources.data} onclick={() => openLazily(() => import('../guests/CreateGuest.svelte'), { resources })}><Icon shape="add" /><span class="not-phone">{t('Create VM')}</span><span class="brief">VM</span></button>
+    <button class="button" aria-label={t('Create CT')} disabled={!resources.data} onclick={() => openLazily(() => import('../containers/CreateContainer.svelte'), { resources })}><Icon shape="add" /><span class="not-phone">{t('Create CT')}</span><span class="brief">CT</span></button>
   {/if}
   <span class="user"><Menu label={userid} icon="user" {choices} /></span>
 </header>

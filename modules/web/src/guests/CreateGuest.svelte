@@ -14,6 +14,7 @@
   import Defaults from './create/Defaults.svelte';
   import HaRisks from './create/HaRisks.svelte';
   import { Plan } from './create/plan.svelte';
+  import { risksOf } from './create/risks';
   import SourceFields from './create/SourceFields.svelte';
   import { stepsOf, type Step } from './create/steps';
   import { guestsIn, onlineIn, pathOf, type NodeRow, type Resource } from './guests';
@@ -128,7 +129,7 @@
       {#if plan.mayUseHa}
         <div>
           <Check name="ha" label={t('High availability')} hint={t('If its node fails, the VM restarts on another node.')} bind:checked={() => plan.ha, ha => (plan.chosen.ha = ha)} />
-          {#if plan.ha}<HaRisks {plan} />{/if}
+          {#if plan.ha}<HaRisks {plan} found={risksOf(plan)} />{/if}
         </div>
       {/if}
       {#if may('VM.PowerMgmt')}<Check name="start" label={t('Start after creation')} bind:checked={plan.start} />{/if}

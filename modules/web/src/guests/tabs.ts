@@ -42,6 +42,10 @@ const TABS: GuestTab[] = [
   { id: 'options', label: () => t('Options'), type: 'qemu', load: () => import('./hardware/OptionsTab.svelte') },
 
   // Resources, Network, DNS, Options of a container
+  { id: 'resources', label: () => t('Resources'), type: 'lxc', load: () => import('../containers/ResourcesTab.svelte') },
+  { id: 'network', label: () => t('Network'), type: 'lxc', load: () => import('../containers/NetworkTab.svelte') },
+  { id: 'dns', label: () => 'DNS', type: 'lxc', load: () => import('../containers/DnsTab.svelte') },
+  { id: 'options', label: () => t('Options'), type: 'lxc', load: () => import('../containers/OptionsTab.svelte') },
 
   { id: 'snapshots', label: () => t('Snapshots'), noTemplates: true, load: () => import('./SnapshotsTab.svelte') },
 

@@ -4,11 +4,12 @@ import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import type { AxeResults } from 'axe-core';
 import type { Page } from 'playwright-core';
+import { withContainers } from '../mock/containers';
 import { closeBrowser, visit } from './visitor';
 
 after(closeBrowser);
 
-const PAGES = ['#/', '#/health', '#/what-if?lose=node2', '#/incidents', '#/incident/node1', '#/guests', '#/guest/102', '#/guest/100/hardware', '#/guest/102/cloud-init', '#/guest/102/options', '#/guest/102/snapshots', '#/guest/102/tasks', '#/guest/102/history', '#/guest/111/console', '#/console/111', '#/node/node2', '#/ha', '#/storage', '#/storage/vmstore', '#/ceph', '#/backup', '#/replication', '#/access', '#/access/groups', '#/access/tokens', '#/access/two-factor', '#/access/permissions', '#/access/roles', '#/access/realms', '#/access/pools', '#/tasks', '#/tasks/log'];
+const PAGES = ['#/', '#/health', '#/what-if?lose=node2', '#/incidents', '#/incident/node1', '#/guests', '#/guest/102', '#/guest/100/hardware', '#/guest/102/cloud-init', '#/guest/102/options', '#/guest/102/snapshots', '#/guest/102/tasks', '#/guest/102/history', '#/guest/111/console', '#/console/111', '#/node/node2', '#/ha', '#/storage', '#/storage/vmstore', '#/ceph', '#/backup', '#/replication', '#/guest/150/resources', '#/guest/150/network', '#/guest/150/dns', '#/guest/150/options', '#/access', '#/access/groups', '#/access/tokens', '#/access/two-factor', '#/access/permissions', '#/access/roles', '#/access/realms', '#/access/pools', '#/tasks', '#/tasks/log'];
 
 PAGES.push(...['guests', 'network', 'system', 'certificates', 'disks', 'services', 'updates', 'log', 'tasks'].map(tab => `#/node/node2/${tab}`));
 PAGES.push('#/update', '#/notifications', '#/ceph/monitors', '#/ceph/cephfs', '#/ceph/flags', '#/options', '#/options/mappings', '#/options/metrics', '#/options/links');
@@ -31,7 +32,7 @@ async function violations(page: Page, rules: string[]) {
 
 for (const colorScheme of ['light', 'dark'] as const) {
   test(`all can use every page, ${colorScheme}`, async () => {
-    const { page, troubles, end } = await visit('#/', { colorScheme });
+    const { page, troubles, end } = await visit('#/', { colorScheme, cluster: withContainers() });
     // In the dark only the colours are others.
     const rules = colorScheme === 'dark' ? ['color-contrast'] : [];
     try {
@@ -51,7 +52,7 @@ for (const colorScheme of ['light', 'dark'] as const) {
 }
 
 test('on a phone nothing scrolls sideways', async () => {
-  const { page, end } = await visit('#/', { viewport: { width: 390, height: 780 }, hasTouch: true, isMobile: true });
+  const { page, end } = await visit('#/', { viewport: { width: 390, height: 780 }, hasTouch: true, isMobile: true, cluster: withContainers() });
   try {
     for (const hash of PAGES) {
       await settled(page, hash);

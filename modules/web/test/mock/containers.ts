@@ -63,6 +63,9 @@ function change(cluster: Cluster, id: string, { digest, delete: gone = '', rever
   revert.split(',').forEach(key => delete pending[key]);
   for (const [key, value] of Object.entries(set)) {
     (waits(key) ? pending : current)[key] = typed(id, key, value);
+    if (current.unused0 === value.split(',')[0]) {
+      delete current.unused0;
+    }
   }
   for (const key of gone.split(',').filter(Boolean)) {
     if (waits(key)) {
@@ -79,6 +82,9 @@ function change(cluster: Cluster, id: string, { digest, delete: gone = '', rever
 const CT = '/nodes/\\w+/lxc/(\\d+)';
 
 export const containers: Answers = {
+  'GET /nodes/\\w+/aplinfo': () => [TEMPLATE, 'alpine-3.22-default_20250617_amd64.tar.xz'].map(template => ({ template, section: 'system' })),
+  'POST /nodes/\\w+/aplinfo': (cluster, _, { storage, template }) => cluster.start('download', storage, () => cluster.volumes.push({ volid: `${storage}:vztmpl/${template}`, content: 'vztmpl', format: 'txz', size: 0.003 * GIB, ctime: now() })),
+  'POST /nodes/\\w+/aplinfo/update': cluster => cluster.start('aplupdate', ''),
   'POST /nodes/(\\w+)/lxc': (cluster, [node], { vmid, start, ...given }) => {
     const options = Object.entries(given).filter(([key]) => !['ostemplate', 'password', 'ssh-public-keys', 'pool', 'ha-managed'].includes(key));
     return cluster.start('vzcreate', vmid, () => add(cluster, Number(vmid), node, start === '1' ? 'running' : 'stopped', Object.fromEntries(options.map(([key, value]) => [key, typed(vmid, key, value)]))));

@@ -1,7 +1,7 @@
 <script lang="ts">
   // Syncs a realm's users and groups, after a preview if the user wants one.
   import { call } from '../../api/session.svelte';
-  import { ended } from '../../guests/actions';
+  import { ended } from '../../guests/operations';
   import { TaskLog } from '../../tasks/log';
   import Confirm from '../../ui/Confirm.svelte';
   import Icon from '../../ui/Icon.svelte';
@@ -44,7 +44,7 @@
   }
 </script>
 
-<Confirm title={t('Sync the realm {realm}', { realm })} text={t('Users and groups are created and updated from the directory. What the sync removes cannot be restored.')} action={t('Sync')} run={() => saved(start().then(ended))} {close}>
+<Confirm title={t('Sync the realm {realm}', { realm })} text={t('Users and groups are created and updated from the directory. What the sync removes cannot be restored.')} action={t('Sync')} lasting run={() => saved(start().then(ended))} {close}>
   <SyncFields bind:sync />
   <p><button type="button" class="button" aria-busy={busy} onclick={look}>{#if busy}<Icon shape="busy" />{/if}{t('Preview')}</button> <span class="dim">{t('Shows the changes without making them.')}</span></p>
   <div role="status">
@@ -55,3 +55,10 @@
     {/if}
   </div>
 </Confirm>
+
+<style>
+  .log {
+    block-size: auto;
+    min-block-size: 0;
+  }
+</style>

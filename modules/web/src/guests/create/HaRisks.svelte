@@ -1,18 +1,19 @@
 <script lang="ts">
-  // Warns of what would defeat high availability for a new VM.
+  // Warns of what would defeat high availability for a new guest.
   import { live } from '../../api/live.svelte';
   import { mayOn } from '../../api/session.svelte';
   import Icon from '../../ui/Icon.svelte';
   import { t } from '../../ui/words';
-  import type { Plan } from './plan.svelte';
-  import { risksOf, type Risk } from './risks';
+  import type { NodeRow } from '../guests';
+  import type { Risk } from './risks';
 
-  const { plan }: { plan: Plan } = $props();
+  /** `found` are the risks besides the loss of quorum; their remedies change the plan's choices. */
+  const { plan, found }: { plan: { nodes: NodeRow[]; node?: NodeRow; chosen: object }; found: Risk[] } = $props();
 
   const node = $derived(plan.node?.node ?? '');
   const forecast = live<{ quorate: number }[]>(() => (node && plan.nodes.length > 1 && mayOn('/', 'Sys.Audit') ? `/cluster/ha/quorate/forecast?lose=${node}` : ''), 60);
   const quorum = $derived<Risk[]>(forecast.data?.[0]?.quorate === 0 ? [{ text: t('Without {node} the cluster has no quorum, so nothing fails over. Add a node or a QDevice.', { node }) }] : []);
-  const risks = $derived([...quorum, ...risksOf(plan)]);
+  const risks = $derived([...quorum, ...found]);
 </script>
 
 <div role="status">

@@ -1,4 +1,4 @@
-// What the nodes offer a new VM. Each node is asked by itself, so that a slow one holds up no other.
+// What the nodes offer a new guest. Each node is asked by itself, so that a slow one holds up no other.
 import { UNRESTRICTED } from '../../api/permissions';
 import { call, ownPermissions } from '../../api/session.svelte';
 import { bridgesOn } from '../bridges';
@@ -11,7 +11,7 @@ export interface Offer {
   bridges: string[];
 }
 
-/** An ISO image or a cloud image. */
+/** An ISO image, a cloud image or a container template. */
 export interface Image {
   /** Unique in the cluster. */
   id: string;
@@ -34,9 +34,10 @@ export class Inventory {
   readonly all: Promise<unknown>;
   private readonly sharedAsked: string[] = [];
 
-  constructor(nodes: string[]) {
+  /** @param contents the content types of the images */
+  constructor(nodes: string[], contents = ['iso', 'import']) {
     const permitted = ownPermissions().then(own => (this.permissions = own));
-    this.loaded = Object.fromEntries(nodes.map(node => [node, Promise.all([permitted, this.read(node).catch(this.failed(node))])]));
+    this.loaded = Object.fromEntries(nodes.map(node => [node, Promise.all([permitted, this.read(node, contents).catch(this.failed(node))])]));
     this.all = Promise.all(Object.values(this.loaded)).then(() => (this.complete = true));
   }
 
@@ -49,10 +50,10 @@ export class Inventory {
     return (error: Error) => (this.failures = [...this.failures, `${what}: ${error.message}`]);
   }
 
-  private async read(node: string) {
+  private async read(node: string, contents: string[]) {
     const [storages, bridges] = await Promise.all([call<Storage[]>('GET', `/nodes/${node}/storage`), bridgesOn(node)]);
     this.offers = { ...this.offers, [node]: { storages, bridges } };
-    await Promise.all(['iso', 'import'].flatMap(content => usable(storages, content).map(storage => this.list(node, storage, content).catch(this.failed(`${storage.storage} (${node})`)))));
+    await Promise.all(contents.flatMap(content => usable(storages, content).map(storage => this.list(node, storage, content).catch(this.failed(`${storage.storage} (${node})`)))));
   }
 
   private async list(node: string, { storage, shared }: Storage, content: string) {

@@ -23,17 +23,20 @@
     content?: string;
     /** Preselected if it is offered; otherwise a shared storage is. */
     preferred?: string;
+    /** Not offered. */
+    except?: string;
     storage: Storage | undefined;
   }
 
-  let { node, label = t('Storage'), content = 'images', preferred, storage = $bindable() }: Properties = $props();
+  let { node, label = t('Storage'), content = 'images', preferred, except, storage = $bindable() }: Properties = $props();
 
   let storages = $state.raw<Storage[]>([]);
   let warning = $state('');
 
   // svelte-ignore state_referenced_locally
   targetsOn(node, content).then(
-    found => {
+    all => {
+      const found = all.filter(each => each.storage !== except);
       storages = found;
       storage = found.find(each => each.storage === preferred) ?? found.find(each => each.shared) ?? found[0];
       warning = found.length ? '' : t('{node} has no active storage for disks that you may use.', { node });

@@ -3,7 +3,7 @@ import { call } from '../../api/session.svelte';
 import { usable, type Storage, type Volume } from '../storages';
 
 /** An OVA archive or OVF descriptor is no disk image. */
-export const isUsableImage = (volume: Volume) => volume.content === 'iso' || /\.(?:qcow2|vmdk|raw|img)$/.test(volume.volid);
+export const isUsableImage = (volume: Volume) => volume.content !== 'import' || /\.(?:qcow2|vmdk|raw|img)$/.test(volume.volid);
 
 export class NodeImages {
   volids = $state.raw<string[]>([]);

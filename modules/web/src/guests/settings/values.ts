@@ -11,6 +11,7 @@ export type Typed = Record<string, string>;
 const FIRST: [RegExp, string, bare: boolean][] = [
   [/^(?:ide|sata|scsi|virtio|efidisk|tpmstate|unused)\d+$/, 'file', true],
   [/^(?:rootfs|mp\d+)$/, 'volume', true],
+  [/^dev\d+$/, 'path', true],
   [/^cpu$/, 'cputype', true],
   [/^memory$/, 'current', true],
   [/^(?:machine|vga)$/, 'type', true],
