@@ -32,7 +32,13 @@ export default defineConfig({
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     reportCompressedSize: false,
-    // quorate-api takes names with one dot only.
-    rollupOptions: { output: { chunkFileNames: ({ name }) => `assets/${name.replaceAll('.', '-')}-[hash].js` } },
+    rollupOptions: {
+      output: {
+        // quorate-api takes names with one dot only.
+        chunkFileNames: ({ name }) => `assets/${name.replaceAll('.', '-')}-[hash].js`,
+        // Small shared modules would each cost a request.
+        experimentalMinChunkSize: 2000,
+      },
+    },
   },
 });

@@ -1,5 +1,6 @@
 <script lang="ts">
   // The bar above all pages: the cluster, what needs attention, new guests, and the user's menu.
+  import { mayChangeOwnPassword } from '../access/rights';
   import type { Answer } from '../api/live.svelte';
   import { may, signOut, type Session } from '../api/session.svelte';
   import type { Resource } from '../guests/guests';
@@ -21,7 +22,7 @@
 
   const userid = $derived(session.user);
   const choices = $derived<Choice[]>([
-    { label: t('Password…'), run: () => openLazily(() => import('../access/Password.svelte'), { userid }) },
+    ...(mayChangeOwnPassword() ? [{ label: t('Password…'), run: () => openLazily(() => import('../access/Password.svelte'), { userid }) }] : []),
     { label: t('Two-factor authentication…'), run: () => openLazily(() => import('../access/SecondFactors.svelte'), { userid }) },
     { label: t('API tokens'), run: () => (location.hash = '#/access/tokens') },
     { label: t('Preferences…'), hint: t('language, theme, density'), run: () => openLazily(() => import('./Preferences.svelte'), {}) },

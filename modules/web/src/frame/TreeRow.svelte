@@ -37,7 +37,8 @@
   <span class="cut label" title={row.name}>{row.name}</span>
   {#if guest}
     {@const ha = haWord(guest)}
-    <span class="tags">{#each tagsOf(guest).slice(0, TAGS_SHOWN) as name, at (at)}<Tag {name} />{/each}</span>
+    {@const tags = tagsOf(guest).slice(0, TAGS_SHOWN)}
+    <span class="tags" style:--count={tags.length}>{#each tags as name, at (at)}<Tag {name} />{/each}</span>
     {#if guest.type === 'lxc'}<Icon shape="container" tone="off" word={t('container')} />{/if}
     {#if ha}<Icon shape={ha.tone ? 'warn' : 'shield'} tone={ha.tone.replace('is-', '') || 'off'} word={ha.text} />{/if}
   {:else if node && cluster().maintenance.includes(node.node)}
@@ -70,7 +71,8 @@
   .is-folded :global(.icon) { rotate: -90deg; }
   .id { color: var(--text-2); font-variant-numeric: tabular-nums; font-weight: 400; }
   .label { padding-inline-end: 1px; }
-  /* tags take the room that the name leaves */
-  .tags { display: flex; flex: 1 1 0; gap: 2px; min-inline-size: 0; overflow: hidden; }
+  /* tags take the room that the name leaves, and are dots where that is little */
+  .tags { container: tags / inline-size; display: flex; flex: 1 1 0; align-items: center; gap: 2px; min-inline-size: calc(var(--count) * 14px); }
+  @container tags (max-width: 84px) { .tags :global(.tag) { inline-size: 12px; block-size: 12px; padding: 0; border: 1px solid var(--line-control); border-radius: 50%; font-size: 0; } }
   .end { margin-inline-start: auto; color: var(--text-2); font-size: var(--t-s); font-weight: 400; white-space: nowrap; }
 </style>

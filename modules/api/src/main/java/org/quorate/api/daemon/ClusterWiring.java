@@ -88,7 +88,7 @@ final class ClusterWiring {
         new WakeMethods(options, new WakeOnLan(WakeOnLan.PORT)),
         new OptionMethods(options),
         new ClusterMethods(node.cluster(), resources, configs, users::file),
-        new ChangeMethods(changes),
+        new ChangeMethods(changes, node.cluster()::info),
         new ClusterConfigMethods(
             cluster.files(), node.name(), cluster.formation(), cluster.admission()),
         new JoinMethods(

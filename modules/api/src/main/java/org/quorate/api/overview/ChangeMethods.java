@@ -3,6 +3,7 @@ package org.quorate.api.overview;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -11,19 +12,22 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.cluster.status.ChangeCounter;
+import org.quorate.clusterfs.client.ClusterInfo;
 
 /**
  * {@code /cluster/quorate/changes}: a long poll that returns when something changes, so that
- * clients refresh immediately instead of polling often.
+ * clients refresh immediately instead of polling often. The answer also names this node and says whether it is quorate, which users without Sys.Audit learn nowhere else.
  */
 public final class ChangeMethods implements MethodSet {
   /** Shorter than the timeouts of browsers and proxies. */
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final ChangeCounter changes;
+  private final Supplier<ClusterInfo> cluster;
 
-  public ChangeMethods(ChangeCounter changes) {
+  public ChangeMethods(ChangeCounter changes, Supplier<ClusterInfo> cluster) {
     this.changes = changes;
+    this.cluster = cluster;
   }
 
   @Override
@@ -45,6 +49,9 @@ public final class ChangeMethods implements MethodSet {
 
   private Object await(Call call) throws InterruptedException {
     long known = call.optional("after").map(Long::parseLong).orElse(-1L);
-    return Map.of("after", changes.await(known, PATIENCE));
+    long after = changes.await(known, PATIENCE);
+    ClusterInfo info = cluster.get();
+    boolean quorate = !info.clustered() || info.quorate();
+    return Map.of("after", after, "node", info.node().value(), "quorate", quorate ? 1 : 0);
   }
 }
