@@ -16,7 +16,8 @@ import org.quorate.clusterfs.client.ClusterInfo;
 
 /**
  * {@code /cluster/quorate/changes}: a long poll that returns when something changes, so that
- * clients refresh immediately instead of polling often. The answer also names this node and says whether it is quorate, which users without Sys.Audit learn nowhere else.
+ * clients refresh immediately instead of polling often. The answer also names this node and says
+ * whether it is quorate, which users without Sys.Audit learn nowhere else.
  */
 public final class ChangeMethods implements MethodSet {
   /** Shorter than the timeouts of browsers and proxies. */

@@ -25,10 +25,12 @@ class ChangeMethodsTest {
 
   private final ChangeCounter changes = new ChangeCounter(5);
   private volatile ClusterInfo info = info(true, true);
-  private final MethodTable table = new MethodTable(List.of(new ChangeMethods(changes, () -> info)));
+  private final MethodTable table =
+      new MethodTable(List.of(new ChangeMethods(changes, () -> info)));
 
   private static ClusterInfo info(boolean clustered, boolean quorate) {
-    return new ClusterInfo(new NodeName("a"), 1, clustered, quorate, true, false, "demo", 1, 3, List.of());
+    return new ClusterInfo(
+        new NodeName("a"), 1, clustered, quorate, true, false, "demo", 1, 3, List.of());
   }
 
   private static Map<String, Object> answer(long after, int quorate) {
