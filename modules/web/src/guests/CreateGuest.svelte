@@ -19,6 +19,7 @@
   import { stepsOf, type Step } from './create/steps';
   import { guestsIn, onlineIn, pathOf, type NodeRow, type Resource } from './guests';
   import type { Config } from './hardware';
+  import { hasFormats } from './hardware/formats';
   import { freeId, idFlaw, nameFlaw } from './names';
   import PoolField from './PoolField.svelte';
 
@@ -126,6 +127,7 @@
     </div>
     <div class="stack" bind:this={details}>
       {#if expanded}<AllOptions {plan} />{:else}<Defaults {plan} {reveal} />{/if}
+      {#if !plan.template && plan.hardware.tpm && hasFormats(plan.storage)}<p class="dim">{t('With its TPM state on a file storage, the guest cannot have snapshots.')}</p>{/if}
       {#if plan.mayUseHa}
         <div>
           <Check name="ha" label={t('High availability')} hint={t('If its node fails, the VM restarts on another node.')} bind:checked={() => plan.ha, ha => (plan.chosen.ha = ha)} />

@@ -207,6 +207,20 @@ story('options and cloud-init', '#/guest/111/options', async ({ page, cluster, d
   assert.ok(cluster.requests.some(({ call }) => call === 'PUT /nodes/node3/qemu/111/cloudinit'));
 });
 
+story('Create VM for a tenant: in his pool, on his VLAN, without HA', '#/guests', async ({ page, dialog, field, submit, writes }) => {
+  const own = { 'VM.Allocate': 1, 'VM.Audit': 1, 'VM.PowerMgmt': 1 };
+  const data = { '/pool/shop': own, '/storage/local': { 'Datastore.AllocateSpace': 1 }, '/sdn/zones/localnetwork/vmbr1/30': { 'SDN.Use': 1 } };
+  await page.route('**/access/permissions', route => route.fulfill({ json: { data } }));
+  await page.reload();
+  await page.getByRole('button', { name: 'Create VM' }).first().click();
+  await field('Name').fill('shop');
+  await dialog.getByRole('button', { name: 'vmbr1, VLAN 30' }).waitFor();
+  assert.equal(await field('High availability').count(), 0);
+  await submit('Create and start');
+  const { pool, net0, scsi0 } = writes()[0].parameters;
+  assert.deepEqual([pool, net0, scsi0, writes().length], ['shop', 'virtio,bridge=vmbr1,tag=30', 'local:32,format=qcow2,discard=on', 2]);
+});
+
 story('who may only look sees the values and no button', '#/guest/100/hardware', async ({ page, row }) => {
   await row('Memory').getByText('Pending').waitFor();
   assert.equal(await page.locator('main .section button').count(), 0);
@@ -233,6 +247,9 @@ story('Create VM: Windows 11 from a local ISO, with what would defeat HA', '#/ta
   await dialog.getByText('local:iso/Win11_24H2.iso is on local storage').waitFor();
   await press('All options…');
   assert.deepEqual([await field('Node').inputValue(), await field('OS type').inputValue()], ['node2', 'win11']);
+  await field('TPM 2.0').uncheck();
+  await dialog.getByText('Windows 11 requires UEFI, a TPM').waitFor();
+  await field('TPM 2.0').check();
   await field('Storage').selectOption('local');
   await field('High availability').check();
   await field('CPU type').selectOption('host');

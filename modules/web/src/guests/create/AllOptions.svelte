@@ -28,14 +28,15 @@
   </div>
   <Field name="cpu" label={t('CPU type')} options={types.options.length ? types.options : plain(hardware.cpu)} warning={types.error} bind:value={() => hardware.cpu, cpu => (chosen.cpu = cpu)} />
 {/if}
-<div class="pair even">
-  {#if !plan.template}<SizeField name="disk" label={t('Disk size')} unit={GIB} limit={spaceLimit(plan.storage)} bind:value={() => hardware.disk, disk => (chosen.disk = disk)} />{/if}
+<div class="pair">
   <Field name="storage" label={t('Storage')} options={withRoom(plan.storages)} bind:value={() => plan.storage?.storage ?? '', storage => (chosen.storage = storage)} />
+  {#if !plan.template}<SizeField name="disk" label={t('Disk size')} unit={GIB} limit={spaceLimit(plan.storage)} bind:value={() => hardware.disk, disk => (chosen.disk = disk)} />{/if}
 </div>
 {#if !plan.template}
   <div class="pair even">
     <Field
       name="bridge"
+      also={['net0']}
       label={t('Bridge')}
       known={plan.bridges}
       placeholder={t('no network device')}

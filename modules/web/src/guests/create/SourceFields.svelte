@@ -16,7 +16,7 @@
 
   const sources = $derived<{ source: Source; title: string; text: string; disabled?: boolean }[]>([
     { source: 'iso', title: t('From an ISO image'), text: t('install it through the console') },
-    { source: 'cloud', title: t('From a cloud image'), text: t('installed already, set up by cloud-init') },
+    { source: 'cloud', title: t('From a cloud image'), text: t('set up by cloud-init') },
     { source: 'template', title: t('From a template'), text: plan.templates.length ? t('a clone, ready to use') : t('no templates yet'), disabled: plan.templates.length === 0 },
     { source: 'none', title: t('Network boot'), text: t('with an empty disk') },
   ]);
@@ -63,7 +63,8 @@
     name="ostype"
     label={t('OS type')}
     options={named(systems())}
-    hint={plan.ostype === 'win11' ? t('Preset with what Windows 11 requires: UEFI with Secure Boot, TPM 2.0, 2 cores, 4 GiB of memory and a disk of 64 GiB.') : undefined}
+    hint={plan.ostype === 'win11' ? t('Preset for Windows 11, with UEFI, Secure Boot and a TPM.') : undefined}
+    warning={plan.unfitForWindows11 ? t('Windows 11 requires UEFI, a TPM, 2 cores, 4\u00a0GiB of memory and a disk of 64\u00a0GiB.') : undefined}
     bind:value={() => plan.ostype, ostype => (plan.chosen.ostype = ostype)}
   />
   {#if installsWindows}

@@ -1,5 +1,6 @@
 // The VM that the Create VM dialog is about to create: what the user chose, and defaults for the rest.
 import { may, mayOn } from '../../api/session.svelte';
+import { GIB, MIB, parseSize } from '../../ui/sizes';
 import { allocatable, DEFAULT_BRIDGE, networkChoice } from '../allowed';
 import type { Guest, NodeRow } from '../guests';
 import type { Config } from '../hardware';
@@ -130,6 +131,11 @@ export class Plan {
     const eleven = this.ostype === 'win11';
     const { cores = '2', cpu = PORTABLE_CPU, memory = '4 GiB', disk = isWindows(this.ostype) ? '64 GiB' : '32 GiB', uefi = eleven, tpm = eleven } = this.chosen;
     return { cores, cpu, memory, disk, uefi, tpm };
+  }
+
+  get unfitForWindows11() {
+    const { cores, memory, disk, uefi, tpm } = this.hardware;
+    return this.ostype === 'win11' && (!uefi || !tpm || Number(cores) < 2 || (parseSize(memory, MIB) ?? 0) < 4 * GIB || (parseSize(disk, GIB) ?? 0) < 64 * GIB);
   }
 
   readonly mayUseHa = mayOn('/', 'Sys.Console');

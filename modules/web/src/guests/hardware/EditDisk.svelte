@@ -69,7 +69,7 @@
   {/if}
   <div class="pair even">
     {#if creating || attaching}<BusField {config} bind:key={target} />{/if}
-    {#if creating && hasFormats(storage)}<Field name="format" label={t('Format')} options={formats()} bind:value={format} />{/if}
+    {#if creating && hasFormats(storage)}<Field name="format" label={t('Format')} options={formats()} hint={t('Snapshots need qcow2.')} bind:value={format} />{/if}
     <Input at="{key}.cache" label={t('Cache')} options={named(withDefault(caches(), 'none'))} />
   </div>
   <div class="switches">

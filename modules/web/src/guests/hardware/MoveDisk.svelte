@@ -35,7 +35,7 @@
 <Confirm title={t('{action}: {part} of {guest}', { action: t('Move disk'), part: label, guest: nameOf(guest) })} {text} action={t('Move disk')} {run} {close}>
   <div class="pair even">
     <StorageField node={guest.node} label={t('Target storage')} bind:storage />
-    {#if formatted}<Field name="format" label={t('Format')} options={formats()} bind:value={format} />{/if}
+    {#if formatted}<Field name="format" label={t('Format')} options={formats()} hint={t('Snapshots need qcow2.')} bind:value={format} />{/if}
   </div>
   <Check name="delete" label={t('Delete source')} disabled={isOn(config.protection)} hint={isOn(config.protection) ? t('Turn off the protection in Options first.') : undefined} bind:checked={remove} />
 </Confirm>

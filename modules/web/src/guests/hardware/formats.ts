@@ -1,5 +1,5 @@
 // The image formats of new disks.
-import { t } from '../../ui/words';
+import { plain } from '../settings/kinds';
 import type { Storage } from '../storages';
 
 /** File storages on which only qcow2 supports snapshots. */
@@ -7,7 +7,4 @@ const FILES = new Set(['dir', 'nfs', 'cifs', 'cephfs']);
 
 export const hasFormats = (storage: Pick<Storage, 'type'> | undefined) => FILES.has(storage?.type ?? '');
 
-export const formats = () => [
-  { value: 'qcow2', label: t('qcow2 (supports snapshots)') },
-  { value: 'raw', label: 'raw' },
-];
+export const formats = () => plain('qcow2', 'raw');
