@@ -1,9 +1,8 @@
 // Charts of what was seen, storages of the whole cluster, and join information.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { unsaved, type Job } from '../src/backup/jobs';
 import { Samples } from '../src/charts/samples';
-import type { Guest, Resource } from '../src/guests/guests';
+import type { Resource } from '../src/guests/guests';
 import { sentence } from '../src/ha/rules';
 import { joinParameters } from '../src/nodes/join';
 import { placesIn } from '../src/storage/storages';
@@ -45,13 +44,4 @@ test('join information of this cluster, of Proxmox VE, and damaged', () => {
   assert.deepEqual(joinParameters(block({ ipAddress: '10.0.0.1', fingerprint: 'AA:BB', quorateToken: 's' })), { hostname: '10.0.0.1', fingerprint: 'AA:BB', token: 's' });
   assert.deepEqual(joinParameters(block({ ipAddress: '10.0.0.1', fingerprint: 'AA:BB', totem: {} })), { hostname: '10.0.0.1', fingerprint: 'AA:BB' });
   assert.deepEqual([joinParameters(''), joinParameters('eyJpc'), joinParameters(block({}))], [undefined, undefined, undefined]);
-});
-
-test('a guest is saved by any job that is on and does not leave it out', () => {
-  const guests = [100, 101, 102].map(vmid => ({ vmid, type: 'qemu', template: 0 }) as Guest);
-  const left = (...jobs: Partial<Job>[]) => unsaved(guests, jobs.map(job => ({ id: 'j', enabled: 1, ...job }))).map(guest => guest.vmid);
-  assert.deepEqual(left({ all: 1, exclude: '101' }), [101]);
-  assert.deepEqual(left({ vmid: '100,102' }), [101]);
-  assert.deepEqual(left({ all: 1, enabled: 0 }, { vmid: '100' }), [101, 102]);
-  assert.deepEqual(left({ pool: 'web' }), []);
 });

@@ -1,48 +1,68 @@
 <script lang="ts">
   // Backs up one or more guests, each on its own node.
-  import { lookAgain } from '../api/live.svelte';
-  import { call } from '../api/session.svelte';
-  import { label } from '../guests/actions';
-  import type { Guest } from '../guests/guests';
+  import { filled } from '../api/edit';
+  import { confirm } from '../frame/dialogs.svelte';
+  import { label, type Guest } from '../guests/guests';
   import { targetsOn, withRoom, type Storage } from '../guests/storages';
+  import Check from '../ui/Check.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
   import { grouped } from '../ui/grouped';
   import { n, t } from '../ui/words';
+  import { compressions, formats, modeHint, modes } from './jobs';
+  import { startOn } from './runs';
 
   const { guests, close }: { guests: Guest[]; close: () => void } = $props();
 
   let storage = $state('');
+  let mode = $state('snapshot');
+  let compress = $state('zstd');
+  let format = $state('');
   let notes = $state('');
   let kept = $state(false);
   let storages = $state.raw<Storage[]>([]);
+  let trouble = $state('');
 
-  // What is saved is what was chosen, wherever it is meanwhile.
   // svelte-ignore state_referenced_locally
-  const saved = guests.filter(guest => !guest.template);
-  const places = grouped(saved, guest => guest.node);
+  const [chosen, lost] = [guests.filter(guest => guest.status !== 'unknown'), guests.filter(guest => guest.status === 'unknown')];
+  const places = grouped(chosen, guest => guest.node);
+  const started = new Map<string, string>();
+  const title = chosen.length === 1 ? t('Back up {guest}', { guest: label(chosen[0]) }) : n(chosen.length, 'Back up {n} guest', 'Back up {n} guests');
 
   /** The storages available on all of the guests' nodes. */
-  const looked = Promise.all([...places.keys()].map(node => targetsOn(node, 'backup'))).then(([first = [], ...others]) => {
-    storages = first.filter(each => others.every(other => other.some(one => one.storage === each.storage)));
-    storage = (storages.find(each => each.shared) ?? storages[0])?.storage ?? '';
-  });
+  const looked = Promise.all([...places.keys()].map(node => targetsOn(node, 'backup'))).then(
+    ([first = [], ...others]) => {
+      storages = first.filter(each => others.every(other => other.some(one => one.storage === each.storage)));
+      storage = (storages.find(each => each.shared) ?? storages[0])?.storage ?? '';
+      trouble = storage ? '' : t('No active storage accepts your backups. A storage needs the content type Backups.');
+    },
+    (error: Error) => (trouble = error.message),
+  );
 
   async function save() {
     await looked;
     if (!storage) {
-      throw new Error(t('No storage accepts backups: add "backup" to the content types of a storage.'));
+      throw new Error(trouble);
     }
-    const begun = [...places].map(([node, own]) => call<string>('POST', `/nodes/${node}/vzdump`, { vmid: own.map(guest => guest.vmid).join(','), storage, compress: 'zstd', 'notes-template': notes || '{{guestname}}', ...(kept ? { protected: '1' } : {}) }));
-    const tasks = await Promise.all(begun);
-    lookAgain(/tasks/);
-    location.hash = tasks.length === 1 ? `#/task/${tasks[0]}` : '#/tasks';
+    const options = filled({ storage, mode, compress, 'archive-format': format, 'notes-template': notes.replaceAll('\\', '\\\\'), protected: kept ? '1' : '', remove: '0' });
+    const run = () => startOn([...places].map(([node, own]) => [node, { vmid: own.map(guest => guest.vmid).join(','), ...options }]), started);
+    const interrupted = chosen.filter(guest => guest.status !== 'stopped' && (mode === 'stop' || (mode === 'suspend' && guest.type === 'lxc')));
+    if (interrupted.length === 0) {
+      return run();
+    }
+    confirm({ title, text: modeHint(mode), lines: interrupted.map(label), action: t('Back up'), run });
+    return false;
   }
 </script>
 
-<Dialog title={saved.length === 1 ? t('Back up {guest}', { guest: label(saved[0]) }) : n(saved.length, 'Back up {n} guest', 'Back up {n} guests')} action={t('Back up')} run={save} {close}>
-  <p>{n(saved.length, 'The guest keeps running during the backup.', 'The guests keep running; each node backs up its guests one at a time.')}</p>
-  <Field name="storage" label={t('Storage')} bind:value={storage} options={withRoom(storages)} />
+<Dialog {title} action={t('Back up')} run={save} {close}>
+  {#if lost.length}<p>{t('Left out, because their status is unknown: {guests}', { guests: lost.map(label).join(', ') })}</p>{/if}
+  <Field name="storage" label={t('Storage')} bind:value={storage} options={withRoom(storages)} hint={t('No older backup is pruned.')} warning={trouble} />
+  <Field name="mode" label={t('Mode')} bind:value={mode} options={modes()} hint={modeHint(mode)} />
+  <div class="pair even">
+    <Field name="compress" label={t('Compression')} bind:value={compress} options={compressions()} />
+    {#if chosen.some(guest => guest.type === 'qemu')}<Field name="archive-format" label={t('Archive format of VMs')} bind:value={format} options={[{ value: '', label: t('Default') }, ...formats()]} />{/if}
+  </div>
   <Field name="notes-template" label={t('Notes')} bind:value={notes} placeholder={t('before the update')} />
-  <label class="check"><input type="checkbox" bind:checked={kept} /> {t('Protected (never pruned)')}</label>
+  <Check name="protected" label={t('Protected')} hint={t('A protected backup is never pruned, and cannot be removed.')} bind:checked={kept} />
 </Dialog>

@@ -1,51 +1,113 @@
 <script lang="ts">
-  import { lookAgain, type Answer } from '../api/live.svelte';
-  import { call, may } from '../api/session.svelte';
-  import { ended } from '../guests/actions';
-  import { guestsIn, type Resource } from '../guests/guests';
-  import { freeId } from '../guests/names';
+  // Restores a backup as a new guest, or over its guest.
+  import { filled } from '../api/edit';
+  import { live, lookAgain } from '../api/live.svelte';
+  import { ApiError } from '../api/request';
+  import { call, may, mayOn } from '../api/session.svelte';
+  import { tell } from '../frame/messages.svelte';
+  import { ended } from '../guests/operations';
+  import { guestsIn, label, storagesIn, type Guest, type Resource } from '../guests/guests';
+  import { nameFlaw } from '../guests/names';
   import PoolField from '../guests/PoolField.svelte';
-  import type { Volume } from '../guests/storages';
+  import NewIdField from '../storage/NewIdField.svelte';
+  import TargetField from '../storage/TargetField.svelte';
+  import type { Stored } from '../storage/volumes';
+  import Check from '../ui/Check.svelte';
+  import Confirm from '../ui/Confirm.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
-  import { moment } from '../ui/units';
   import { t } from '../ui/words';
+  import { typeOf } from './backups';
 
-  /** `node` is one that sees the backup. */
-  const { volume, node, resources, close }: { volume: Volume; node: string; resources: Answer<Resource[]>; close: () => void } = $props();
-
+  /** `name` describes the backup; `over` is the guest to replace. */
+  const given: { backup: Stored; name: string; resources: Resource[]; over?: Guest; close: () => void } = $props();
   // svelte-ignore state_referenced_locally
-  const guests = guestsIn(resources.data);
-  const original = guests.find(guest => guest.vmid === volume.vmid);
-  let over = $state(original !== undefined && !may('VM.Allocate'));
-  let vmid = $state(freeId(guests));
+  const { backup, name: described, resources, over, close } = given;
+
+  const container = typeOf(backup) === 'lxc';
+  const guests = guestsIn(resources);
+  const original = guests.find(guest => guest.vmid === backup.vmid);
+  const nodes = backup.shared ? storagesIn(resources).filter(row => row.storage === backup.storage && row.status === 'available').map(row => row.node) : [backup.node];
+
+  const config = live<string>(() => `/nodes/${backup.node}/vzdump/extractconfig?volume=${encodeURIComponent(backup.volid)}`, 3600);
+  const saved = (option: string) => new RegExp(`^${option}: *(.*)$`, 'm').exec(config.data?.split(/^\[/m)[0] ?? '')?.[1] ?? '';
+  const privileged = $derived(container && config.data !== undefined && saved('unprivileged') !== '1');
+
+  let node = $state(over?.node ?? (original && nodes.includes(original.node) ? original.node : backup.node));
+  let vmid = $state(over ? String(over.vmid) : '');
+  let name = $state('');
+  let unique = $state(!over && original !== undefined);
+  let unprivileged = $state(false);
+  let bwlimit = $state('');
+  let start = $state(false);
+  let idField = $state<NewIdField>();
+  let target = $state<TargetField>();
   let poolField = $state<PoolField>();
 
-  // Guests that the user cannot see have IDs too.
-  const numbered = call<string | number>('GET', '/cluster/nextid').then(
-    next => (vmid = vmid === freeId(guests) ? String(next) : vmid),
-    () => {},
-  );
+  const offers = (privilege: string) => (over ? mayOn(`/vms/${over.vmid}`, privilege) : may(privilege));
+
+  /** A VM is restored with the name in its backup. */
+  async function rename() {
+    try {
+      await call('PUT', `/nodes/${node}/qemu/${vmid}/config`, { name });
+      await ended(start ? await call<string>('POST', `/nodes/${node}/qemu/${vmid}/status/start`) : null);
+    } catch (error) {
+      tell({ title: t('VM {vmid} was restored, but could not be renamed or started', { vmid }), text: (error as Error).message });
+    }
+  }
 
   async function restore() {
-    const [pool] = await Promise.all([poolField?.parameter(), numbered]);
-    const where = over && original ? original.node : node;
-    const id = over && original ? String(original.vmid) : vmid;
-    const task = await call<string>('POST', `/nodes/${where}/qemu`, { vmid: id, archive: volume.volid, ...(over ? { force: '1' } : { unique: '1', ...pool }) });
+    const [pool] = await Promise.all([poolField?.parameter(), idField?.ready()]);
+    const flaw = name && nameFlaw(name);
+    if (flaw) {
+      throw new ApiError(0, '', { name: flaw.text });
+    }
+    const renamed = !container && name !== '';
+    const on = (wanted: boolean) => (wanted ? '1' : '');
+    const options = filled({ vmid, storage: target?.storage() ?? '', force: on(Boolean(over)), unique: on(unique), bwlimit: bwlimit.trim(), start: on(start && !renamed), ...pool });
+    const task = container
+      ? await call<string>('POST', `/nodes/${node}/lxc`, { ...options, ostemplate: backup.volid, restore: '1', ...filled({ hostname: name, unprivileged: on(unprivileged) }) })
+      : await call<string>('POST', `/nodes/${node}/qemu`, { ...options, archive: backup.volid });
     lookAgain(/tasks/);
     await ended(task);
+    if (renamed) {
+      await rename();
+    }
     lookAgain();
-    location.hash = `#/guest/${id}`;
+    if (target) {
+      location.hash = `#/guest/${vmid}`;
+    }
   }
 </script>
 
-<Dialog title={t('Restore the backup of {time}', { time: moment(volume.ctime ?? 0) })} action={t('Restore')} danger={over} run={restore} {close}>
-  <div class="cards">
-    <label class="card"><span class="check"><input type="radio" bind:group={over} value={false} disabled={!may('VM.Allocate')} /><b>{t('As a new guest')}</b></span><span class="dim">{t('with a new UUID and MAC addresses')}</span></label>
-    <label class="card"><span class="check"><input type="radio" bind:group={over} value={true} disabled={!original} /><b>{original ? t('Overwrite {name}', { name: original.name }) : t('Overwrite the original')}</b></span><span class="dim">{original ? t('later changes are lost; the guest must be stopped') : t('the guest no longer exists')}</span></label>
+{#snippet fields()}
+  <div class:pair={!over}>
+    {#if offers(container ? 'VM.Config.Network' : 'VM.Config.Options')}
+      <Field name="name" also={['hostname']} label={container ? t('Hostname') : t('Name')} bind:value={name} placeholder={saved(container ? 'hostname' : 'name')} check={text => (text ? nameFlaw(text) : undefined)} hint={container || !name ? undefined : t('It is set after the restore: keep the console open until then.')} />
+    {/if}
+    {#if !over}<NewIdField bind:this={idField} {guests} bind:value={vmid} />{/if}
   </div>
-  {#if !over}
-    <Field name="vmid" label={t('ID')} type="number" bind:value={vmid} />
-    <PoolField bind:this={poolField} {vmid} preferred={original?.pool} />
-  {/if}
-</Dialog>
+  {#if !over}<Field name="node" label={t('Node')} bind:value={node} options={nodes.map(value => ({ value, label: value }))} hint={backup.shared ? undefined : t('Only this node can read the backup.')} />{/if}
+  <TargetField bind:this={target} {node} content={container ? 'rootdir' : 'images'} none={container ? t('Default') : t('As in the backup')} preferred={container ? saved('rootfs').split(':')[0] : ''} />
+  {#if !over}<PoolField bind:this={poolField} {vmid} preferred={original?.pool} />{/if}
+  <Field name="bwlimit" label={t('Bandwidth limit, KiB/s')} type="number" bind:value={bwlimit} placeholder={t('Default')} />
+  <Check name="unique" label={t('Unique MAC addresses')} hint={t('Needed if the copy runs beside the original.')} bind:checked={unique} />
+  {#if privileged}<Check name="unprivileged" label={t('Convert to an unprivileged container')} hint={t('Only root@pam may restore it as a privileged one.')} bind:checked={unprivileged} />{/if}
+  {#if offers('VM.PowerMgmt') && saved('template') !== '1'}<Check name="start" label={t('Start after the restore')} bind:checked={start} />{/if}
+{/snippet}
+
+{#if over}
+  <Confirm
+    title={t('Restore over {guest}', { guest: label(over) })}
+    text={t('Its disks and configuration are replaced by the backup {name}. All later changes and all its snapshots are lost.', { name: described })}
+    action={t('Restore')}
+    typed={String(over.vmid)}
+    lasting
+    run={restore}
+    {close}
+  >
+    {@render fields()}
+  </Confirm>
+{:else}
+  <Dialog title={t('Restore the backup {name}', { name: described })} action={t('Restore')} lasting run={restore} {close}>{@render fields()}</Dialog>
+{/if}

@@ -1,47 +1,99 @@
-// Backup jobs, and the guests that none of them covers.
+// Backup jobs: what they select, and the requests that edit and run them.
+import { edits, filled, isOn, type Values } from '../api/edit';
 import type { Guest } from '../guests/guests';
+import type { Option } from '../ui/Field.svelte';
 import { list, n, t } from '../ui/words';
 
+/** A row of /cluster/backup, with any options of vzdump. */
 export interface Job {
   id: string;
   enabled: number;
-  schedule?: string;
-  storage?: string;
-  all?: number;
-  /** VMIDs. */
-  vmid?: string;
-  exclude?: string;
-  pool?: string;
-  comment?: string;
-  'prune-backups'?: string;
   /** In seconds since 1970. */
   'next-run'?: number;
+  [option: string]: string | number | undefined;
 }
 
-const ids = (those: string | number | undefined) => String(those ?? '').split(/[,; ]+/).filter(Boolean);
+export const text = (job: Job | undefined, option: string) => String(job?.[option] ?? '');
 
-/** Pool membership is not resolved: guests of a job's pool count as covered. */
-export function unsaved(guests: Guest[], jobs: Job[]): Guest[] {
-  const running = jobs.filter(job => job.enabled);
-  const saves = (job: Job, id: string) => job.pool !== undefined || (job.all ? !ids(job.exclude).includes(id) : ids(job.vmid).includes(id));
-  return guests.filter(guest => guest.type === 'qemu' && !guest.template && !running.some(job => saves(job, String(guest.vmid))));
+const ids = (job: Job | undefined, option: string) => text(job, option).split(/[,; ]+/).filter(Boolean);
+
+/** Older jobs have days and a time instead. */
+export const scheduleOf = (job: Job) => text(job, 'schedule') || `${text(job, 'dow')} ${text(job, 'starttime')}`.trim();
+
+/** Older jobs have a number of files instead. */
+export const retentionOf = (job: Job) => text(job, 'prune-backups') || (text(job, 'maxfiles') && `keep-last=${job.maxfiles}`);
+
+export const nameOf = (job: Job) => (job.comment ? `${job.comment} (${job.id})` : job.id);
+
+export interface Selection {
+  mode: 'all' | 'selected' | 'pool';
+  pool: string;
+  selected: string[];
+  excluded: string[];
 }
 
-const KEPT: Record<string, (count: number) => string> = {
-  'keep-all': () => t('all'),
-  'keep-last': count => n(count, 'last 1', 'last {n}'),
-  'keep-hourly': count => n(count, '1 hourly', '{n} hourly'),
-  'keep-daily': count => n(count, '1 daily', '{n} daily'),
-  'keep-weekly': count => n(count, '1 weekly', '{n} weekly'),
-  'keep-monthly': count => n(count, '1 monthly', '{n} monthly'),
-  'keep-yearly': count => n(count, '1 yearly', '{n} yearly'),
-};
+export function selectionOf(job?: Job): Selection {
+  const excluded = ids(job, 'exclude');
+  const mode = ids(job, 'vmid').length ? 'selected' : text(job, 'pool') ? 'pool' : 'all';
+  return { mode, pool: text(job, 'pool'), selected: ids(job, 'vmid').filter(id => !excluded.includes(id)), excluded: mode === 'selected' ? [] : excluded };
+}
 
-/** "keep-daily=7,keep-weekly=4" in words. */
-export const kept = (rule: string) =>
-  list(
-    rule.split(',').map(part => {
-      const [name, count] = part.split('=');
-      return KEPT[name]?.(Number(count)) ?? part;
-    }),
-  );
+const joined = (vmids: string[]) => vmids.toSorted((a, b) => Number(a) - Number(b)).join(',');
+
+export const selectionValues = ({ mode, pool, selected, excluded }: Selection): Values => ({
+  all: mode === 'all' ? '1' : '',
+  pool: mode === 'pool' ? pool : '',
+  vmid: mode === 'selected' ? joined(selected) : '',
+  exclude: mode === 'selected' ? '' : joined(excluded),
+});
+
+const NAMES_SHOWN = 3;
+
+export function selectionText(job: Job, guests: Guest[]): string {
+  const { mode, pool, selected, excluded } = selectionOf(job);
+  const named = (vmids: string[]) => (vmids.length > NAMES_SHOWN ? n(vmids.length, '{n} guest', '{n} guests') : list(vmids.map(id => guests.find(guest => String(guest.vmid) === id)?.name || id)));
+  const base = mode === 'selected' ? named(selected) : mode === 'pool' ? t('pool {name}', { name: pool }) : t('all guests');
+  const chosen = excluded.length ? t('{guests} except {others}', { guests: base, others: named(excluded) }) : base;
+  return job.node ? t('{state} on {nodes}', { state: chosen, nodes: text(job, 'node') }) : chosen;
+}
+
+/** Options that together say one thing, with the older ones that the form reads but does not write. */
+const GROUPS = [['all', 'pool', 'vmid', 'exclude'], ['schedule', 'dow', 'starttime'], ['prune-backups', 'maxfiles']];
+
+/** The parameters of a PUT. If one option of a group changes, the whole group is made to say what the form shows. */
+export function jobEdits(job: Job, before: Values, after: Values): Values {
+  const touched = GROUPS.filter(group => group.some(option => before[option] !== after[option])).flat();
+  const each = (value: (option: string) => string) => Object.fromEntries(touched.map(option => [option, value(option)]));
+  return edits({ ...before, ...each(option => text(job, option)) }, { ...after, ...each(option => after[option] ?? '') });
+}
+
+const NOT_OF_A_RUN = ['id', 'type', 'enabled', 'next-run', 'schedule', 'dow', 'starttime', 'repeat-missed', 'comment'];
+
+/** The parameters of vzdump for a job's run on one node. @param own the job's guests on that node */
+export function runValues(job: Job, own: Guest[]): Values {
+  const values = Object.fromEntries(Object.keys(job).filter(option => !NOT_OF_A_RUN.includes(option)).map(option => [option, text(job, option)]));
+  return filled({ ...values, vmid: values.vmid ? own.map(guest => guest.vmid).join(',') : '' });
+}
+
+export const isEnabled = (job: Job) => isOn(job.enabled);
+
+export const modes = (): Option[] => [
+  { value: 'snapshot', label: t('Snapshot (live)') },
+  { value: 'suspend', label: t('Suspend (containers)') },
+  { value: 'stop', label: t('Stop (shut down)') },
+];
+
+export const modeHint = (mode: string) =>
+  ({ stop: t('Guests are shut down for the backup, and started again.'), suspend: t('Containers are frozen for a second copy; VMs keep running.') })[mode] ?? t('Guests keep running.');
+
+export const compressions = (): Option[] => [
+  { value: 'zstd', label: 'ZSTD' },
+  { value: 'gzip', label: 'GZIP' },
+  { value: 'lzo', label: 'LZO' },
+  { value: '0', label: t('none') },
+];
+
+export const formats = (): Option[] => [
+  { value: 'tar', label: t('tar, with checksums') },
+  { value: 'vma', label: t('VMA, for Proxmox VE') },
+];

@@ -49,7 +49,8 @@ const TABS: GuestTab[] = [
 
   { id: 'snapshots', label: () => t('Snapshots'), noTemplates: true, load: () => import('./SnapshotsTab.svelte') },
 
-  // Backup, Replication
+  { id: 'backup', label: () => t('Backup'), privileges: ['VM.Backup'], offline: true, load: () => import('../backup/GuestBackups.svelte') },
+  { id: 'replication', label: () => t('Replication'), privileges: ['VM.Replicate', 'Sys.Audit'], noTemplates: true, offline: true, load: () => import('../replication/GuestReplication.svelte') },
 
   { id: 'tasks', label: () => t('Tasks'), offline: true, load: () => import('./TasksTab.svelte') },
   { id: 'history', label: () => t('History'), allowed: mayReadHistory, load: () => import('./HistoryTab.svelte') },

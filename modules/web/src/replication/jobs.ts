@@ -1,4 +1,8 @@
 // Replication jobs: their configuration, and their status on the source node.
+import type { Sign } from '../guests/guests';
+import { t, told } from '../ui/words';
+
+export const USUAL_SCHEDULE = '*/15';
 
 export interface Job {
   /** GUEST-NUMBER */
@@ -11,6 +15,8 @@ export interface Job {
   rate?: number;
   disable?: number;
   comment?: string;
+  /** It is marked for removal, which the guest's node carries out. */
+  remove_job?: string;
 }
 
 export interface State {
@@ -37,6 +43,34 @@ export function health(state: State | undefined): 'busy' | 'bad' | 'warn' | 'ok'
     return 'bad';
   }
   return state?.last_sync && !state.warning ? 'ok' : 'warn';
+}
+
+/**
+ * A job's state in words.
+ * @param state undefined while the guest's node has not reported it
+ * @param unknown why it has not
+ */
+export function statusOf(job: Job, state: State | undefined, unknown: string, targetOnline: boolean): Sign {
+  const because = (what: string, why?: string) => (why ? t('{what}: {why}', { what, why: told(why) }) : what);
+  if (job.remove_job) {
+    return { shape: 'close', tone: 'off', word: because(t('being removed'), state?.error) };
+  }
+  if (job.disable) {
+    return { shape: 'stop', tone: 'off', word: t('disabled') };
+  }
+  if (!state) {
+    return { shape: 'unknown', tone: unknown ? 'warn' : 'off', word: because(t('status unknown'), unknown) };
+  }
+  switch (health(state)) {
+    case 'busy':
+      return { shape: 'busy', tone: '', word: t('in progress') };
+    case 'bad':
+      return { shape: 'warn', tone: 'bad', word: state.error ? t('failed: {why}', { why: told(state.error) }) : t('failed') };
+    case 'warn':
+      return { shape: 'warn', tone: 'warn', word: state.warning ? told(state.warning) : t('no replica yet') };
+    default:
+      return targetOnline ? { shape: 'ok', tone: 'ok', word: t('OK') } : { shape: 'warn', tone: 'warn', word: t('{node} is offline', { node: job.target }) };
+  }
 }
 
 /** The first number that the guest's jobs leave free. */

@@ -1,8 +1,35 @@
-// What a user is offered for a volume.
+// Volumes, and the node through which they are reached.
+import type { Volume } from '../guests/storages';
+
+/** A storage as one node sees it. */
+export interface Location {
+  storage: string;
+  node: string;
+  shared: boolean;
+}
+
+export interface Stored extends Volume, Location {
+  /** Of a backup. */
+  protected?: number;
+  /** The guest type of a backup. */
+  subtype?: 'qemu' | 'lxc';
+}
+
+export const storagePath = ({ node, storage }: Pick<Location, 'node' | 'storage'>) => `/nodes/${node}/storage/${encodeURIComponent(storage)}`;
+
+/** Without the storage and the directory. */
+export const fileName = ({ volid }: Volume) => volid.replace(/^[^:]*:(?:.*\/)?/, '');
+
+/** The file name extensions of the content types that can be uploaded and downloaded. */
+export const EXTENSIONS: Record<string, string[]> = {
+  iso: ['.iso', '.img'],
+  vztmpl: ['.tar.zst', '.tar.xz', '.tar.gz', '.tar.bz2', '.tar', '.tgz'],
+  import: ['.ova', '.qcow2', '.vmdk', '.raw', '.ovf'],
+};
 
 /**
  * A guest's backups need no Datastore.Allocate: the API lists them only to users who may restore and remove them.
- * @param may whether the user has a privilege anywhere
+ * @param may whether the user has a privilege on the storage, or for those of guests on the volume's guest
  */
 export function volumeActions(content: string, may: (privilege: string) => boolean): { restore: boolean; remove: boolean } {
   const isBackup = content === 'backup';

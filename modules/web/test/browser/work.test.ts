@@ -68,28 +68,6 @@ story('a fence device is added and asked, and HA disarmed for a while', '#/ha', 
   await gone(page.getByText(/disarmed until/));
 }, { user: 'root@pam' });
 
-story('guests that nobody saves are named, until a job does', '#/backup', async (page, { cluster }) => {
-  await page.getByRole('heading', { name: '9 guests are not covered by a backup job' }).waitFor();
-  await page.getByRole('button', { name: 'Add a job' }).click();
-  await dialog(page).getByText('next:').waitFor();
-  await dialog(page).getByRole('button', { name: 'Add' }).click();
-  await page.getByRole('heading', { name: 'All guests are covered by a backup job' }).waitFor();
-  await page.evaluate(() => (location.hash = '#/guest/104'));
-  await page.getByRole('button', { name: /^More/ }).click();
-  await page.getByRole('menuitem', { name: /Back up/ }).click();
-  await dialog(page).getByRole('button', { name: 'Back up' }).click();
-  await page.getByText('TASK OK').waitFor();
-  assert.equal(cluster.volumes.at(-1)?.vmid, 104);
-});
-
-story('an address from the web names the file, also while it is typed', '#/storage/vmstore', async page => {
-  await page.getByRole('button', { name: 'Download from URL' }).click();
-  await dialog(page).getByLabel('URL', { exact: true }).fill('https://example.org/debian%');
-  await dialog(page).getByPlaceholder('debian%', { exact: true }).waitFor();
-  await dialog(page).getByLabel('URL', { exact: true }).fill('https://example.org/debian%2013.iso');
-  await dialog(page).getByPlaceholder('debian 13.iso', { exact: true }).waitFor();
-});
-
 story('a node that has joined asks for a password once', '#/', async page => {
   await page.route('**/cluster/status', route => route.fulfill({ json: { data: [{ type: 'node', name: 'node1', online: 1, local: 1 }] } }));
   await page.reload();

@@ -1,7 +1,7 @@
 // What the API would answer, by method and path.
 import type { FenceDevice, HaRule } from '../../src/ha/rules';
 import { Refusal, type Answers } from './api';
-import { GIB, LOST_AGO, now } from './cluster';
+import { LOST_AGO, now } from './cluster';
 import { CHALLENGE, isAnswer } from './securityKeys';
 
 const STAMP = 'Fri Dec 18 10:42:07 2026';
@@ -92,14 +92,8 @@ export const general: Answers = {
   }),
   'GET /nodes/\\w+/qemu/(\\d+)/config': (cluster, [id]) => cluster.config(id),
   'GET /cluster/nextid': ({ guests }) => String(Math.max(...guests.map(guest => guest.vmid)) + 1),
-  'GET /nodes/\\w+/storage': ({ storages }) => storages,
-  'GET /nodes/\\w+/storage/(\\w+)/content': ({ volumes }, [storage], { content }) => volumes.filter(volume => volume.volid.startsWith(`${storage}:`) && (!content || volume.content === content)),
   'POST /cluster/quorate/join-token': () => ({ information: Buffer.from(JSON.stringify({ ipAddress: '10.0.0.1', fingerprint: 'AA:BB', quorateToken: 'secret' })).toString('base64'), seconds: 10800 }),
   'POST /cluster/ha/quorate/node-maintenance/(\\w+)': (cluster, [node], { action }) => void (cluster.resting = action === 'enable' ? node : ''),
-  'GET /cluster/backup': ({ jobs }) => jobs,
-  'POST /cluster/backup': ({ jobs }, _, { schedule, storage, all, vmid }) => void jobs.push({ id: `job-${jobs.length}`, enabled: 1, schedule, storage, vmid, ...(all ? { all: 1 } : {}), 'next-run': now() + 3600 }),
-  'GET /cluster/jobs/schedule-analyze': () => [{ timestamp: now() + 3600 }],
-  'POST /nodes/\\w+/vzdump': (cluster, _, { vmid, storage }) => cluster.start('vzdump', vmid, () => cluster.volumes.push({ volid: `${storage}:backup/vzdump-qemu-${vmid}.tar`, content: 'backup', format: 'tar', size: 9 * GIB, vmid: Number(vmid), ctime: now() })),
   'GET /cluster/ha/resources': ({ guests }) => guests.filter(guest => guest.hastate).map(guest => ({ sid: `vm:${guest.vmid}`, type: 'vm', state: 'started' })),
   'GET /cluster/ha/quorate/order': () => [{ rule: 'app-after-db', resources: 'vm:104', after: 'vm:102', ready: 'agent', timeout: 300 }],
   'GET /cluster/ha/quorate/probes': ({ probes }) => probes,
@@ -115,12 +109,6 @@ export const general: Answers = {
   'POST /cluster/ha/quorate/fence/([\\w-]+)/test': ({ devices }, [name]) =>
     (devices.find(each => each.device === name)?.nodes ?? []).map(node => (name === 'pdu' ? { node, power: 'unknown', detail: 'exit code 1: Unable to connect/login to fencing device' } : { node, power: 'on', detail: '' })),
   'GET /access/permissions': ({ user }) => ({ '/': privilegesOf(user) }),
-  'GET /cluster/replication': ({ replications }) => replications,
-  'POST /cluster/replication': ({ replications }, _, { id, target, schedule }) => void replications.push({ id, guest: parseInt(id), target, schedule }),
-  'GET /nodes/(\\w+)/replication': ({ guests, replications }, [node]) =>
-    replications
-      .filter(({ guest }) => guests.some(each => each.vmid === guest && each.node === node))
-      .map(({ id }, index) => ({ id, last_sync: now() - 400 - index * 90, next_sync: now() + 500, duration: 3.2, fail_count: index, ...(index ? { error: 'node3 has no storage "local-zfs"' } : {}) })),
   'GET /cluster/ha/rules': ({ rules }) => rules,
   'POST /cluster/ha/rules': ({ rules }, _, wanted) => {
     if (!wanted.resources) {

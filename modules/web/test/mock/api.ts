@@ -11,6 +11,9 @@ export class Refusal extends Error {
   }
 }
 
+/** The answer that leaves a request to a later pattern. */
+export const NEXT = Symbol('next');
+
 export type Answer = (cluster: Cluster, ids: string[], parameters: Record<string, string>) => unknown;
 
 /** By "VERB /path" as a regular expression, whose groups are the ids. */

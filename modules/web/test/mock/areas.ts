@@ -3,9 +3,11 @@ import { access } from './access';
 import { general } from './answers';
 import type { Answer } from './api';
 import { ceph } from './ceph';
+import { backup } from './backup';
 import { containers } from './containers';
 import { datacenter } from './datacenter';
 import { guests } from './guests';
+import { storageAnswers } from './storage';
 import { taskAnswers } from './tasks';
 import { hardware } from './hardware';
 import { health } from './health';
@@ -13,6 +15,7 @@ import { nodes } from './nodes';
 
 const AREAS = [
   access,
+  backup,
   containers,
   guests,
   taskAnswers,
@@ -21,6 +24,7 @@ const AREAS = [
   nodes,
   ceph,
   datacenter,
+  storageAnswers,
   general,
 ];
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { extname, join } from 'node:path';
-import type { Refusal } from './api';
+import { NEXT, type Refusal } from './api';
 import { answers } from './areas';
 import { Cluster } from './cluster';
 import { console as serveConsole } from './console';
@@ -48,7 +48,11 @@ export function serve(cluster: Cluster, port: number): Promise<Server> {
       const match = pattern.exec(wanted);
       if (match) {
         try {
-          reply(200, { data: answer(cluster, match.slice(1).map(part => decodeURIComponent(part ?? '')), parameters) ?? null, ...(wanted.endsWith('/network') && cluster.prepared ? { changes: cluster.prepared } : {}) });
+          const data = answer(cluster, match.slice(1).map(part => decodeURIComponent(part ?? '')), parameters);
+          if (data === NEXT) {
+            continue;
+          }
+          reply(200, { data: data ?? null, ...(wanted.endsWith('/network') && cluster.prepared ? { changes: cluster.prepared } : {}) });
         } catch (refused) {
           const { message, status = 500, errors } = refused as Refusal;
           reply(status, { data: null, message, errors });

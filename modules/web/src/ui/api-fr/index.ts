@@ -3,6 +3,7 @@ import datacenter from './datacenter.json';
 import health from './health.json';
 import placement from './placement.json';
 import status from './status.json';
+import storage from './storage.json';
 import units from './units.json';
 
 export default {
@@ -10,5 +11,6 @@ export default {
   ...health,
   ...placement,
   ...status,
+  ...storage,
   ...units,
 };

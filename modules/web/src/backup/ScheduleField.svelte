@@ -1,0 +1,39 @@
+<script lang="ts">
+  // A schedule, with its next runs as the server reads it.
+  import { ApiError } from '../api/request';
+  import { call } from '../api/session.svelte';
+  import Field from '../ui/Field.svelte';
+  import { moment } from '../ui/units';
+  import { capital, t, told } from '../ui/words';
+
+  /** `usual` applies while the field is empty. */
+  let { value = $bindable(), known, usual = '' }: { value: string; known: string[]; usual?: string } = $props();
+
+  const TYPING_MS = 300;
+
+  let preview = $state.raw<{ hint?: string; warning?: string }>({});
+
+  async function analyzed(schedule: string) {
+    try {
+      const runs = await call<{ timestamp: number }[]>('GET', '/cluster/jobs/schedule-analyze', { schedule, iterations: '3' });
+      return runs.length ? { hint: t('Next runs: {times}', { times: runs.map(run => moment(run.timestamp)).join('; ') }) } : { warning: t('This schedule has no future run.') };
+    } catch (error) {
+      return { warning: capital(told((error instanceof ApiError && error.fields.schedule) || (error as Error).message)) };
+    }
+  }
+
+  $effect(() => {
+    const schedule = value.trim() || usual;
+    let current = true;
+    const timer = setTimeout(async () => {
+      const answer = schedule ? await analyzed(schedule) : {};
+      preview = current ? answer : preview;
+    }, TYPING_MS);
+    return () => {
+      current = false;
+      clearTimeout(timer);
+    };
+  });
+</script>
+
+<Field name="schedule" label={t('Schedule')} bind:value {known} placeholder={usual} hint={preview.hint ?? t('For example: {schedules}', { schedules: known.slice(0, 3).join('; ') })} warning={preview.warning} />

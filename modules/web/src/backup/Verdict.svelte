@@ -1,0 +1,26 @@
+<script lang="ts">
+  // The heading of a page, which is the verdict of one of the server's health checks, and that check's findings.
+  import type { Snippet } from 'svelte';
+  import Findings from '../overview/Findings.svelte';
+  import { health, sentence, signOf } from '../overview/health.svelte';
+  import Awaited from '../ui/Awaited.svelte';
+  import Icon from '../ui/Icon.svelte';
+
+  /** `title` stands there while no verdict is known; the children are the page's buttons. */
+  const { check, title, children }: { check: string; title: string; children: Snippet } = $props();
+
+  const checked = health();
+  const verdict = $derived(checked.check(check));
+</script>
+
+<div class="head">
+  {#if verdict}<Icon {...signOf(verdict)} />{/if}
+  <h1 aria-live="polite">{verdict ? sentence(verdict.summary) : title}</h1>
+  <div class="actions">{@render children()}</div>
+</div>
+{#if checked.answer.error}<div><Awaited of={checked.answer} /></div>{/if}
+<Findings {check} />
+
+<style>
+  h1 { flex: 1 1 16em; }
+</style>

@@ -1,0 +1,72 @@
+// What can be done with a backup.
+import { flag } from '../api/edit';
+import { lookAgain } from '../api/live.svelte';
+import { call, may, mayOn } from '../api/session.svelte';
+import { openLazily } from '../frame/dialogs.svelte';
+import { attempt } from '../frame/messages.svelte';
+import { label, type Guest, type Resource } from '../guests/guests';
+import { removeVolume } from '../storage/removal';
+import { fileName, storagePath, volumeActions, type Stored } from '../storage/volumes';
+import type { Choice } from '../ui/choice';
+import { moment } from '../ui/units';
+import { t } from '../ui/words';
+
+/** A renamed archive has no subtype. */
+export const typeOf = (backup: Stored) => backup.subtype ?? (/^vzdump-(?:lxc|openvz)/.test(fileName(backup)) ? 'lxc' : 'qemu');
+
+/** "web-01 (100) of 3 Jan, 02:00:00" */
+export const describe = (backup: Stored, guest?: Guest) => (backup.vmid ? t('{guest} of {time}', { guest: label(guest ?? { name: '', vmid: backup.vmid }), time: moment(backup.ctime ?? 0) }) : fileName(backup));
+
+export async function changeBackup(backup: Stored, changes: { notes: string } | { protected: string }) {
+  await call('PUT', `${storagePath(backup)}/content/${encodeURIComponent(backup.volid)}`, changes);
+  lookAgain(/content/);
+}
+
+const verify = (backup: Stored) =>
+  attempt(t('Could not verify {volume}', { volume: backup.volid }), async () => {
+    const task = await call<string>('POST', `${storagePath(backup)}/quorate/verify-backup`, { volume: backup.volid });
+    lookAgain(/tasks/);
+    location.hash = `#/task/${task}`;
+  });
+
+/** Why a backup cannot replace its guest now; empty if it can. */
+function obstacle(backup: Stored, guest: Guest): string {
+  if (!backup.shared && backup.node !== guest.node) {
+    return t('the backup is on {node}, the guest on {other}', { node: backup.node, other: guest.node });
+  }
+  if (guest.status === 'unknown') {
+    return t('status unknown');
+  }
+  return guest.status === 'stopped' ? '' : t('shut the guest down first');
+}
+
+/** @param guest the guest that has the backup's ID now */
+export function backupActions(backup: Stored, resources: Resource[], guest?: Guest): Choice[] {
+  const name = describe(backup, guest);
+  const offered = volumeActions('backup', privilege => mayOn(privilege.startsWith('VM.') ? `/vms/${backup.vmid}` : `/storage/${backup.storage}`, privilege));
+  const restore = (over?: Guest) => openLazily(() => import('./Restore.svelte'), { backup, name, resources, over });
+  const choices: Choice[] = [];
+  if (may('VM.Allocate')) {
+    choices.push({ label: t('Restore as a new guest…'), run: () => restore() });
+  }
+  if (guest && guest.type === typeOf(backup) && offered.restore) {
+    const why = obstacle(backup, guest);
+    choices.push({ label: t('Restore over {guest}…', { guest: label(guest) }), hint: why, disabled: Boolean(why), run: () => restore(guest) });
+  }
+  if (offered.remove) {
+    choices.push(
+      { label: t('Show configuration'), run: () => openLazily(() => import('./SavedConfig.svelte'), { backup, name }) },
+      ...(backup.vmid ? [{ label: t('Verify'), hint: t('reads the archive and compares its checksums'), run: () => verify(backup) }] : []),
+      { label: t('Edit notes…'), run: () => openLazily(() => import('./BackupNotes.svelte'), { backup, name }) },
+      { label: t('Protected'), checked: Boolean(backup.protected), run: () => attempt(t('Could not change the backup {name}', { name }), () => changeBackup(backup, { protected: flag(!backup.protected) })) },
+      {
+        label: t('Remove…'),
+        danger: true,
+        disabled: Boolean(backup.protected),
+        hint: backup.protected ? t('it is protected') : undefined,
+        run: () => removeVolume(backup, { title: t('Remove the backup {name}', { name }), text: t('The archive is deleted, which cannot be undone.') }),
+      },
+    );
+  }
+  return choices;
+}

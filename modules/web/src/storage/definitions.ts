@@ -1,0 +1,89 @@
+// A storage's definition in storage.cfg, and what the nodes report about it.
+import { flag, isOn, type Values } from '../api/edit';
+import { nodesIn, type NodeRow, type Resource, type Sign, type StorageRow } from '../guests/guests';
+import { t, told } from '../ui/words';
+import type { Kind } from './kinds';
+import { placesIn, type Place } from './storages';
+
+/** A row of /storage. */
+export interface Definition {
+  storage: string;
+  type: string;
+  content: string;
+  digest: string;
+  [option: string]: string | number | undefined;
+}
+
+export const wordsOf = (list: string | number | undefined) => String(list ?? '').split(/[,; ]+/).filter(Boolean);
+
+export const contentOf = (definition: Definition) => wordsOf(definition.content).filter(content => content !== 'none');
+
+/** Where the data is. */
+export function location({ server, export: exported, share, portal, target, vgname, thinpool, pool, path }: Definition): string {
+  if (server) {
+    return exported ? `${server}:${exported}` : `//${server}/${share ?? ''}`;
+  }
+  return [portal, target, vgname, thinpool, pool, path].filter(Boolean).join('/');
+}
+
+/** The texts of a form's fields for the options of a type. */
+export function optionsOf(kind: Kind, definition?: Definition): Values {
+  const values = Object.fromEntries(kind.properties.map(({ key, type, on }) => [key, type === 'flag' ? flag(isOn(definition?.[key], on)) : String(definition?.[key] ?? '')]));
+  if (values.is_mountpoint && !values.is_mountpoint.startsWith('/')) {
+    values.is_mountpoint = isOn(values.is_mountpoint) ? values.path : '';
+  }
+  return values;
+}
+
+export interface NodeState extends Sign {
+  node: string;
+  active: boolean;
+  /** Why it is not active. */
+  reason: string;
+  row?: StorageRow;
+}
+
+function stateOn(definition: Definition, { node, status }: NodeRow, row?: StorageRow & { reason?: string }): NodeState {
+  if (isOn(definition.disable)) {
+    return { node, active: false, shape: 'stop', tone: 'off', word: t('disabled'), reason: '' };
+  }
+  if (status !== 'online' || !row) {
+    const reason = status === 'online' ? t('{node} has not reported it yet', { node }) : t('{node} is offline', { node });
+    return { node, active: false, shape: 'unknown', tone: 'warn', word: t('status unknown'), reason };
+  }
+  return row.status === 'available'
+    ? { node, row, active: true, shape: 'ok', tone: 'ok', word: t('active'), reason: '' }
+    : { node, row, active: false, shape: 'warn', tone: 'bad', word: t('inactive'), reason: told(row.reason ?? '') };
+}
+
+export interface Entry {
+  name: string;
+  definition: Definition;
+  place?: Place;
+  /** On each node that it is defined for. */
+  states: NodeState[];
+}
+
+/** By name. A storage whose nodes are all offline has a definition, but no row among the resources. */
+export function entriesOf(definitions: Definition[], resources: Resource[]): Entry[] {
+  const places = placesIn(resources);
+  return definitions
+    .map(definition => {
+      const place = places.find(each => each.name === definition.storage);
+      const only = wordsOf(definition.nodes);
+      const nodes = nodesIn(resources).filter(({ node }) => only.length === 0 || only.includes(node));
+      return { name: definition.storage, definition, place, states: nodes.map(node => stateOn(definition, node, place?.rows.find(row => row.node === node.node))) };
+    })
+    .sort((a, b) => a.name.localeCompare(b.name));
+}
+
+/** The state on the nodes where it is worst. */
+export function worstOf({ states }: Entry): Sign & { text: string } {
+  const worst = states.find(state => state.tone === 'bad') ?? states.find(state => !state.active) ?? states[0];
+  if (!worst) {
+    return { shape: 'unknown', tone: 'warn', word: t('status unknown'), text: t('none of its nodes exists') };
+  }
+  const nodes = states.filter(state => state.tone === worst.tone).map(state => state.node).join(', ');
+  const where = worst.tone === 'bad' || worst.tone === 'warn' ? t('{state} on {nodes}', { state: worst.word, nodes }) : worst.word;
+  return { ...worst, text: worst.reason ? t('{what}: {why}', { what: where, why: worst.reason }) : where };
+}
