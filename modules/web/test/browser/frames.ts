@@ -1,4 +1,4 @@
-// How smoothly the tree scrolls and changes with a thousand guests, beside a hundred on the same machine: npm run frames
+// How smoothly the tree and the list of guests scroll and change with a thousand guests, beside a hundred on the same machine: npm run frames
 import { Cluster } from '../mock/cluster';
 import { closeBrowser, visit } from './visitor';
 
@@ -11,11 +11,14 @@ interface Measured {
   workMs: number;
 }
 
+/** The page of each, and the element that scrolls. */
+const LISTS = { tree: ['#/', '.tree .rows'], list: ['#/guests', 'main'] };
+
 /** Scrolls up and down while all guests change twice a second. */
-async function measure(count: number): Promise<Measured> {
+async function measure(count: number, [hash, selector]: string[]): Promise<Measured> {
   const cluster = new Cluster(count);
-  const { page, end } = await visit('#/', { cluster });
-  await page.getByRole('navigation', { name: 'Nodes and guests' }).getByRole('link', { name: /web-01/ }).waitFor();
+  const { page, end } = await visit(hash, { cluster });
+  await page.locator(selector).getByText('web-01').waitFor();
   const changes = setInterval(() => {
     for (const guest of cluster.guests) {
       guest.cpu = Math.random();
@@ -27,9 +30,9 @@ async function measure(count: number): Promise<Measured> {
   const worked = async () => (await profiler.send('Performance.getMetrics')).metrics.find(metric => metric.name === 'TaskDuration')?.value ?? 0;
   const before = await worked();
   const gaps = await page.evaluate(
-    ms =>
+    ({ ms, scrolled }) =>
       new Promise<number[]>(done => {
-        const box = document.querySelector('.tree .rows') as HTMLElement;
+        const box = document.querySelector(scrolled) as HTMLElement;
         const times: number[] = [];
         const began = performance.now();
         // Asks again at once, instead of every three seconds.
@@ -48,7 +51,7 @@ async function measure(count: number): Promise<Measured> {
         };
         requestAnimationFrame(step);
       }),
-    SECONDS * 1000,
+    { ms: SECONDS * 1000, scrolled: selector },
   );
   const workMs = (((await worked()) - before) * 1000) / gaps.length;
   clearInterval(changes);
@@ -56,8 +59,10 @@ async function measure(count: number): Promise<Measured> {
   return { frames: gaps.length, longestMs: Math.max(...gaps), workMs };
 }
 
-for (const count of [100, 1000, 100, 1000]) {
-  const { frames, longestMs, workMs } = await measure(count);
-  console.log(`${count} guests: ${(frames / SECONDS).toFixed(0)} frames a second, the longest after ${longestMs.toFixed(0)} ms, ${workMs.toFixed(1)} ms of processor time for each`);
+for (const [name, list] of Object.entries(LISTS).filter(([each]) => (process.argv[2] ?? each) === each)) {
+  for (const count of [100, 1000, 100, 1000]) {
+    const { frames, longestMs, workMs } = await measure(count, list);
+    console.log(`${name}, ${count} guests: ${(frames / SECONDS).toFixed(0)} frames a second, the longest after ${longestMs.toFixed(0)} ms, ${workMs.toFixed(1)} ms of processor time for each`);
+  }
 }
 await closeBrowser();
