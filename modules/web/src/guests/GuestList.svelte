@@ -15,7 +15,7 @@
   import { every } from './actions';
   import { columnsOf, runs } from './columns';
   import { Details } from './details.svelte';
-  import { find, guestsIn, haState, haWord, sign, tagsOf, type Guest, type Resource } from './guests';
+  import { find, guestsIn, haState, haWord, isUnknown, sign, tagsOf, type Guest, type Resource } from './guests';
   import Selection from './Selection.svelte';
 
   const { resources, query }: { resources: Answer<Resource[]>; query: URLSearchParams } = $props();
@@ -32,6 +32,7 @@
   const columns = $derived(columnsOf(details, { containers, pools }));
 
   const total = $derived(all.filter(guest => !guest.template).length);
+  const unknown = $derived(all.filter(guest => isUnknown(guest) && !guest.template).length);
   const heading = $derived(total && !resources.error ? n(total, '{running} of {n} guest running', '{running} of {n} guests running', { running: all.filter(runs).length }) : t('Guests'));
 
   const inView = (guests: Guest[], shown: string[]) => (shown.includes('addresses') || shown.includes('notes') ? details.fetch(guests, shown.includes('addresses')) : undefined);
@@ -47,13 +48,13 @@
 {#snippet tags(guest: Guest)}{#if guest.tags}<span class="badges">{#each tagsOf(guest) as tag, index (index)}<Tag name={tag} />{/each}</span>{/if}{/snippet}
 {#snippet cpu(guest: Guest)}{#if runs(guest)}<Meter share={guest.cpu} text={percent(guest.cpu)} />{/if}{/snippet}
 {#snippet memory(guest: Guest)}{#if runs(guest)}<Meter share={guest.mem / guest.maxmem} text={sizeOf(guest.mem, guest.maxmem)} />{/if}{/snippet}
-{#snippet notes(guest: Guest)}
-  {@const text = details.notes.get(guest.id)}
-  {#if text}<span class="cut note" title={text}>{text}</span>{/if}
-{/snippet}
+{#snippet late(text?: string)}<span class="cut late" title={text}>{text}</span>{/snippet}
+{#snippet addresses(guest: Guest)}{@render late(details.addresses.get(guest.id))}{/snippet}
+{#snippet notes(guest: Guest)}{@render late(details.notes.get(guest.id))}{/snippet}
 
 <div class="head">
   <h1>{heading}</h1>
+  {#if unknown}<span class="warn">{n(unknown, '{n} with unknown status', '{n} with unknown status')}</span>{/if}
   <input class="input find" type="search" placeholder={t('Name, ID, node, tag or status')} aria-label={t('Search guests')} value={wanted} oninput={event => refine('guests', { find: event.currentTarget.value })} />
 </div>
 <Awaited of={resources} rows={8} />
@@ -66,13 +67,14 @@
   <p class="empty">{t('No guest matches "{wanted}".', { wanted })}</p>
 {:else if found.length > 0}
   <div>
-    <Table name="guests" label={t('Guests')} rows={found} key={guest => guest.id} {columns} cells={{ name, ha, tags, cpu, memory, notes }} actions={every} {selected} {inView} />
+    <Table name="guests" label={t('Guests')} rows={found} key={guest => guest.id} {columns} cells={{ name, ha, tags, cpu, memory, addresses, notes }} actions={every} {selected} {inView} />
     {#if chosen.length > 0}<Selection guests={chosen} clear={() => selected.clear()} />{/if}
   </div>
 {/if}
 
 <style>
-  .note { display: inline-block; max-inline-size: 18em; vertical-align: bottom; }
+  /* A value that arrives later moves nothing. */
+  .late { display: inline-block; inline-size: 11em; vertical-align: bottom; }
   div :global(.meter) { inline-size: 44px; }
   div :global(td:is(.right, :has(.meter))) { white-space: nowrap; font-variant-numeric: tabular-nums; }
 </style>

@@ -15,7 +15,7 @@
 
   const { guest }: { guest: Guest } = $props();
 
-  const PAST_SHOWN = 3;
+  const PAST_SHOWN = 2;
 
   const explained = $derived(Boolean(guest.hastate) && mayOn('/', 'Sys.Audit'));
   const foreseen = $derived(explained && guest.status === 'running');

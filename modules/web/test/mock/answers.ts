@@ -121,7 +121,7 @@ export const general: Answers = {
     { site: 'lyon', nodes: 'node1,node2' },
     { site: 'paris', nodes: 'node3' },
   ],
-  'POST /cluster/ha/resources': (cluster, _, { sid }) => void (cluster.guest(sid.replace('vm:', '')).hastate = 'started'),
+  'POST /cluster/ha/resources': (cluster, _, { sid }) => void (cluster.guest(sid.slice(3)).hastate = 'started'),
   'DELETE /cluster/ha/resources/vm:(\\d+)': (cluster, [id]) => void delete cluster.guest(id).hastate,
   'GET /nodes/(\\w+)/tasks': ({ tasks }, [node], { vmid, typefilter, since = 0, until = Infinity }) =>
     tasks.filter(each => (vmid ? each.id === vmid : each.node === node) && (!typefilter || each.type === typefilter) && each.starttime >= Number(since) && each.starttime <= Number(until)),
