@@ -13,7 +13,7 @@
   const { guest, close }: { guest: Guest; close: () => void } = $props();
 
   // svelte-ignore state_referenced_locally
-  const before = { name: guest.name, tags: tagsOf(guest), pool: guest.pool ?? '' };
+  const before = { vms: String(guest.vmid), name: guest.name, tags: tagsOf(guest), pool: guest.pool ?? '' };
   let name = $state(before.name);
   let tags = $state(before.tags.join(' '));
   let pool = $state(before.pool);
@@ -32,7 +32,7 @@
     const [added, removed] = [wanted.filter(tag => !before.tags.includes(tag)), before.tags.filter(tag => !wanted.includes(tag))];
     await configure(guest, config => ({ ...(name === before.name ? {} : { [nameKey]: name }), ...(added.length || removed.length ? { tags: retag(config, added, removed) } : {}) }));
     if (pool !== before.pool) {
-      await call('PUT', '/pools', { vms: String(guest.vmid), ...(pool ? { poolid: pool, 'allow-move': '1' } : { poolid: before.pool, delete: '1' }) });
+      await call('PUT', '/pools', { vms: before.vms, ...(pool ? { poolid: pool, 'allow-move': '1' } : { poolid: before.pool, delete: '1' }) });
       lookAgain(/resources/);
     }
   }

@@ -1,17 +1,19 @@
 // The options of VMs and containers in words, for the summary and the history.
+import { isOn } from '../api/edit';
 import { size } from '../ui/units';
-import { n, t } from '../ui/words';
+import { capital, n, t } from '../ui/words';
 import type { Changed } from './changes';
 import type { Guest } from './guests';
 import { bytesOf, isCd, labelOf, storageOf, type Config } from './hardware';
+import { FIRMWARES, systems } from './hardware/names';
 import { partsOf } from './property';
 
 const MIB = 1024 ** 2;
 const VOLUME = /^(?:(?:ide|sata|scsi|virtio|mp|unused|efidisk|tpmstate)\d+|rootfs)$/;
 const SWITCH = /^(?:acpi|agent|autostart|ciupgrade|console|freeze|kvm|localtime|numa|onboot|protection|reboot|tablet|template|unprivileged)$/;
 
+/** Beside those that a VM's tabs have. */
 const LABELS: Record<string, () => string> = {
-  name: () => t('Name'),
   hostname: () => t('Host name'),
   description: () => t('Notes'),
   tags: () => t('Tags'),
@@ -24,23 +26,11 @@ const LABELS: Record<string, () => string> = {
   cpuunits: () => t('CPU units'),
   affinity: () => t('CPU affinity'),
   numa: () => 'NUMA',
-  acpi: () => 'ACPI',
-  kvm: () => 'KVM',
-  memory: () => t('Memory'),
-  balloon: () => t('Minimum memory'),
   swap: () => t('Swap'),
   rootfs: () => t('Root disk'),
-  efidisk0: () => t('EFI disk'),
-  tpmstate0: () => t('TPM state'),
-  hotplug: () => t('Hotplug'),
-  tablet: () => t('Tablet pointer'),
-  localtime: () => t('Local time for RTC'),
   features: () => t('Features'),
-  nameserver: () => t('DNS servers'),
-  searchdomain: () => t('DNS domain'),
   ciuser: () => t('Cloud-init user'),
   cipassword: () => t('Cloud-init password'),
-  sshkeys: () => t('SSH public keys'),
 };
 
 /** By the key without its number. */
@@ -58,8 +48,6 @@ export function optionLabel(key: string, value = ''): string {
   const known = LABELS[key]?.() ?? FAMILIES[/^([a-z]+)\d+$/.exec(key)?.[1] ?? '']?.(key);
   return known ?? (VOLUME.test(key) ? (isCd(value) ? t('CD drive {key}', { key }) : t('Disk {key}', { key })) : labelOf(key));
 }
-
-const SYSTEMS: Record<string, string> = { l26: 'Linux', l24: 'Linux 2.4', win11: 'Windows 11', win10: 'Windows 10', win8: 'Windows 8', win7: 'Windows 7', wvista: 'Windows Vista', wxp: 'Windows XP', w2k: 'Windows 2000', w2k3: 'Windows Server 2003', w2k8: 'Windows Server 2008' };
 
 function volumeText(value: string): string {
   const parts = partsOf(value, 'file');
@@ -87,7 +75,7 @@ export function optionText(key: string, value: string): string {
     return networkText(value);
   }
   if (SWITCH.test(key)) {
-    return (main.get('main') ?? main.get('enabled')) === '1' ? t('yes') : t('no');
+    return isOn(main.get('main') ?? main.get('enabled')) ? t('yes') : t('no');
   }
   switch (key) {
     case 'memory':
@@ -98,9 +86,9 @@ export function optionText(key: string, value: string): string {
     case 'tags':
       return value.replace(/^order=/, '').replaceAll(';', ', ');
     case 'bios':
-      return value === 'ovmf' ? 'UEFI' : 'BIOS';
+      return value === 'ovmf' ? FIRMWARES.ovmf : FIRMWARES.seabios;
     case 'ostype':
-      return SYSTEMS[value] ?? (value === 'other' ? t('Other') : value.charAt(0).toUpperCase() + value.slice(1));
+      return systems()[value] ?? capital(value);
     default:
       return value;
   }

@@ -36,12 +36,10 @@ const TABS: GuestTab[] = [
   { id: '', label: () => t('Summary'), offline: true, load: () => import('./Summary.svelte') },
   { id: 'console', label: () => t('Console'), privileges: ['VM.Console'], noTemplates: true, load: () => import('../console/GuestConsole.svelte') },
 
-  // Hardware, Cloud-init, Options of a VM
   { id: 'hardware', label: () => t('Hardware'), type: 'qemu', load: () => import('./hardware/HardwareTab.svelte') },
   { id: 'cloud-init', label: () => 'Cloud-init', type: 'qemu', load: () => import('./hardware/CloudInitTab.svelte') },
   { id: 'options', label: () => t('Options'), type: 'qemu', load: () => import('./hardware/OptionsTab.svelte') },
 
-  // Resources, Network, DNS, Options of a container
   { id: 'resources', label: () => t('Resources'), type: 'lxc', load: () => import('../containers/ResourcesTab.svelte') },
   { id: 'network', label: () => t('Network'), type: 'lxc', load: () => import('../containers/NetworkTab.svelte') },
   { id: 'dns', label: () => 'DNS', type: 'lxc', load: () => import('../containers/DnsTab.svelte') },
