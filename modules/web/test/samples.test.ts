@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Samples } from '../src/charts/samples';
 import type { Resource } from '../src/guests/guests';
-import { sentence } from '../src/ha/rules';
 import { joinParameters } from '../src/nodes/join';
 import { placesIn } from '../src/storage/storages';
 
@@ -31,12 +30,6 @@ test('a storage of each node is as full as the fullest', () => {
   const row = (node: string, storage: string, disk: number, shared = 0) => ({ id: `storage/${node}/${storage}`, type: 'storage', node, storage, status: 'available', disk, maxdisk: 10, shared, content: 'images,iso', plugintype: 'dir' }) as Resource;
   const places = placesIn([row('a', 'local', 2), row('b', 'local', 9), row('a', 'big', 1, 1), { id: 'node/a', type: 'node' } as Resource]);
   assert.deepEqual(places.map(place => [place.name, place.fullest.node, place.shared]), [['big', 'a', true], ['local', 'b', false]]);
-});
-
-test('rules as sentences', () => {
-  const names = new Map([['vm:100', 'db'], ['vm:101', 'web']]);
-  assert.equal(sentence({ rule: 'r', type: 'resource-affinity', affinity: 'negative', resources: 'vm:100,vm:101' }, names), 'anti-affinity: db and web');
-  assert.equal(sentence({ rule: 'r', type: 'node-affinity', strict: 1, nodes: 'a:2,b', resources: 'vm:7' }, names), 'restricted to a and b: vm:7');
 });
 
 test('join information of this cluster, of Proxmox VE, and damaged', () => {

@@ -8,7 +8,6 @@ import { refusal } from '../src/api/request';
 import { secondFactor, ticketIn } from '../src/api/ticket';
 import { parse as route } from '../src/frame/route';
 import { find, guestsIn, haWord, sign, type Resource } from '../src/guests/guests';
-import { checks } from '../src/overview/checks';
 import { consequence } from '../src/overview/forecast';
 import { progress } from '../src/tasks/progress';
 import { merged, outcome, parse, pathOf, title } from '../src/tasks/tasks';
@@ -16,14 +15,6 @@ import { duration, size, sizeOf } from '../src/ui/units';
 import { list } from '../src/ui/words';
 
 const plain = (text: string) => text.replaceAll('\u00a0', ' ');
-
-test('nodes that say the same share a line', () => {
-  const lrm = (node: string, word: string) => ({ type: 'lrm', node, status: `${node} (${word}, Fri Dec  4 10:42:07 2026)` });
-  assert.deepEqual(checks([lrm('a', 'active'), lrm('b', 'active')]), [{ what: 'HA on all nodes', how: 'active' }]);
-  assert.deepEqual(checks([lrm('a', 'active'), lrm('b', 'idle')]).map(row => `${row.what}: ${row.how}`), ['HA on a: active', 'HA on b: idle']);
-  assert.deepEqual(checks([{ type: 'fencing', node: 'a', status: 'armed (watchdog and fence devices)' }]), [{ what: 'Fencing', how: 'armed (watchdog and fence devices)' }]);
-  assert.equal(checks([{ type: 'watchdog', node: 'a', status: 'a (armed by LRM, 29 s left, /dev/watchdog; profile fast)' }])[0].how, 'armed by LRM');
-});
 
 test('what a loss would mean', () => {
   const forecast = { quorate: 1, votes: 2, quorum: 2, settled: 1, seconds: 8.2, restarts: [{}, {}], stranded: [{}] };

@@ -3,6 +3,9 @@ import { t } from '../ui/words';
 
 const PATIENCE_MS = 30_000;
 
+/** Power commands respond when they are done, and a BMC may need three minutes to boot. */
+const FENCING_PATIENCE_MS = 300_000;
+
 /** The Date header has whole seconds and arrives with a delay. */
 const CLOCK_DOUBT_MS = 2000;
 
@@ -69,7 +72,7 @@ export async function requestWhole<T>(verb: Verb, path: string, parameters: Reco
       method: verb,
       headers: verb === 'GET' ? {} : { CSRFPreventionToken: csrf },
       body: hasBody ? form : undefined,
-      signal: AbortSignal.timeout(PATIENCE_MS),
+      signal: AbortSignal.timeout(verb === 'POST' && path.startsWith('/cluster/ha/quorate/fenc') ? FENCING_PATIENCE_MS : PATIENCE_MS),
     });
     const told = Date.parse(response.headers.get('date') ?? '');
     if (Math.abs(told - nodesTime()) > CLOCK_DOUBT_MS) {

@@ -31,7 +31,7 @@ export const audits = () => mayOn('/', 'Sys.Audit');
 export const PAGES: Record<string, Page> = {
   '': { label: () => t('Overview'), allowed: audits, load: () => import('../overview/Overview.svelte') },
   health: { label: () => t('Health'), allowed: audits, load: () => import('../overview/HealthPage.svelte') },
-  'what-if': { label: () => t('What if'), allowed: audits, load: () => import('../overview/WhatIf.svelte') },
+  'what-if': { label: () => t('What if'), allowed: audits, load: () => import('../whatif/WhatIf.svelte') },
   incidents: { label: () => t('Incidents'), allowed: audits, load: () => import('../incidents/Incidents.svelte') },
   incident: { under: 'incidents', load: () => import('../incidents/IncidentPage.svelte') },
   guests: { label: () => t('Guests'), load: () => import('../guests/GuestList.svelte') },

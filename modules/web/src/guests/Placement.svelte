@@ -2,7 +2,7 @@
   // Where a guest is, HA's reasons for it, and what the failure of its node would mean.
   import { live } from '../api/live.svelte';
   import { mayOn } from '../api/session.svelte';
-  import { incident } from '../incidents/losses';
+  import { incident } from '../incidents/address';
   import type { Forecast } from '../overview/forecast';
   import Awaited from '../ui/Awaited.svelte';
   import Icon from '../ui/Icon.svelte';

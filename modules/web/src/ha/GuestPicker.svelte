@@ -1,12 +1,20 @@
 <script lang="ts">
-  // Selects HA guests by their service ids.
-  import type { Guest } from '../guests/guests';
+  // Selects guests by their resource IDs.
+  import { label as nameOf, sidOf, type Guest } from '../guests/guests';
+  import Checks from '../ui/Checks.svelte';
+  import Field from '../ui/Field.svelte';
   import { t } from '../ui/words';
 
-  let { legend, guests, chosen = $bindable() }: { legend: string; guests: Guest[]; chosen: string[] } = $props();
+  /** More than this are hard to scan without a filter. */
+  const FEW = 15;
+
+  let { name, label, guests, chosen = $bindable() }: { name: string; label: string; guests: Guest[]; chosen: string[] } = $props();
+
+  let filter = $state('');
+  const options = $derived(
+    guests.map(guest => ({ value: sidOf(guest), label: nameOf(guest) })).filter(option => chosen.includes(option.value) || option.label.toLowerCase().includes(filter.trim().toLowerCase())),
+  );
 </script>
 
-<fieldset class="field">
-  <legend>{legend}</legend>
-  {#each guests as guest (guest.id)}<label class="check"><input type="checkbox" bind:group={chosen} value="vm:{guest.vmid}" /> <span>{guest.name} <span class="dim num">{guest.vmid}</span></span></label>{:else}<p class="dim">{t('No guests are managed by HA yet.')}</p>{/each}
-</fieldset>
+{#if guests.length > FEW}<Field name="filter-{name}" label={t('Filter: {list}', { list: label })} bind:value={filter} />{/if}
+<Checks {name} {label} {options} hint={guests.length ? undefined : t('No guest is available.')} bind:values={chosen} />

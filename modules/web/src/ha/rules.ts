@@ -1,69 +1,23 @@
-// HA resources and rules from the API, and their descriptions.
+// The nodes and kinds of affinity rules.
 import { list, t } from '../ui/words';
+import type { HaRule } from './ha';
 
-export interface HaResource {
-  sid: string;
-  state: string;
-  max_restart?: number;
-  max_relocate?: number;
-  comment?: string;
-}
+/** The priority by node; empty text where the rule gives none. */
+export const parseNodes = (nodes = ''): Record<string, string> => Object.fromEntries((nodes.match(/[^,;\s]+/g) ?? []).map(entry => [entry.split(':')[0], entry.split(':')[1] ?? '']));
 
-export interface HaRule {
-  rule: string;
-  type: 'node-affinity' | 'resource-affinity';
-  resources: string;
-  nodes?: string;
-  strict?: number;
-  affinity?: 'positive' | 'negative';
-  disable?: number;
-  /** Why it has no effect. */
-  problem?: string;
-}
+export const nodesText = (nodes: string[], priorities: Record<string, string>) => nodes.map(node => (priorities[node]?.trim() ? `${node}:${priorities[node].trim()}` : node)).join(',');
 
-/** As the API returns it, without secrets. */
-export interface FenceDevice {
-  device: string;
-  agent: string;
-  ip?: string;
-  username?: string;
-  options: string;
-  /** "node1", or "node1/3" on plug 3. */
-  nodes: string[];
-  problem?: string;
-  /** Of its switches that are unverified, or failed their last check. */
-  warnings?: string[];
-}
+/** The preferred nodes first. */
+export const nodesWords = (nodes?: string) =>
+  list(
+    Object.entries(parseNodes(nodes))
+      .sort(([, a], [, b]) => Number(b) - Number(a))
+      .map(([node, priority]) => (priority ? t('{node} (priority {priority})', { node, priority }) : node)),
+  );
 
-/** HA states, translated; rare ones keep their API names. */
-export function stateWord(state: string): string {
-  switch (state) {
-    case 'started':
-      return t('started');
-    case 'stopped':
-      return t('stopped');
-    case 'disabled':
-      return t('disabled');
-    case 'error':
-      return t('error');
-    case 'waiting':
-      return t('waiting');
-    case 'paused':
-      return t('paused');
-    case 'unknown':
-      return t('unknown');
-    default:
-      return state;
+export function kindWord(rule: Pick<HaRule, 'type' | 'strict' | 'affinity'>): string {
+  if (rule.type === 'node-affinity') {
+    return rule.strict ? t('Node affinity (strict)') : t('Node affinity');
   }
-}
-
-/** @param names of guests by their service ids */
-export function sentence(rule: HaRule, names: Map<string, string>): string {
-  const guests = list(rule.resources.split(',').map(sid => names.get(sid) ?? sid));
-  if (rule.type === 'resource-affinity') {
-    return rule.affinity === 'negative' ? t('anti-affinity: {guests}', { guests }) : t('affinity: {guests}', { guests });
-  }
-  // "node1:2": a higher number is better.
-  const nodes = list((rule.nodes ?? '').split(',').map(node => node.split(':')[0]));
-  return rule.strict ? t('restricted to {nodes}: {guests}', { nodes, guests }) : t('prefers {nodes}: {guests}', { nodes, guests });
+  return rule.affinity === 'negative' ? t('Anti-affinity') : t('Affinity');
 }

@@ -1,98 +1,98 @@
 <script lang="ts">
-  // A node failure: evidence, HA's actions, and the duration of each phase.
-  import { live, liveEach, type Answer } from '../api/live.svelte';
-  import { guestsIn, nodesIn, type Resource } from '../guests/guests';
-  import type { Reasons } from '../guests/reasons';
-  import { nameOf, result, type Task } from '../tasks/tasks';
+  // One incident: its phases, its evidence, and what became of each guest.
+  import { live } from '../api/live.svelte';
+  import GuestLink from '../ha/GuestLink.svelte';
+  import Problem from '../ha/Problem.svelte';
   import Awaited from '../ui/Awaited.svelte';
+  import type { Column } from '../ui/columns';
+  import { download } from '../ui/download';
   import Icon from '../ui/Icon.svelte';
   import Section from '../ui/Section.svelte';
-  import { capital, t } from '../ui/words';
-  import { duration, moment } from '../ui/units';
-  import { losses, type Ledger } from './losses';
-  import { phases, restarts, silenceMs, span, summary, timeline, type Totem } from './story';
+  import Table from '../ui/Table.svelte';
+  import { moment } from '../ui/units';
+  import { language, n, t } from '../ui/words';
+  import { cause, findIncident, guestOutcome, outcome, span, type AffectedGuest, type FailedNode, type Incident } from './incident';
+  import Phases from './Phases.svelte';
+  import { beginning, timeline } from './timeline';
 
-  const { resources, id, query }: { resources: Answer<Resource[]>; id: string; query: URLSearchParams } = $props();
+  const { id, query }: { id: string; query: URLSearchParams } = $props();
 
-  const MINUTE_MS = 60_000;
-  const HOUR_MS = 60 * MINUTE_MS;
+  const incidents = live<Incident[]>(() => '/cluster/quorate/incidents', 3);
+  const incident = $derived(findIncident(incidents.data ?? [], id, Number(query.get('at')) || Infinity));
 
-  const ledgers = live<Ledger[]>(() => '/cluster/ha/ledger', 3);
-  const totem = live<Totem>(() => '/cluster/config/totem', 300);
-  const before = $derived(Number(query.get('at') ?? Infinity) * 1000);
-  const own = $derived(losses(ledgers.data ?? []).filter(loss => loss.node === id));
-  const loss = $derived(own.find(each => each.at <= before) ?? own[0]);
-  const its = $derived(loss && span(loss));
-  const nodes = $derived(nodesIn(resources.data));
-  const tasks = liveEach<Task[]>(() => (its ? nodes.filter(node => node.status === 'online' && node.node !== id).map(({ node }) => `/nodes/${node}/tasks?source=all&typefilter=qmstart&limit=1000&since=${its.since}&until=${its.until}`) : []), 3);
-  const started = $derived(loss ? restarts(loss, tasks.answers.flatMap(answer => answer.data ?? [])) : []);
-  const missing = $derived(tasks.answers.find(answer => answer.data === undefined && answer.error)?.error);
+  const columns: Column<AffectedGuest>[] = [
+    { id: 'guest', label: t('Guest'), text: row => `${row.name} (${row.vmid})` },
+    { id: 'type', label: t('Type'), text: row => (row.type === 'lxc' ? t('Container') : t('VM')), optional: true },
+    { id: 'outcome', label: t('Result'), text: guestOutcome },
+    { id: 'running', label: t('Started'), text: row => (row.running ? moment(row.running) : ''), order: row => row.running ?? Infinity, right: true },
+    { id: 'downtime', label: t('Downtime'), text: row => (row.downtime === undefined ? '' : span(row.downtime)), order: row => row.downtime ?? Infinity, right: true },
+  ];
 
-  // The master places all guests at once, so any one of them gives the time.
-  const why = live<Reasons>(() => (started.length ? `/cluster/ha/quorate/why/vm:${started[0].vmid}` : ''), 60);
-  const decided = $derived(why.data?.past.find(past => loss && past.time * 1000 >= loss.at - 1000 && past.text.startsWith(`recovered from ${id} `))?.time);
+  const began = ({ lost }: Incident) => new Date(lost * 1000).toLocaleString(language(), { dateStyle: 'long', timeStyle: 'medium', hourCycle: 'h23' });
 
-  const silence = $derived(silenceMs(totem.data ?? {}, nodes.length));
-  const parts = $derived(loss ? phases(loss, started, silence, decided) : []);
-  const guests = $derived(guestsIn(resources.data));
-  const seconds = (ms: number) => `${(ms / 1000).toFixed(1)}\u00a0s`;
-
-  /** Short enough for a table column. */
-  function since(ms: number): string {
-    if (ms < 2 * MINUTE_MS) {
-      return seconds(ms);
+  function whereabouts({ node, lost, returned, fenced }: FailedNode, open: number): string {
+    if (returned) {
+      return t('{node} was back online after {time}.', { node, time: span(returned - lost) });
     }
-    return ms < HOUR_MS ? `${Math.round(ms / MINUTE_MS)}\u00a0min` : duration(ms / 1000);
+    if (!open) {
+      return t('{node} was removed from the cluster.', { node });
+    }
+    return fenced ? t('{node} is fenced and still offline.', { node }) : t('{node} is offline and not fenced.', { node });
   }
 </script>
 
-{#if !loss}
-  <Awaited of={ledgers} rows={8} />
-  {#if ledgers.data}<p class="empty">{t('No failure of {node} is recorded.', { node: id })} <a href="#/incidents">{t('All incidents')}</a></p>{/if}
+{#snippet guest(row: AffectedGuest)}<GuestLink sid={String(row.vmid)} name={row.name} />{/snippet}
+{#snippet result(row: AffectedGuest)}
+  {#if row.outcome === 'down' || row.outcome === 'error'}<Icon shape="warn" tone="bad" />{/if}
+  {guestOutcome(row)}
+  <Problem text={row['data-loss']} />
+{/snippet}
+
+{#if !incident}
+  <div class="head"><h1>{t('Incident')}</h1></div>
+  <Awaited of={incidents} rows={8} />
+  {#if incidents.data}<p class="empty">{t('No such incident is recorded.')} <a href="#/incidents">{t('All incidents')}</a></p>{/if}
 {:else}
+  {@const { number, text, counts, guests, open } = incident}
   <div class="verdict">
-    <Icon shape={loss.proof || !loss.away ? 'ok' : 'warn'} tone={loss.proof || !loss.away ? 'ok' : 'bad'} />
+    <Icon shape={open || counts.down ? 'warn' : 'ok'} tone={counts.down ? 'bad' : open ? 'warn' : 'ok'} />
     <div>
-      <h1>{summary(loss, started, silence)}</h1>
-      <p>{capital(moment(loss.at / 1000))}. {loss.returned ? t('{node} was back online after {time}.', { node: id, time: duration((loss.returned - loss.at) / 1000) }) : loss.away ? t('{node} is still offline.', { node: id }) : ''}</p>
+      <h1>{cause(incident)} {outcome(incident)}</h1>
+      <p>{t('Incident {number}, {time}.', { number, time: began(incident) })} {incident.nodes.map(node => whereabouts(node, open)).join(' ')}</p>
     </div>
     <p class="age"><a href="#/incidents">{t('All incidents')}</a></p>
   </div>
   <div class="stack">
-    <Section title={t('Failover time by phase')}>
-      <ol class="phases" style:--all={parts.reduce((sum, part) => sum + part.ms, 0)}>
-        {#each parts as part (part.what)}<li style:--seconds={part.ms}><div class="bar"></div><b class="num">{seconds(part.ms)}</b> {part.what}<br /><span class="dim">{part.detail}</span></li>{/each}
-      </ol>
-    </Section>
+    <Awaited of={incidents} />
+    <Phases {incident} />
     <div class="columns c-2">
-      <Section title={t('Fencing evidence')}>
+      <Section title={t('Evidence')}>
+        {#snippet end()}{t('time since the failure')}{/snippet}
         <ol class="timeline">
-          {#each timeline(loss, started) as one, index (index)}
+          {#each timeline(incident) as event, index (index)}
             <li>
-              <span class="when">{since(one.ms)}</span>
-              <span class="dot"><Icon shape={one.shape} tone={one.tone} /></span>
-              <div class="what">{one.what}{#if one.detail}<br /><span class="dim">{one.detail}</span>{/if}</div>
+              <span class="when" title={moment(event.time)}>{span(event.time - beginning(incident))}</span>
+              <span class="dot"><Icon shape={event.shape} tone={event.tone} /></span>
+              <div class="what"><span class:major={event.tone === 'ok' || event.tone === 'bad'}>{event.what}</span>{#if event.detail}<br /><span class="dim">{event.detail}</span>{/if}</div>
             </li>
           {/each}
         </ol>
       </Section>
       <Section title={t('Guests')}>
-        {#if missing}<p class="failure"><Icon shape="warn" tone="warn" /> {missing.message}</p>{/if}
-        {#if started.length === 0}<p class="empty">{its ? t('No guests failed over.') : t('No guest fails over until the node is fenced.')}</p>{:else}
-          <table class="table">
-            <thead><tr><th>{t('Guest')}</th><th>{t('Target node')}</th><th class="right">{t('Running after')}</th></tr></thead>
-            <tbody>
-              {#each started as one (one.vmid)}
-                <tr>
-                  <td><a class="name" href="#/guest/{one.vmid}">{nameOf(guests, one.vmid) ?? one.vmid}</a> <span class="dim num">{one.vmid}</span></td>
-                  <td data-label={t('on')}>{one.node}</td>
-                  <td class="right"><a href="#/task/{one.task.upid}">{one.ms === undefined ? result(one.task) || t('starting') : seconds(one.ms)}</a></td>
-                </tr>
-              {/each}
-            </tbody>
-          </table>
+        {#snippet end()}<button class="link" onclick={() => download(`incident-${number}.txt`, 'text/plain', text)}>{t('Save as report')}</button>{/snippet}
+        {#if !counts.guests}<p class="empty">{t('No guest was affected.')}</p>{/if}
+        {#if guests.length}
+          <Table name="incident-guests" label={t('Guests')} rows={guests} key={row => String(row.vmid)} {columns} cells={{ guest, outcome: result }} />
+          <p class="dim note">{t('The downtime includes the estimated detection time, but not the boot of the operating system.')}</p>
         {/if}
+        {#if counts.guests > guests.length}<p class="dim note">{n(counts.guests - guests.length, '{n} guest is hidden: you need VM.Audit.', '{n} guests are hidden: you need VM.Audit.')}</p>{/if}
       </Section>
     </div>
   </div>
 {/if}
+
+<style>
+  .major { font-weight: 600; }
+  .note { padding-block-start: var(--s-2); font-size: var(--t-s); }
+  .timeline > li { grid-template-columns: 76px 16px minmax(0, 1fr); }
+</style>

@@ -1,31 +1,33 @@
 <script lang="ts">
-  // All recorded node failures.
+  // The recorded node failures and losses of quorum.
   import { live } from '../api/live.svelte';
+  import { cluster } from '../frame/clusterState.svelte';
   import Awaited from '../ui/Awaited.svelte';
+  import type { Column } from '../ui/columns';
   import Icon from '../ui/Icon.svelte';
-  import { duration, moment } from '../ui/units';
-  import { t } from '../ui/words';
-  import { incident, losses, proofWord, type Ledger } from './losses';
+  import Table from '../ui/Table.svelte';
+  import { moment } from '../ui/units';
+  import { list, t } from '../ui/words';
+  import { cause, outcome, type Incident } from './incident';
 
-  const ledgers = live<Ledger[]>(() => '/cluster/ha/ledger', 10);
-  const all = $derived(losses(ledgers.data ?? []));
+  const incidents = live<Incident[]>(() => '/cluster/quorate/incidents', 5);
+
+  const columns: Column<Incident>[] = [
+    { id: 'incident', label: t('Incident'), text: cause, order: row => row.number },
+    { id: 'time', label: t('Start time'), text: row => moment(row.lost), order: row => row.lost },
+    { id: 'nodes', label: t('Failed nodes'), text: row => list(row.nodes.map(({ node }) => node)) },
+    { id: 'outcome', label: t('Guests'), text: outcome },
+    { id: 'state', label: t('State'), text: row => (row.open ? t('ongoing') : t('closed')) },
+  ];
 </script>
 
+{#snippet incident(row: Incident)}<span class="dim num">{row.number}</span> <a class="name" href="#/incident/{row.number}">{cause(row)}</a>{/snippet}
+{#snippet current(row: Incident)}{#if row.open}<Icon shape="warn" tone="warn" /> {t('ongoing')}{:else}{t('closed')}{/if}{/snippet}
+
 <div class="head"><h1>{t('Incidents')}</h1></div>
-<Awaited of={ledgers} rows={5} />
-{#if ledgers.data && all.length === 0}<p class="empty">{t('No node failures are recorded. Each failure is listed here with its timeline.')}</p>{/if}
-{#if all.length > 0}
-  <table class="table">
-    <thead><tr><th>{t('Node')}</th><th>{t('Failed')}</th><th>{t('Fenced')}</th><th>{t('Offline for')}</th></tr></thead>
-    <tbody>
-      {#each all as loss (loss.node + loss.at)}
-        <tr>
-          <td><Icon shape={loss.away ? 'warn' : 'ok'} tone={loss.away ? 'bad' : 'ok'} word={loss.away ? t('offline') : t('online')} /> <a class="name" href={incident(loss.node, loss.at / 1000)}>{loss.node}</a></td>
-          <td class="num">{moment(loss.at / 1000)}</td>
-          <td data-label={t('Fenced:')}>{loss.proof ? t('after {n}\u00a0s by {proof}', { n: (loss.proof.ms / 1000).toFixed(1), proof: proofWord(loss.proof.kind) }) : t('no')}</td>
-          <td data-label={t('Offline for')}>{loss.returned ? duration((loss.returned - loss.at) / 1000) : loss.away ? t('currently offline') : ''}</td>
-        </tr>
-      {/each}
-    </tbody>
-  </table>
-{/if}
+<div>
+  {#if cluster().quorate === false}<p class="failure"><Icon shape="warn" tone="bad" /> <span>{t('This node has no quorum now. The outage is recorded here once quorum returns.')}</span></p>{/if}
+  <Awaited of={incidents} rows={5} />
+  {#if incidents.data?.length === 0}<p class="empty">{t('No incidents are recorded. Each node failure and loss of quorum is listed here with its timeline.')}</p>{/if}
+  {#if incidents.data?.length}<Table name="incidents" label={t('Incidents')} rows={incidents.data} key={row => String(row.number)} {columns} cells={{ incident, state: current }} />{/if}
+</div>

@@ -2,7 +2,7 @@
   // One arc per voter; that of an offline node is thin and red.
   import { t } from '../ui/words';
 
-  const { online }: { online: boolean[] } = $props();
+  const { online, label }: { online: boolean[]; label?: string } = $props();
 
   const all = $derived(online.length || 1);
   const gap = $derived(all > 1 ? 8 : 0);
@@ -20,6 +20,6 @@
   }
 </script>
 
-<svg class="votes" viewBox="3 3 26 26" width="56" height="56" role="img" aria-label={t('{there} of {all} votes', { there, all: online.length })}>
+<svg class="votes" viewBox="3 3 26 26" width="56" height="56" role="img" aria-label={label ?? t('{there} of {all} votes', { there, all: online.length })}>
   {#each online as is, index (index)}<path class={is ? 'vote' : 'gone'} d={arc(index)} />{/each}<text x="16" y="19">{there}/{online.length}</text>
 </svg>

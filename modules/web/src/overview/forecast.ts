@@ -1,40 +1,8 @@
 // The HA manager's forecast for node failures.
 import { n, t } from '../ui/words';
+import type { Forecast } from '../whatif/forecast';
 
-export interface Restart {
-  sid: string;
-  name?: string;
-  from: string;
-  to: string;
-  'ordered-seconds': number;
-  'runs-seconds': number;
-  waits: { rule: string; after: string[] }[];
-  refusals: string[];
-  /** Of a guest that fails over to a replica; without minutes its age is unknown. */
-  'replica-node'?: string;
-  'replica-minutes'?: number;
-  'newer-replicas'?: { 'replica-node': string; why: string }[];
-}
-
-export interface Stranded {
-  sid: string;
-  name?: string;
-  from: string;
-  ha: number;
-  why: string;
-}
-
-export interface Forecast {
-  lost: string[];
-  votes: number;
-  quorum: number;
-  quorate: number;
-  settled: number;
-  seconds: number;
-  restarts: Restart[];
-  stranded: Stranded[];
-  moves: { sid: string; name?: string; from: string; to: string }[];
-}
+export type { Forecast };
 
 /** In half a sentence. */
 export function consequence(forecast: Pick<Forecast, 'quorate' | 'votes' | 'quorum' | 'settled' | 'seconds'> & { restarts: unknown[]; stranded: unknown[] }): { text: string; wrong: boolean } {

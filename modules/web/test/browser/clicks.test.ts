@@ -14,7 +14,7 @@ type Step = string | [field: string, value: string] | RegExp;
 const USUAL: Record<string, Step[]> = {
   'see whether the cluster is well, and what a failure would mean': [/tolerates 1 node failure/],
   'add a node': ['Add a node', 'Copy', /^Copied$/],
-  'add a fence device': ['High availability', 'Add a fence device', ['Device address', '10.0.0.103'], ['Password', 'hush'], 'Add'],
+  'add a fence device': ['High availability', 'Fencing', 'Add a fence device', ['Device address', '10.0.0.103'], ['Password', 'hush'], 'Add'],
   'add an NFS storage': ['Storage', 'Add a storage', ['Name', 'vms'], ['Server', '10.0.0.9'], ['Export', '/srv/vms'], 'Add'],
   'give Ceph a disk': ['Ceph', 'Create an OSD', 'Create'],
   'add a Ceph pool': ['Ceph', 'Add a pool', ['Name', 'vm-pool'], 'Add'],
@@ -58,7 +58,7 @@ const expected = new Map([
   ['create a cluster', 2],
   ['add a node', 4],
   ['add a witness', 4],
-  ['add a fence device', 3],
+  ['add a fence device', 4],
   ['add an NFS storage', 3],
   ['set Ceph up on three nodes', 3],
   ['give Ceph a disk', 3],

@@ -6,8 +6,10 @@ import { ceph } from './ceph';
 import { backup } from './backup';
 import { containers } from './containers';
 import { datacenter } from './datacenter';
+import { failover } from './failover';
 import { guests } from './guests';
 import { storageAnswers } from './storage';
+import { ha } from './ha';
 import { taskAnswers } from './tasks';
 import { hardware } from './hardware';
 import { health } from './health';
@@ -25,6 +27,8 @@ const AREAS = [
   ceph,
   datacenter,
   storageAnswers,
+  failover,
+  ha,
   general,
 ];
 

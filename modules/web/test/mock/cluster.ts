@@ -2,14 +2,11 @@
 import type { Guest, NodeRow } from '../../src/guests/guests';
 import type { User } from '../../src/access/access';
 import type { Job } from '../../src/backup/jobs';
-import type { FenceDevice, HaRule } from '../../src/ha/rules';
 import type { HistoryRow } from '../../src/guests/changes';
 import type { Config } from '../../src/guests/hardware';
 import type { Snapshot } from '../../src/guests/snapshots';
 import type { Storage, Volume } from '../../src/guests/storages';
-import type { Entry, Ledger } from '../../src/incidents/losses';
 import type { Options } from '../../src/options/options';
-import type { Forecast } from '../../src/overview/forecast';
 import type { Job as Replication } from '../../src/replication/jobs';
 import type { Task } from '../../src/tasks/tasks';
 
@@ -17,19 +14,6 @@ export const GIB = 1024 ** 3;
 const DAY = 86400;
 
 export const LOST_AGO = 9 * DAY;
-
-/** What two nodes wrote about a third one, which they switched off. */
-export function evidence(at: number): Entry[] {
-  const entry = (kind: string, ms: number, detail: string, by = 'node2') => ({ kind, at_ms: at + ms, since_loss_ms: ms, by, detail });
-  return [
-    entry('membership-lost', 0, "left Corosync's quorum membership"),
-    entry('membership-lost', 0, "left Corosync's quorum membership", 'node3'),
-    entry('fence-agent-off', 1100, 'bmc1'),
-    entry('read-back-off', 1350, 'bmc1: 1 of 2'),
-    entry('read-back-off', 1560, 'bmc1: 2 of 2'),
-    entry('returned', 1140_000, 'rejoined the cluster; earlier fencing evidence is discarded', 'node3'),
-  ];
-}
 
 const NAMES = ['web-01', 'web-02', 'db-primary', 'db-replica', 'erp-app', 'mail', 'files', 'dns-1', 'dns-2', '<b>not bold</b>', 'gitlab', 'erp-rehearsal-2026-12-migration-to-v19', 'debian-13'];
 
@@ -70,9 +54,6 @@ export class Cluster {
     ...['101', '102', '105'].map((id, index) => this.task('qmstart', id, LOST_AGO - 2, 2 + index, 'OK', 'root@pam')),
   ];
 
-  /** node1 was away for a while. */
-  readonly losses: Ledger[] = [{ node: 'node1', member: 1, evidence: [], history: [evidence((now() - LOST_AGO) * 1000)] }];
-
   readonly snapshots = new Map<string, Snapshot[]>([['102', [{ name: 'before-v18', description: 'Debian 12', snaptime: now() - 90 * DAY }, { name: 'before-v19-patch', parent: 'before-v18', snaptime: now() - DAY }]]]);
   readonly storages: Storage[] = [
     { storage: 'vmstore', type: 'nfs', content: 'images,iso', enabled: 1, active: 1, shared: 1, total: 6400 * GIB, used: 2100 * GIB, avail: 4300 * GIB },
@@ -84,19 +65,10 @@ export class Cluster {
     { volid: 'vmstore:100/vm-100-disk-0.qcow2', content: 'images', format: 'qcow2', size: 32 * GIB, vmid: 100, ctime: now() - 99 * DAY },
     { volid: 'local:iso/virtio-win.iso', content: 'iso', format: 'iso', size: 0.7 * GIB, ctime: now() - 20 * DAY },
   ];
-  readonly rules: HaRule[] = [
-    { rule: 'db-apart', type: 'resource-affinity', affinity: 'negative', resources: 'vm:102,vm:103' },
-    { rule: 'site-a', type: 'node-affinity', strict: 1, nodes: 'node1,node2', resources: 'vm:200', problem: 'vm:200 does not exist' },
-  ];
   readonly replications: Replication[] = [
     { id: '100-0', guest: 100, target: 'node2', schedule: '*/15' },
     { id: '103-0', guest: 103, target: 'node3', schedule: 'hourly', comment: 'to the other building' },
   ];
-  readonly devices: FenceDevice[] = [
-    { device: 'bmc1', agent: 'fence_ipmilan', ip: '10.0.0.101', username: 'admin', options: 'lanplus=1', nodes: ['node1'] },
-    { device: 'pdu', agent: 'fence_apc', ip: '10.0.0.9', options: '', nodes: ['node2/4'] },
-  ];
-  readonly probes = [{ sid: 'vm:102', check: 'tcp:10.0.0.7:5432' }];
   readonly changes: (HistoryRow & { id: string })[] = [{ id: '102', number: 7, time: now() - 9 * DAY, user: 'ops@pve', change: 'changed', diff: '-scsi0: vmstore:102/vm-102-disk-0.qcow2,size=20G\n+scsi0: vmstore:102/vm-102-disk-0.qcow2,discard=on,size=32G\n' }];
   readonly jobs: Job[] = [{ id: 'nightly', enabled: 1, schedule: '02:00', storage: 'backup', vmid: '100,101,102', 'prune-backups': 'keep-daily=7', 'next-run': now() + 9 * 3600 }];
   readonly users: User[] = [
@@ -191,34 +163,5 @@ export class Cluster {
       }
     }, this.taskMs).unref();
     return started.upid;
-  }
-
-  forecast(lost: string[]): Forecast {
-    const quorate = lost.length < this.nodes.length / 2;
-    const hit = this.guests.filter(each => lost.includes(each.node) && each.status === 'running');
-    const restarts = quorate ? hit.filter(each => each.hastate) : [];
-    const to = this.nodes.find(node => !lost.includes(node.node))?.node ?? '';
-    return {
-      lost,
-      votes: 3 - lost.length,
-      quorum: 2,
-      quorate: quorate ? 1 : 0,
-      settled: 1,
-      seconds: restarts.length ? (lost[0] === 'node2' ? 48 : 8) : 0,
-      moves: [],
-      restarts: restarts.map(({ vmid, name, node }) => ({
-        sid: `vm:${vmid}`,
-        name,
-        from: node,
-        to,
-        refusals: [],
-        'ordered-seconds': vmid === 104 ? 43 : 3,
-        'runs-seconds': vmid === 104 ? 48 : 8,
-        waits: vmid === 104 ? [{ rule: 'app-after-db', after: ['vm:102'] }] : [],
-      })),
-      stranded: hit
-        .filter(each => !restarts.includes(each))
-        .map(({ vmid, name, node, hastate }) => ({ sid: `vm:${vmid}`, name, from: node, ha: hastate ? 1 : 0, why: quorate ? `it is not managed by HA: add it with 'ha-manager add vm:${vmid}'` : 'no quorum is left: nothing is started' })),
-    };
   }
 }

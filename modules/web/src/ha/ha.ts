@@ -1,0 +1,88 @@
+// HA's configuration as the API returns it, and what its pages share.
+import { lookAgain } from '../api/live.svelte';
+import { mayOn } from '../api/session.svelte';
+import { label, sidOf, type Guest } from '../guests/guests';
+import { list } from '../ui/words';
+
+export interface HaResource {
+  sid: string;
+  state: string;
+  max_restart?: number;
+  max_relocate?: number;
+  failback?: number;
+  'auto-rebalance'?: number;
+  'max-replica-age'?: number;
+  'impaired-storage'?: string;
+  group?: string;
+  comment?: string;
+  digest?: string;
+}
+
+export interface HaRule {
+  rule: string;
+  type: 'node-affinity' | 'resource-affinity';
+  resources: string;
+  /** "node1:2,node2": a higher number is preferred. */
+  nodes?: string;
+  strict?: number;
+  affinity?: 'positive' | 'negative';
+  disable?: number;
+  comment?: string;
+  /** Why it has no effect. */
+  problem?: string;
+  digest?: string;
+}
+
+export interface OrderRule {
+  rule: string;
+  resources: string;
+  after: string;
+  ready: string;
+  timeout: number;
+  comment?: string;
+  problem?: string;
+}
+
+export interface Probe {
+  sid: string;
+  check?: string;
+  interval?: number;
+  timeout?: number;
+  strikes?: number;
+  grace?: number;
+  restarts?: number;
+  disable?: number;
+  comment?: string;
+  problem?: string;
+  digest?: string;
+}
+
+/** A row has either a site or a problem. */
+export interface Site {
+  site?: string;
+  nodes?: string;
+  problem?: string;
+}
+
+export const mayChange = () => mayOn('/', 'Sys.Console');
+
+/** Refreshes the pages after a change. */
+export const changed = () => lookAgain(/\/ha\/|resources|health/);
+
+export const split = (names = '') => names.split(/[,;\s]+/).filter(Boolean);
+
+/** A form's text for an optional value. */
+export const textOf = (value?: string | number) => String(value ?? '');
+
+/** By resource ID. */
+export type Guests = Map<string, Guest>;
+
+export const bySid = (guests: Guest[]): Guests => new Map(guests.map(guest => [sidOf(guest), guest]));
+
+/** "web-01 (100)"; the resource ID if the guest is not known. */
+export function nameOf(sid: string, guests: Guests): string {
+  const guest = guests.get(sid);
+  return guest ? label(guest) : sid;
+}
+
+export const namesOf = (sids: string, guests: Guests) => list(split(sids).map(sid => nameOf(sid, guests)));

@@ -1,0 +1,114 @@
+// The server's record of an incident, and its words. Times are seconds since 1970.
+import { duration } from '../ui/units';
+import { decimal, list, n, t } from '../ui/words';
+
+export interface Evidence {
+  time: number;
+  kind: string;
+  by: string;
+  detail: string;
+}
+
+export interface FailedNode {
+  node: string;
+  lost: number;
+  proof?: string;
+  fenced?: number;
+  returned?: number;
+  evidence: Evidence[];
+}
+
+export interface AffectedGuest {
+  vmid: number;
+  type: 'qemu' | 'lxc';
+  name: string;
+  ha: number;
+  from: string;
+  outcome: 'down' | 'error' | 'restarted' | 'kept-running' | 'removed';
+  to?: string;
+  running?: number;
+  /** Includes the estimated detection time. */
+  downtime?: number;
+  'data-loss'?: string;
+}
+
+export interface Phase {
+  name: string;
+  seconds: number;
+  estimated: number;
+}
+
+/** A row of /cluster/quorate/incidents. */
+export interface Incident {
+  number: number;
+  lost: number;
+  /** Whether more may be recorded. */
+  open: number;
+  /** Whether the failover has ended. */
+  settled: number;
+  'failover-seconds'?: number;
+  quorum?: { lost: number; regained: number; by: string };
+  /** Also of the guests that the user may not see. */
+  counts: { guests: number; recovered: number; down: number };
+  nodes: FailedNode[];
+  phases: Phase[];
+  guests: AffectedGuest[];
+  /** The report. */
+  text: string;
+}
+
+/** Up to this many seconds, tenths matter. */
+const EXACT_MAX = 120;
+
+export const span = (seconds: number) => (seconds < EXACT_MAX ? `${decimal(seconds)}\u00a0s` : duration(seconds));
+
+/** @param id a number; or a node, for its last incident up to the time `at` */
+export function findIncident(all: Incident[], id: string, at = Infinity): Incident | undefined {
+  const own = all.filter(incident => incident.nodes.some(({ node }) => node === id));
+  return all.find(incident => String(incident.number) === id) ?? own.find(incident => incident.lost <= at);
+}
+
+export function cause({ nodes, quorum }: Incident): string {
+  return quorum ? t('The cluster had no quorum for {time}.', { time: span(quorum.regained - quorum.lost) }) : n(nodes.length, '{nodes} failed.', '{nodes} failed together.', { nodes: list(nodes.map(({ node }) => node)) });
+}
+
+export function outcome({ counts, settled, open, 'failover-seconds': seconds }: Incident): string {
+  const parts = [
+    seconds !== undefined && n(counts.recovered, 'HA restarted {n} guest within {time}.', 'HA restarted {n} guests within {time}.', { time: span(seconds) }),
+    !settled && t('The failover is in progress.'),
+    settled && counts.down && (open ? n(counts.down, '{n} guest is down.', '{n} guests are down.') : n(counts.down, '{n} guest was not recovered.', '{n} guests were not recovered.')),
+  ].filter(Boolean);
+  return parts.join(' ') || (counts.guests ? t('No guest failed over.') : t('No guest was affected.'));
+}
+
+export function proofWord(proof = ''): string {
+  const words: Record<string, string> = { 'fence-agent': t('fence device'), storage: t('storage fencing'), lease: t('lease expiry'), operator: t('manual confirmation') };
+  return words[proof] ?? proof;
+}
+
+export function guestOutcome(guest: AffectedGuest): string {
+  switch (guest.outcome) {
+    case 'restarted':
+      return guest.to === guest.from ? t('restarted on {node}', { node: guest.from }) : t('from {from} to {to}', { from: guest.from, to: guest.to ?? '' });
+    case 'kept-running':
+      return t('kept running');
+    case 'removed':
+      return t('removed');
+    case 'error':
+      return t('HA could not start it');
+    case 'down':
+      return guest.ha ? t('not recovered') : t('down, not managed by HA');
+  }
+}
+
+export function phaseWords({ name }: Phase, incident: Incident): { label: string; detail: string } {
+  const proofs = [...new Set(incident.nodes.flatMap(({ proof }) => (proof ? [proofWord(proof)] : [])))];
+  const words: Record<string, { label: string; detail: string }> = {
+    detection: { label: t('Detection'), detail: t('estimated from the Corosync timeouts') },
+    quorum: { label: t('No quorum'), detail: t('no guest can start') },
+    fencing: { label: t('Fencing'), detail: t('by {proof}', { proof: list(proofs) }) },
+    placement: { label: t('Placement'), detail: t('selection of target nodes') },
+    start: { label: t('Guest start'), detail: n(incident.counts.recovered, '{n} guest', '{n} guests') },
+  };
+  return words[name] ?? { label: name, detail: '' };
+}

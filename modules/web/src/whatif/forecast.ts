@@ -1,0 +1,83 @@
+// The HA manager's forecast for a failure of some nodes, and its words.
+import { list, n, t } from '../ui/words';
+
+interface Named {
+  sid: string;
+  name?: string;
+  from: string;
+}
+
+export interface Restart extends Named {
+  to: string;
+  'ordered-seconds': number;
+  'runs-seconds': number;
+  waits: { rule: string; after: string[]; 'in-vain'?: number }[];
+  refusals: string[];
+  /** Of a guest that fails over to a replica; without minutes its age is unknown. */
+  'replica-node'?: string;
+  'replica-minutes'?: number;
+  'newer-replicas'?: { 'replica-node': string; why: string }[];
+}
+
+export interface Stranded extends Named {
+  ha: number;
+  why: string;
+}
+
+/** A remaining node's memory after the failover, in bytes. */
+export interface Target {
+  node: string;
+  maxmem?: number;
+  assigned: number;
+  added: number;
+}
+
+export interface Cause {
+  cause: 'no-quorum' | 'local-resource' | 'not-managed' | 'disarmed' | 'error' | 'placement';
+  /** What ties the guest to its node. */
+  resource?: string;
+}
+
+export interface Forecast {
+  lost: string[];
+  votes: number;
+  quorum: number;
+  quorate: number;
+  settled: number;
+  seconds: number;
+  restarts: Restart[];
+  stranded: Stranded[];
+  moves: (Named & { to: string })[];
+  warnings?: string[];
+  'witness-away'?: number;
+  targets: Target[];
+  /** For each failed node; `seconds` only with a fence device. */
+  fencing: { node: string; device: number; seconds?: number }[];
+  /** By the resource ID of each guest that stays down. */
+  causes: Record<string, Cause>;
+}
+
+export function verdict({ lost, quorate, restarts, stranded, seconds }: Forecast): string {
+  const premise = n(lost.length, 'If {nodes} fails now,', 'If {nodes} fail now,', { nodes: list(lost) });
+  if (!quorate) {
+    return `${premise} ${t('the cluster loses quorum.')}`;
+  }
+  const failover = restarts.length ? n(restarts.length, '{n} guest fails over within {seconds}\u00a0s.', '{n} guests fail over within {seconds}\u00a0s.', { seconds: Math.round(seconds) }) : '';
+  const down = stranded.length ? n(stranded.length, '{n} guest stays down.', '{n} guests stay down.') : '';
+  return [premise, failover, down, failover || down ? '' : t('no running guest is affected.')].filter(Boolean).join(' ');
+}
+
+export function votes(forecast: Forecast): string {
+  const count = n(forecast.votes, '{n} vote remains, and quorum needs {quorum}.', '{n} votes remain, and quorum needs {quorum}.', { quorum: forecast.quorum });
+  const effect = forecast.quorate ? t('The cluster stays quorate.') : t('No guest is started, and the remaining nodes stop their HA guests.');
+  return [effect, count, forecast['witness-away'] ? t('The QDevice is not voting.') : ''].filter(Boolean).join(' ');
+}
+
+const STEPS = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600];
+const INTERVALS_MAX = 6;
+
+/** Round seconds from 0 to beyond that time. */
+export function ticks(seconds: number): number[] {
+  const step = STEPS.find(each => seconds < each * INTERVALS_MAX) ?? Math.ceil((seconds + 1) / INTERVALS_MAX);
+  return Array.from({ length: Math.floor(seconds / step) + 2 }, (_, index) => index * step);
+}
