@@ -4,12 +4,12 @@
   import { current } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';
   import type { Column } from '../ui/columns';
+  import TableSection from '../ui/TableSection.svelte';
   import { t } from '../ui/words';
   import { REFRESH_SECONDS, yesNo, type User } from './access';
   import EditFactor from './EditFactor.svelte';
   import { dateText } from './expiry';
   import { typeWord, type Factor, type UserFactors } from './factors';
-  import Listing from './Listing.svelte';
   import RemoveFactor from './RemoveFactor.svelte';
   import { mayEquip } from './rights';
   import SecondFactors from './SecondFactors.svelte';
@@ -43,9 +43,9 @@
 
 {#snippet userid(row: Row)}<span class="name">{row.userid}</span>{/snippet}
 
-<Listing
+<TableSection
   name="second-factors"
-  label={t('Two-factor authentication')}
+  title={t('Two-factor authentication')}
   of={factors}
   {rows}
   key={row => `${row.userid} ${row.factor.id}`}
@@ -53,5 +53,5 @@
   cells={{ userid }}
   {actions}
   empty={t('No second factors. With one, a login needs a security key or a code as well as the password.')}
-  add={{ label: t('Add a second factor'), run: () => open(SecondFactors, { userid: current()?.user ?? '', users: owners }) }}
+  buttons={[{ label: t('Add a second factor'), run: () => open(SecondFactors, { userid: current()?.user ?? '', users: owners }) }]}
 />

@@ -3,10 +3,10 @@
   import { call, mayOn } from '../api/session.svelte';
   import { confirm, open } from '../frame/dialogs.svelte';
   import type { Column } from '../ui/columns';
+  import TableSection from '../ui/TableSection.svelte';
   import { t } from '../ui/words';
   import { namesIn, REFRESH_SECONDS, saved, type Group } from './access';
   import EditGroup from './EditGroup.svelte';
-  import Listing from './Listing.svelte';
 
   const groups = live<Group[]>(() => '/access/groups', REFRESH_SECONDS);
   const allocates = $derived(mayOn('/access/groups', 'Group.Allocate'));
@@ -34,15 +34,15 @@
 
 {#snippet groupid(group: Group)}<span class="name">{group.groupid}</span>{/snippet}
 
-<Listing
+<TableSection
   name="groups"
-  label={t('Groups')}
+  title={t('Groups')}
   of={groups}
-  rows={groups.data ?? []}
+  rows={groups.data}
   key={group => group.groupid}
   {columns}
   cells={{ groupid }}
   actions={allocates ? actions : undefined}
   empty={t('No groups. Use a group to grant roles to several users at once.')}
-  add={allocates && { label: t('Add a group'), run: () => open(EditGroup, {}) }}
+  buttons={allocates ? [{ label: t('Add a group'), run: () => open(EditGroup, {}) }] : []}
 />

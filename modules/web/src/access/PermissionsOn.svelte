@@ -4,10 +4,10 @@
   import { call, may } from '../api/session.svelte';
   import { confirm, open } from '../frame/dialogs.svelte';
   import type { Column } from '../ui/columns';
+  import TableSection from '../ui/TableSection.svelte';
   import { t } from '../ui/words';
   import { REFRESH_SECONDS, saved, yesNo, type Acl } from './access';
   import EditPermission from './EditPermission.svelte';
-  import Listing from './Listing.svelte';
   import { appliesTo, holderTypes, revocation } from './permissions';
   import { mayPermit } from './rights';
 
@@ -48,9 +48,9 @@
 {#snippet ugid(acl: Acl)}<span class:name={isOwn(acl)}>{acl.ugid}</span>{/snippet}
 
 {#if allowed}
-  <Listing
+  <TableSection
     name="permissions"
-    label={t('Permissions')}
+    title={t('Permissions')}
     of={acls}
     {rows}
     key={acl => [acl.path, acl.type, acl.ugid, acl.roleid, acl.propagate].join(' ')}
@@ -58,10 +58,10 @@
     cells={{ ugid }}
     {actions}
     empty={t('No permissions that you can modify. root@pam has all privileges.')}
-    add={{ label: t('Add a permission'), run: () => open(EditPermission, { path }) }}
+    buttons={[{ label: t('Add a permission'), run: () => open(EditPermission, { path }) }]}
   >
     {#if path && !rows.every(isOwn)}<p class="dim note">{t('A role on a more specific path replaces the inherited roles of the same user or group.')}</p>{/if}
-  </Listing>
+  </TableSection>
 {:else}
   <p class="empty">{t('Permission denied: you need the privilege {names} on {path}.', { names: 'Permissions.Modify', path: path ?? '/' })}</p>
 {/if}

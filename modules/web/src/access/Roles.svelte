@@ -4,10 +4,10 @@
   import { confirm, open } from '../frame/dialogs.svelte';
   import type { Choice } from '../ui/choice';
   import type { Column } from '../ui/columns';
+  import TableSection from '../ui/TableSection.svelte';
   import { t } from '../ui/words';
   import { namesIn, REFRESH_SECONDS, saved, yesNo, type Role } from './access';
   import EditRole from './EditRole.svelte';
-  import Listing from './Listing.svelte';
 
   const roles = live<Role[]>(() => '/access/roles', REFRESH_SECONDS);
   const modifies = $derived(mayOn('/access', 'Sys.Modify'));
@@ -39,9 +39,9 @@
 
 {#snippet roleid(role: Role)}<span class="name">{role.roleid}</span>{/snippet}
 
-<Listing
+<TableSection
   name="roles"
-  label={t('Roles')}
+  title={t('Roles')}
   of={roles}
   {rows}
   key={role => role.roleid}
@@ -49,5 +49,5 @@
   cells={{ roleid }}
   actions={modifies ? actions : undefined}
   empty={t('No roles.')}
-  add={modifies && rows.length > 0 && { label: t('Add a role'), run: () => open(EditRole, { privileges }) }}
+  buttons={modifies && rows.length > 0 ? [{ label: t('Add a role'), run: () => open(EditRole, { privileges }) }] : []}
 />

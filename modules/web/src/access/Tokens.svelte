@@ -6,12 +6,12 @@
   import type { Choice } from '../ui/choice';
   import type { Column } from '../ui/columns';
   import Icon from '../ui/Icon.svelte';
+  import TableSection from '../ui/TableSection.svelte';
   import { t } from '../ui/words';
   import { REFRESH_SECONDS, saved, yesNo, type Token, type User } from './access';
   import EditToken from './EditToken.svelte';
   import EffectivePermissions from './EffectivePermissions.svelte';
   import { expiryOrder, expiryText, hasExpired } from './expiry';
-  import Listing from './Listing.svelte';
   import { isSelf, mayEquip } from './rights';
   import TokenSecret, { type Secret } from './TokenSecret.svelte';
 
@@ -66,9 +66,9 @@
 {#snippet id(row: Row)}<span class="name">{row.id}</span>{/snippet}
 {#snippet expire({ token }: Row)}{#if hasExpired(token.expire, nodesTime())}<Icon shape="warn" tone="warn" word={t('expired')} />{/if} {expiryText(token.expire)}{/snippet}
 
-<Listing
+<TableSection
   name="tokens"
-  label={t('API tokens')}
+  title={t('API tokens')}
   of={users}
   {rows}
   key={row => row.id}
@@ -76,5 +76,5 @@
   cells={{ id, expire }}
   {actions}
   empty={t('No API tokens. A token lets a program use the API without a password.')}
-  add={owners.length > 0 && { label: t('Add an API token'), run: () => open(EditToken, { users: owners }) }}
+  buttons={owners.length > 0 ? [{ label: t('Add an API token'), run: () => open(EditToken, { users: owners }) }] : []}
 />

@@ -7,6 +7,7 @@
   import type { Choice } from '../ui/choice';
   import type { Column } from '../ui/columns';
   import Icon from '../ui/Icon.svelte';
+  import TableSection from '../ui/TableSection.svelte';
   import { t } from '../ui/words';
   import { changeUser, REFRESH_SECONDS, saved, type User } from './access';
   import EditToken from './EditToken.svelte';
@@ -14,7 +15,6 @@
   import EffectivePermissions from './EffectivePermissions.svelte';
   import { expiryOrder, expiryText, hasExpired } from './expiry';
   import { typeWord, type UserFactors } from './factors';
-  import Listing from './Listing.svelte';
   import Password from './Password.svelte';
   import { groupsOf, hasPassword, isSelf, mayAdminister, mayAllocateIn, mayEquip, realmOf, ROOT } from './rights';
   import SecondFactors from './SecondFactors.svelte';
@@ -86,15 +86,15 @@
 {#snippet userid(user: User)}<span class="name">{user.userid}</span>{/snippet}
 {#snippet status(user: User)}{#if problem(user)}<Icon shape={user.enable === 0 ? 'stop' : 'warn'} tone={user.enable === 0 ? 'off' : 'warn'} /> {problem(user)}{:else}<Icon shape="ok" tone="ok" /> {t('account enabled')}{/if}{/snippet}
 
-<Listing
+<TableSection
   name="users"
-  label={t('Users')}
+  title={t('Users')}
   of={users}
-  rows={users.data ?? []}
+  rows={users.data}
   key={user => user.userid}
   {columns}
   cells={{ userid, status }}
   {actions}
   empty={t('No users.')}
-  add={may('User.Modify') && may('Realm.AllocateUser') && { label: t('Add a user'), run: () => open(EditUser, {}) }}
+  buttons={may('User.Modify') && may('Realm.AllocateUser') ? [{ label: t('Add a user'), run: () => open(EditUser, {}) }] : []}
 />

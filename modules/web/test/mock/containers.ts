@@ -82,9 +82,6 @@ function change(cluster: Cluster, id: string, { digest, delete: gone = '', rever
 const CT = '/nodes/\\w+/lxc/(\\d+)';
 
 export const containers: Answers = {
-  'GET /nodes/\\w+/aplinfo': () => [TEMPLATE, 'alpine-3.22-default_20250617_amd64.tar.xz'].map(template => ({ template, section: 'system' })),
-  'POST /nodes/\\w+/aplinfo': (cluster, _, { storage, template }) => cluster.start('download', storage, () => cluster.volumes.push({ volid: `${storage}:vztmpl/${template}`, content: 'vztmpl', format: 'txz', size: 0.003 * GIB, ctime: now() })),
-  'POST /nodes/\\w+/aplinfo/update': cluster => cluster.start('aplupdate', ''),
   'POST /nodes/(\\w+)/lxc': (cluster, [node], { vmid, start, ...given }) => {
     const options = Object.entries(given).filter(([key]) => !['ostemplate', 'password', 'ssh-public-keys', 'pool', 'ha-managed'].includes(key));
     return cluster.start('vzcreate', vmid, () => add(cluster, Number(vmid), node, start === '1' ? 'running' : 'stopped', Object.fromEntries(options.map(([key, value]) => [key, typed(vmid, key, value)]))));

@@ -5,9 +5,9 @@
   import type { Resource } from '../../guests/guests';
   import type { Choice } from '../../ui/choice';
   import type { Column } from '../../ui/columns';
+  import TableSection from '../../ui/TableSection.svelte';
   import { t } from '../../ui/words';
   import { REFRESH_SECONDS } from '../access';
-  import Listing from '../Listing.svelte';
   import PermissionsOn from '../PermissionsOn.svelte';
   import { mayPermit } from '../rights';
   import AddMembers from './AddMembers.svelte';
@@ -41,9 +41,9 @@
 
 {#snippet name(member: Member)}<a href="#/{member.type === 'storage' ? 'storage' : 'guest'}/{encodeURIComponent(idOf(member))}">{nameOf(member)}</a>{/snippet}
 
-<Listing
+<TableSection
   name="pool-members"
-  label={t('Members of the pool {pool}', { pool: poolid })}
+  title={t('Members of the pool {pool}', { pool: poolid })}
   of={found}
   rows={distinct(pool?.members ?? [])}
   key={pathOfMember}
@@ -51,10 +51,10 @@
   cells={{ name }}
   {actions}
   empty={t('This pool has no members that you can see.')}
-  add={pool !== undefined && mayAllocate(poolid) && { label: t('Add members'), run: () => open(AddMembers, { poolid, resources }) }}
+  buttons={pool !== undefined && mayAllocate(poolid) ? [{ label: t('Add members'), run: () => open(AddMembers, { poolid, resources }) }] : []}
 >
   {#if pool?.comment}<p class="dim comment">{pool.comment}</p>{/if}
-</Listing>
+</TableSection>
 {#if pool && mayPermit(`/pool/${poolid}`)}<PermissionsOn path="/pool/{poolid}" />{/if}
 
 <style>

@@ -4,9 +4,9 @@
   import { confirm, open } from '../../frame/dialogs.svelte';
   import { guestsIn, type Resource } from '../../guests/guests';
   import type { Column } from '../../ui/columns';
+  import TableSection from '../../ui/TableSection.svelte';
   import { t } from '../../ui/words';
   import { REFRESH_SECONDS, saved } from '../access';
-  import Listing from '../Listing.svelte';
   import AddMembers from './AddMembers.svelte';
   import EditPool from './EditPool.svelte';
   import { mayAllocate, poolAddress, type Pool } from './pools';
@@ -42,15 +42,15 @@
 
 {#snippet poolid(pool: Pool)}<a href={poolAddress(pool.poolid)}><b>{pool.poolid}</b></a>{/snippet}
 
-<Listing
+<TableSection
   name="pools"
-  label={t('Pools')}
+  title={t('Pools')}
   of={pools}
-  rows={pools.data ?? []}
+  rows={pools.data}
   key={pool => pool.poolid}
   {columns}
   cells={{ poolid }}
   {actions}
   empty={t('No pools. A pool groups guests and storages, so that one permission covers them all.')}
-  add={may('Pool.Allocate') && { label: t('Add a pool'), run: () => open(EditPool, {}) }}
+  buttons={may('Pool.Allocate') ? [{ label: t('Add a pool'), run: () => open(EditPool, {}) }] : []}
 />

@@ -2,6 +2,7 @@
   // Adds or edits a realm sync job.
   import { edits, filled, flag } from '../../api/edit';
   import { call } from '../../api/session.svelte';
+  import ScheduleField from '../../backup/ScheduleField.svelte';
   import Check from '../../ui/Check.svelte';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
@@ -34,7 +35,7 @@
       <Field name="realm" label={t('Realm')} bind:value={form.realm} options={named(realms)} />
     </div>
   {/if}
-  <Field name="schedule" label={t('Schedule')} bind:value={form.schedule} known={['02:00', 'hourly', '*/30', 'mon..fri 06:00']} />
+  <ScheduleField bind:value={form.schedule} known={['02:00', 'hourly', '*/30', 'mon..fri 06:00']} />
   <SyncFields bind:sync={form.sync} />
   <Field name="comment" label={t('Comment')} bind:value={form.comment} />
   <Check name="enabled" label={t('Enabled')} bind:checked={form.enabled} />

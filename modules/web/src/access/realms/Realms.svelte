@@ -5,9 +5,9 @@
   import { attempt } from '../../frame/messages.svelte';
   import type { Choice } from '../../ui/choice';
   import type { Column } from '../../ui/columns';
+  import TableSection from '../../ui/TableSection.svelte';
   import { t } from '../../ui/words';
   import { REFRESH_SECONDS, saved, yesNo } from '../access';
-  import Listing from '../Listing.svelte';
   import { maySync } from '../rights';
   import EditRealm from './EditRealm.svelte';
   import { isBuiltIn, isDirectory, realmType, type Realm } from './realms';
@@ -45,16 +45,16 @@
 
 {#snippet realm(row: Realm)}<span class="name">{row.realm}</span>{/snippet}
 
-<Listing
+<TableSection
   name="realms"
-  label={t('Realms')}
+  title={t('Realms')}
   of={realms}
-  rows={realms.data ?? []}
+  rows={realms.data}
   key={row => row.realm}
   {columns}
   cells={{ realm }}
   {actions}
   empty={t('No realms.')}
-  add={allocates && { label: t('Add a realm'), run: () => open(EditRealm, {}) }}
+  buttons={allocates ? [{ label: t('Add a realm'), run: () => open(EditRealm, {}) }] : []}
 />
 {#if mayOn('/', 'Sys.Audit')}<SyncJobs realms={(realms.data ?? []).filter(each => isDirectory(each.type)).map(each => each.realm)} />{/if}

@@ -6,9 +6,9 @@
   import type { Choice } from '../../ui/choice';
   import type { Column } from '../../ui/columns';
   import { moment } from '../../ui/units';
+  import TableSection from '../../ui/TableSection.svelte';
   import { t } from '../../ui/words';
   import { REFRESH_SECONDS, saved, yesNo } from '../access';
-  import Listing from '../Listing.svelte';
   import { maySync } from '../rights';
   import EditSyncJob from './EditSyncJob.svelte';
   import type { Settings, SyncJob } from './realms';
@@ -48,14 +48,14 @@
     ].filter(choice => choice !== false);
 </script>
 
-<Listing
+<TableSection
   name="realm-sync-jobs"
-  label={t('Realm sync jobs')}
+  title={t('Realm sync jobs')}
   of={jobs}
-  rows={jobs.data ?? []}
+  rows={jobs.data}
   key={job => job.id}
   {columns}
   {actions}
   empty={t('No sync jobs. A job syncs the users and groups of an LDAP or Active Directory realm on a schedule.')}
-  add={own.length > 0 && { label: t('Add a sync job'), run: () => open(EditSyncJob, { realms: own }) }}
+  buttons={own.length > 0 ? [{ label: t('Add a sync job'), run: () => open(EditSyncJob, { realms: own }) }] : []}
 />

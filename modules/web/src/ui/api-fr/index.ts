@@ -1,4 +1,5 @@
 // French for the API's messages, one file for each area. ../patterns.ts describes the patterns.
+import access from './access.json';
 import datacenter from './datacenter.json';
 import health from './health.json';
 import placement from './placement.json';
@@ -7,6 +8,7 @@ import storage from './storage.json';
 import units from './units.json';
 
 export default {
+  ...access,
   ...datacenter,
   ...health,
   ...placement,
