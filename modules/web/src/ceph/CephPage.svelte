@@ -4,6 +4,7 @@
   import { current } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';
   import { onlineIn, type Resource } from '../guests/guests';
+  import Findings from '../overview/Findings.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import Icon from '../ui/Icon.svelte';
   import Tabs from '../ui/Tabs.svelte';
@@ -50,6 +51,7 @@
 {:else if isSetUp}
   <Tabs base="ceph" {tabs} current={id} label="Ceph" />
   <Awaited of={health} />
+  {#if health.error}<Findings check="ceph" />{/if}
   {#if troubles?.length}
     <div class="notices">
       {#each troubles as trouble (trouble.check)}

@@ -2,7 +2,7 @@
   import { ApiError } from '../api/request';
   import { call, expired } from '../api/session.svelte';
   import { ended } from '../guests/operations';
-  import Dialog from '../ui/Dialog.svelte';
+  import Confirm from '../ui/Confirm.svelte';
   import Field from '../ui/Field.svelte';
   import { t } from '../ui/words';
   import { given, joinParameters } from './join';
@@ -40,12 +40,11 @@
   }
 </script>
 
-<Dialog title={t('Join a cluster')} action={t('Join')} run={join} {close}>
-  <p>{t('This node adopts the cluster’s configuration. To get the join information, select "Add a node" in the console of a cluster member.')}</p>
+<Confirm title={t('Join a cluster')} text={t('This node adopts the cluster’s configuration. To get the join information, select "Add a node" in the console of a cluster member.')} action={t('Join')} run={join} {close}>
   <Field name="hostname" also={['fingerprint', 'token']} label={t('Join information')} type="area" mono bind:value={information} />
   {#if read}<p>{t('Peer address: {host}', { host: read.hostname })}</p>{/if}
   {#if read && !read.token}<Field name="password" label={t('Peer’s root password')} type="password" bind:value={password} />{/if}
   <Links {links} otherwise={t('this node’s address in the cluster network')} />
   <label class="check"><input type="checkbox" bind:checked={force} /> {t('Replace a permanently failed node of the same name')}</label>
   <p class="dim">{t('After the join, accept the node’s new certificate in the browser and sign in again.')}</p>
-</Dialog>
+</Confirm>

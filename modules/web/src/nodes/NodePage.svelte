@@ -14,7 +14,7 @@
   import { nodeActions } from './actions';
   import Evacuation from './Evacuation.svelte';
   import type { LrmRow } from './maintenance';
-  import { tabsOf, type NodeProperties } from './node';
+  import { TABS, type NodeProperties } from './node';
 
   const { resources, id, tab }: { resources: Answer<Resource[]>; id: string; tab: string } = $props();
 
@@ -27,8 +27,9 @@
 
   const actions = $derived(row ? nodeActions(row, resources, inMaintenance) : []);
   const more = $derived(actions.filter(action => !action.main));
-  const tabs = $derived(tabsOf(id));
-  const shown = $derived(tabs.find(each => each.id === tab));
+  const usable = $derived(TABS.filter(each => each.allowed?.(`/nodes/${id}`) ?? true));
+  const tabs = $derived(usable.map(each => ({ id: each.id, key: each.key, label: each.label() })));
+  const shown = $derived(usable.find(each => each.id === tab));
   const load = $derived(shown?.load as Loader<NodeProperties> | undefined);
 
   const state = $derived.by(() => {

@@ -57,7 +57,7 @@
 {#if !online}
   <p>{t('{node} is not a member of the cluster at the moment: it is powered off, or cannot be reached. The state of its guests is unknown.', { node })}</p>
 {/if}
-{#if readable && row}<Charts id="node/{node}" {path} total={row.maxmem} busy />{/if}
+{#if readable && row}<Charts id="node/{node}" {path} total={row.maxmem} cores={row.maxcpu} busy />{/if}
 <div class="columns parts">
   {#if readable}
     <Section title={t('Host')}>

@@ -17,30 +17,29 @@ export interface NodeProperties {
 
 export interface NodeTab {
   id: string;
-  label: string;
+  label: () => string;
   key?: string;
   load: Loader<NodeProperties> | Loader<{ path: string }>;
+  /** Whether the user may use it, by the node's path. */
+  allowed?: (path: string) => boolean;
   /** It sends no request to the node itself. */
   offline?: boolean;
 }
 
-/** The tabs that the user may use. */
-export function tabsOf(node: string): NodeTab[] {
-  const path = `/nodes/${node}`;
-  const audits = mayOn(path, 'Sys.Audit');
-  const all: [boolean, NodeTab][] = [
-    [true, { id: '', label: t('Summary'), offline: true, load: () => import('./Summary.svelte') }],
-    [true, { id: 'guests', label: t('Guests'), offline: true, load: () => import('./NodeGuests.svelte') }],
-    [mayOn(path, 'Sys.Console'), { id: 'shell', label: t('Shell'), key: 'c', load: () => import('./Shell.svelte') }],
-    [audits, { id: 'network', label: t('Network'), load: () => import('./Network.svelte') }],
-    [audits, { id: 'system', label: t('System'), load: () => import('./system/System.svelte') }],
-    [audits, { id: 'certificates', label: t('Certificates'), load: () => import('./system/Certificates.svelte') }],
-    [audits, { id: 'disks', label: t('Disks'), load: () => import('./disks/Disks.svelte') }],
-    [audits, { id: 'services', label: t('Services'), load: () => import('./system/Services.svelte') }],
-    [audits, { id: 'updates', label: t('Updates'), load: () => import('./system/Packages.svelte') }],
-    [mayOn(path, 'Sys.Syslog'), { id: 'log', label: t('System log'), load: () => import('./system/SystemLog.svelte') }],
-    [true, { id: 'tasks', label: t('Tasks'), load: () => import('./NodeTasks.svelte') }],
-    [mayPermit(path), { id: 'permissions', label: t('Permissions'), offline: true, load: () => import('../access/PermissionsOn.svelte') }],
-  ];
-  return all.flatMap(([allowed, tab]) => (allowed ? [tab] : []));
-}
+const needs = (privilege: string) => (path: string) => mayOn(path, privilege);
+const audits = needs('Sys.Audit');
+
+export const TABS: NodeTab[] = [
+  { id: '', label: () => t('Summary'), offline: true, load: () => import('./Summary.svelte') },
+  { id: 'guests', label: () => t('Guests'), offline: true, load: () => import('./NodeGuests.svelte') },
+  { id: 'shell', label: () => t('Shell'), key: 'c', allowed: needs('Sys.Console'), load: () => import('./Shell.svelte') },
+  { id: 'network', label: () => t('Network'), allowed: audits, load: () => import('./Network.svelte') },
+  { id: 'system', label: () => t('System'), allowed: audits, load: () => import('./system/System.svelte') },
+  { id: 'certificates', label: () => t('Certificates'), allowed: audits, load: () => import('./system/Certificates.svelte') },
+  { id: 'disks', label: () => t('Disks'), allowed: audits, load: () => import('./disks/Disks.svelte') },
+  { id: 'services', label: () => t('Services'), allowed: audits, load: () => import('./system/Services.svelte') },
+  { id: 'updates', label: () => t('Updates'), allowed: audits, load: () => import('./system/Packages.svelte') },
+  { id: 'log', label: () => t('System log'), allowed: needs('Sys.Syslog'), load: () => import('./system/SystemLog.svelte') },
+  { id: 'tasks', label: () => t('Tasks'), load: () => import('./NodeTasks.svelte') },
+  { id: 'permissions', label: () => t('Permissions'), offline: true, allowed: mayPermit, load: () => import('../access/PermissionsOn.svelte') },
+];

@@ -2,6 +2,7 @@
   // Adds or edits a target. Stored secrets are never shown; an empty field keeps them.
   import { flag, type Values } from '../api/edit';
   import { live } from '../api/live.svelte';
+  import { ApiError } from '../api/request';
   import Check from '../ui/Check.svelte';
   import Checks from '../ui/Checks.svelte';
   import Dialog from '../ui/Dialog.svelte';
@@ -46,8 +47,14 @@
   });
   const before = values();
 
-  /** Without a user name, the stored password goes too. */
-  const run = () => store(endpoints(text.type), old, before.username && !text.username.trim() && !text.password ? { ...before, password: 'stored' } : before, values());
+  async function run() {
+    if (mails && !items(mailto).length && !recipients.length) {
+      throw new ApiError(0, '', { mailto: t('Enter a recipient, or select a user.') });
+    }
+    // Without a user name, the stored password is deleted too.
+    const anonymous = before.username && !text.username.trim() && !text.password;
+    await store(endpoints(text.type), old, anonymous ? { ...before, password: 'stored' } : before, values());
+  }
 
   const unchanged = old ? t('unchanged') : undefined;
   const MODES = [{ value: 'tls', label: 'TLS' }, { value: 'starttls', label: 'STARTTLS' }, { value: 'insecure', label: t('None (insecure)') }];

@@ -10,6 +10,7 @@
   import Icon from '../ui/Icon.svelte';
   import TableSection from '../ui/TableSection.svelte';
   import { t } from '../ui/words';
+  import QDevice from './QDevice.svelte';
 
   interface End {
     link: number;
@@ -73,6 +74,7 @@
 
 {#if clustered}
   <TableSection name="links" title={t('Corosync links')} of={ends} rows={links} key={String} {columns} cells={{ nodes }} actions={isRoot ? actions : undefined} buttons={isRoot && ends.data ? [{ label: t('Add a Corosync link'), run: add }] : []} empty="" />
+  <QDevice />
 {:else}
   <p class="empty">{t('This node is in no cluster, so it has no Corosync links.')}</p>
 {/if}

@@ -15,6 +15,8 @@ export interface Group {
 
 const limit = (part: string, label: string): FormField => ({ name: `bwlimit.${part}`, label, type: 'number', placeholder: t('unlimited') });
 
+const network = () => ({ placeholder: '10.0.2.0/24', format: { pattern: /^[\da-f.:]+\/\d{1,3}$/i, text: t('Enter a network with its prefix length, such as 10.0.2.0/24.') } });
+
 export const groups = (): Group[] => [
   {
     title: t('High availability'),
@@ -47,9 +49,9 @@ export const groups = (): Group[] => [
   {
     title: t('Migration and replication'),
     fields: [
-      { name: 'migration.network', label: t('Migration network'), placeholder: '10.0.2.0/24', hint: t('Default: the address of the target’s host name.') },
+      { name: 'migration.network', label: t('Migration network'), ...network(), hint: t('Default: the address of the target’s host name.') },
       { name: 'migration.type', label: t('Migration type'), options: [{ value: '', label: t('secure: encrypted') }, { value: 'insecure', label: t('insecure: memory is sent unencrypted') }] },
-      { name: 'replication.network', label: t('Replication network'), placeholder: '10.0.2.0/24' },
+      { name: 'replication.network', label: t('Replication network'), ...network() },
     ],
   },
   {
@@ -69,7 +71,7 @@ export const groups = (): Group[] => [
     fields: [
       { name: 'email_from', label: t('Email sender address'), placeholder: 'root@example.org' },
       { name: 'http_proxy', label: t('HTTP proxy'), placeholder: 'http://10.0.0.1:3128', hint: t('For downloads, Gotify and webhooks.') },
-      { name: 'webauthn.id', label: t('WebAuthn domain'), placeholder: 'example.org', hint: t('Security keys work on every node in this domain. After a change, the registered keys no longer work.') },
+      { name: 'webauthn.id', label: t('WebAuthn domain'), placeholder: 'example.org', format: { pattern: /^[\w.-]+$/, text: t('Enter a domain, such as example.org.') }, hint: t('Security keys work on every node in this domain. After a change, the registered keys no longer work.') },
     ],
   },
   { title: t('Notes'), fields: [{ name: 'description', label: t('Notes'), type: 'area', hint: t('Markdown is supported.') }] },

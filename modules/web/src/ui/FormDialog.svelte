@@ -15,6 +15,8 @@
     known?: string[];
     mono?: boolean;
     required?: boolean;
+    /** For a value that the API stores unchecked. */
+    format?: { pattern: RegExp; text: string };
     /** A field that does not apply is neither shown nor saved. */
     when?: (values: Values) => boolean;
   }
@@ -39,7 +41,7 @@
 
 <script lang="ts">
   // A dialog that is described by a list of fields.
-  import { flag, isOn } from '../api/edit';
+  import { filled, flag, isOn } from '../api/edit';
   import { ApiError } from '../api/request';
   import Check from './Check.svelte';
   import Checks from './Checks.svelte';
@@ -60,10 +62,21 @@
   /** A stored value stays visible even if it is not offered. */
   const offered = ({ name, options }: FormField) => options && (!before[name] || options.some(option => option.value === before[name]) ? options : [...options, ...plain([before[name]])]);
 
+  function flaw({ name, type, required, format }: FormField): string {
+    const value = values[name].trim();
+    if (!value) {
+      return required ? t('This field is required.') : '';
+    }
+    if (type === 'number' && !/^\d+(?:\.\d+)?$/.test(value)) {
+      return t('Enter a number.');
+    }
+    return format && values[name] !== before[name] && !format.pattern.test(value) ? format.text : '';
+  }
+
   async function run() {
-    const missing = shown.filter(field => field.required && !values[field.name].trim());
-    if (missing.length) {
-      throw new ApiError(0, '', Object.fromEntries(missing.map(field => [field.name, t('This field is required.')])));
+    const flaws = filled(Object.fromEntries(shown.map(field => [field.name, flaw(field)])));
+    if (Object.keys(flaws).length) {
+      throw new ApiError(0, '', flaws);
     }
     const entered = shown.map(({ name, type }) => [name, type === 'area' || type === 'password' ? values[name] : values[name].trim()]);
     await save(Object.fromEntries(entered), before);

@@ -27,7 +27,7 @@ const installs = (options: Values) => options.kind !== 'reboot';
 
 /** The options as the page lists them. */
 export const described = (options: Values): [string, string | undefined][] => [
-  [t('Nodes'), options.nodes?.replaceAll(',', ', ') || t('all')],
+  [t('Nodes'), options.nodes?.replaceAll(',', ', ') || t('All nodes')],
   [t('Packages'), installs(options) ? options.file || t('All available upgrades') : t('None: reboot only')],
   [t('Reboot'), installs(options) ? reboots().find(each => each.value === (options.reboot ?? ''))?.label : t('Always')],
   [t('Guests that cannot migrate'), unmovable().find(each => each.value === (options.unmovable ?? ''))?.label],

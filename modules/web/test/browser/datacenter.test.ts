@@ -38,9 +38,9 @@ scenario('a rolling update is planned, started, paused, and aborted after a fail
 scenario('targets are tested in place, and edits keep secrets and other rules', '#/notifications', async ({ main, dialog, click, choose, press, fill, submit, sent }) => {
   const at = (call: string) => call.replace(' ', ' /cluster/notifications/');
   await click('Test mail-to-root');
-  await main.getByRole('row', { name: /root@pam has no email address/ }).waitFor();
+  await main.getByRole('row').filter({ hasText: /^mail-to-root.*root@pam has no email address/s }).waitFor();
   await click('Test chat');
-  await main.getByRole('row', { name: /^chat .*accepted the test message/ }).waitFor();
+  await main.getByRole('row').filter({ hasText: /^chat.*accepted the test message/s }).waitFor();
   sent();
 
   await choose('Actions: chat', 'Edit…');
@@ -85,7 +85,7 @@ const plain = new Cluster();
 cephOf(plain).setUp = false;
 plain.options.crs = { ha: 'static', 'ha-auto-rebalance-margin': '0.2' };
 
-scenario('without Ceph nothing fails, and options keep what their forms do not show', '#/ceph', async ({ cluster, main, go, click, choose, fill, submit }) => {
+scenario('without Ceph nothing fails, and options keep what their forms do not show', '#/ceph', async ({ cluster, main, dialog, go, click, choose, press, fill, submit }) => {
   await main.getByRole('heading', { name: 'Ceph is not set up.' }).waitFor();
   assert.deepEqual(cluster.requests.filter(({ call }) => /\/ceph\/(?!cfg)/.test(call)), []);
 
@@ -93,6 +93,11 @@ scenario('without Ceph nothing fails, and options keep what their forms do not s
   await click('Edit: High availability');
   await fill({ 'Shutdown policy': '', 'Rebalance on start': true });
   await submit('Save', ['PUT /cluster/options', { crs: 'ha=static,ha-auto-rebalance-margin=0.2,ha-rebalance-on-start=1', delete: 'ha', digest: 'o1' }]);
+  await click('Edit: Migration and replication');
+  await fill({ 'Migration network': '10.0.2.0,type=insecure' });
+  await press('Save');
+  await dialog.getByText('Enter a network with its prefix length').waitFor();
+  await press('Cancel');
   await click('Remove keyboard');
   await submit('Remove', ['PUT /cluster/options', { delete: 'keyboard', digest: 'o1' }]);
   await main.getByText('Options without effect').waitFor({ state: 'detached' });
