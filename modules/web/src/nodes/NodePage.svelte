@@ -2,6 +2,7 @@
   // One node: its state, its actions and its tabs.
   import { live, type Answer } from '../api/live.svelte';
   import { mayOn } from '../api/session.svelte';
+  import { fenceChoices, FENCING, mayPower, type Connection } from '../fencing/power';
   import { cluster } from '../frame/clusterState.svelte';
   import { nodesIn, type Resource } from '../guests/guests';
   import Awaited from '../ui/Awaited.svelte';
@@ -26,7 +27,11 @@
   const inMaintenance = $derived(left !== undefined || cluster().maintenance.includes(id));
 
   const actions = $derived(row ? nodeActions(row, resources, inMaintenance) : []);
-  const more = $derived(actions.filter(action => !action.main));
+  const devices = live<Connection[]>(() => (mayOn('/', 'Sys.Audit') && mayPower(id) ? FENCING : ''), 30);
+  const fencing = $derived(fenceChoices(id, online, devices.data, cluster().node).filter(choice => !actions.some(action => action.label === choice.label)));
+  const others = $derived(actions.filter(action => !action.main));
+  /** The harshest come last: cutting the power of an online node, removing an offline one. */
+  const more = $derived(online ? [...others, ...fencing] : [...fencing, ...others]);
   const usable = $derived(TABS.filter(each => each.allowed?.(`/nodes/${id}`) ?? true));
   const tabs = $derived(usable.map(each => ({ id: each.id, key: each.key, label: each.label() })));
   const shown = $derived(usable.find(each => each.id === tab));

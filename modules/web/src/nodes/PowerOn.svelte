@@ -2,34 +2,35 @@
   // Powers on an offline node through its fence device, or else with Wake-on-LAN.
   import { live, lookAgain } from '../api/live.svelte';
   import { call, mayOn } from '../api/session.svelte';
+  import { FENCING, hasDevice, type Connection } from '../fencing/power';
   import Awaited from '../ui/Awaited.svelte';
   import Dialog from '../ui/Dialog.svelte';
-  import { list, t } from '../ui/words';
+  import { t } from '../ui/words';
 
   const { node, close }: { node: string; close: () => void } = $props();
 
   const fences = mayOn('/', 'Sys.Audit') && mayOn('/', 'Sys.Console');
-  const devices = live<{ device: string; nodes: string[] }[]>(() => (fences ? '/cluster/ha/quorate/fence' : ''), 60);
-  const own = $derived((devices.data ?? []).filter(device => device.nodes.some(place => place.split('/')[0] === node)).map(device => device.device));
+  const devices = live<Connection[]>(() => (fences ? FENCING : ''), 30);
+  const fenced = $derived(hasDevice(devices.data, node));
   const asked = $derived(!fences || devices.data !== undefined);
-  const wake = live<{ configured: number }>(() => (asked && !own.length ? `/nodes/${node}/wakeonlan` : ''), 60);
+  const wake = live<{ configured: number }>(() => (asked && !fenced ? `/nodes/${node}/wakeonlan` : ''), 60);
   let sent = $state(false);
 
   async function run() {
-    await (own.length ? call('POST', `/cluster/ha/quorate/fencing/${node}/on`) : call('POST', `/nodes/${node}/wakeonlan`));
+    await (fenced ? call('POST', `/cluster/ha/quorate/fencing/${node}/on`) : call('POST', `/nodes/${node}/wakeonlan`));
     lookAgain(/resources|ha/);
     sent = true;
     return false;
   }
 </script>
 
-<Dialog title={t('Power on {node}', { node })} action={!sent && (own.length || wake.data?.configured) ? t('Power on') : undefined} {run} {close}>
+<Dialog title={t('Power on {node}', { node })} action={!sent && (fenced || wake.data?.configured) ? t('Power on') : undefined} {run} {close}>
   {#if sent}
     <p role="status">{t('The command was sent. {node} shows as online when it has booted and joined the cluster.', { node })}</p>
   {:else if !asked}
     <Awaited of={devices} rows={1} />
-  {:else if own.length}
-    <p>{t('{node} is powered on through its fence device {devices}.', { node, devices: list(own) })}</p>
+  {:else if fenced}
+    <p>{t('{node} is powered on through its fence device.', { node })}</p>
   {:else if !wake.data}
     <Awaited of={wake} rows={1} />
   {:else if wake.data.configured}

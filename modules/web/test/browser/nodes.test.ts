@@ -43,7 +43,7 @@ scenario('an offline node is not asked, and is powered on in the way that is con
   await go('#/node/node2/disks');
   await main.getByText('This page is available when the node is back.').waitFor();
   await click('Power on…');
-  await dialog.getByText('through its fence device pdu').waitFor();
+  await dialog.getByText('through its fence device.').waitFor();
   await press('Power on');
   await dialog.getByText('The command was sent.').waitFor();
   await press('Close');
