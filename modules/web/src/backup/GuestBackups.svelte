@@ -63,6 +63,7 @@
     {#if result && own}
       <dl class="props">
         <div><dt>{t('Last result')}</dt><dd><Result outcome={guestOutcome(result)} /></dd></div>
+        {#if result.success}<div><dt>{t('Last backup')}</dt><dd>{moment(result.success)}</dd></div>{/if}
         <div>
           <dt>{t('Backup jobs')}</dt>
           <dd>
