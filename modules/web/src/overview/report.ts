@@ -68,7 +68,7 @@ export const select = (report: Report, selection: Selection): Finding[] =>
   report.findings.flatMap(cause => (matches(cause, selection) ? [cause] : (cause.explains ?? []).filter(effect => matches(effect, selection))));
 
 /** A title or summary of the server as a sentence. One that begins with an identifier, such as vm:100, keeps its case. */
-export const sentence = (text: string) => told(text).replace(/^[\p{Ll}’]+ /u, capital);
+export const sentence = (text: string) => told(text).replace(/^[\p{Ll}’]+\s/u, capital);
 
 /** Replaces an HA resource's ID by its guest's name where it is the subject; commands keep it. */
 export const named = (text: string, guests: Guest[]) =>

@@ -36,6 +36,7 @@ story('a storage fills, a backup fails, and maintenance sticks', 'all well', asy
   assert.equal(await notices(page).count(), 0);
   await section(page, 'Checks').getByRole('term').filter({ hasText: 'Backups' }).getByRole('img', { name: 'Partly protected' }).waitFor();
   await section(page, 'Busiest guests').getByText(/59% of 4\scores/).waitFor();
+  await section(page, 'Backups').getByText('Not in any backup job').waitFor();
   assert.deepEqual(cluster.requests.filter(({ call }) => /qdevice|ceph/.test(call)), []);
 
   play(cluster, 'storage full');
