@@ -1,6 +1,7 @@
 // The logic of the tree, the drawer and the browser's title.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { holdsAnywhere } from '../src/api/permissions';
 import { parse } from '../src/frame/route';
 import { subjectOf } from '../src/frame/title';
 import { rowsOf, stepFrom, treeOf, type View } from '../src/frame/tree';
@@ -47,4 +48,10 @@ test('tasks at work come first, and an open console is none', () => {
   assert.equal(result(tasks[1]), 'no disk');
   assert.deepEqual([title({ type: 'vzstart', id: '101' }, 'dns'), title({ type: 'vzdump', id: '' }), title({ type: 'constructor', id: '1' })], ['Start dns (101)', 'Backup job', 'constructor: 1']);
   assert.equal(moment(at, day), '00:05:09');
+});
+
+test('a privilege counts only on a path where it has an effect', () => {
+  const role = { 'VM.Audit': 1, 'Datastore.Audit': 1, 'Pool.Audit': 1, 'User.Modify': 1 };
+  const usable = (path: string) => Object.keys(role).filter(privilege => holdsAnywhere({ [path]: role }, privilege));
+  assert.deepEqual(['/vms/100', '/pool/shop', '/'].map(usable), [['VM.Audit'], ['VM.Audit', 'Datastore.Audit', 'Pool.Audit'], Object.keys(role)]);
 });

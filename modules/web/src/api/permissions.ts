@@ -19,3 +19,19 @@ export function holds(permissions: Permissions, path: string, privilege: string)
 
 /** The listed paths below a path, without that prefix. */
 export const listedBelow = (permissions: Permissions, path: string): string[] => Object.keys(permissions).flatMap(each => (each.startsWith(`${path}/`) ? [each.slice(path.length + 1)] : []));
+
+/** The paths on which a privilege has an effect, by the first part of its name. The others have one anywhere. */
+const EFFECTIVE: Record<string, RegExp | undefined> = {
+  VM: /^\/(?:$|vms|pool)/,
+  Datastore: /^\/(?:$|storage|pool)/,
+  Pool: /^\/(?:$|pool)/,
+  User: /^\/(?:$|access)/,
+  Group: /^\/(?:$|access)/,
+  Realm: /^\/(?:$|access)/,
+};
+
+/** A role on a guest may include Datastore.Audit, which grants nothing there. */
+export function holdsAnywhere(permissions: Permissions, privilege: string): boolean {
+  const effective = EFFECTIVE[privilege.split('.')[0]];
+  return Object.entries(permissions).some(([path, held]) => privilege in held && (effective?.test(path) ?? true));
+}

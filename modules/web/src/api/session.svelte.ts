@@ -1,7 +1,7 @@
 // The login session. Only the ticket is stored outside memory.
 import { untrack } from 'svelte';
 import { kept } from './kept';
-import { holds, UNRESTRICTED, type Permissions } from './permissions';
+import { holds, holdsAnywhere, UNRESTRICTED, type Permissions } from './permissions';
 import { ApiError, nodesTime, request, requestWhole, type Verb } from './request';
 import { COOKIE, ticketIn } from './ticket';
 
@@ -55,8 +55,8 @@ let signOuts = 0;
 /** By path; read at login and when the ticket is renewed. */
 let permissions = $state.raw<Permissions>();
 
-/** Whether the user has the privilege on any path. The ticket omits those of pools. */
-export const may = (privilege: string) => session !== null && (session.may.has(privilege) || session.user === 'root@pam' || Object.values(permissions ?? {}).some(held => privilege in held));
+/** Whether the user has the privilege on any path. The ticket's list omits those of pools, and serves only if the permissions could not be read. */
+export const may = (privilege: string) => session !== null && (session.user === 'root@pam' || (permissions ? holdsAnywhere(permissions, privilege) : session.may.has(privilege)));
 
 /** Whether the user has the privilege on a path such as /vms/100. The API alone decides. */
 export const mayOn = (path: string, privilege: string) => (permissions ? holds(permissions, path, privilege) : may(privilege));

@@ -2,9 +2,10 @@
   // What concerns every page, the worst only: no connection, no quorum, outdated data, maintenance.
   import type { Answer } from '../api/live.svelte';
   import { expired } from '../api/session.svelte';
-  import { nodesIn, type Resource } from '../guests/guests';
+  import { guestsIn, nodesIn, type Resource } from '../guests/guests';
   import Affected from '../overview/Affected.svelte';
   import { health, sentence } from '../overview/health.svelte';
+  import { remedies } from '../overview/remedies';
   import Icon from '../ui/Icon.svelte';
   import { moment } from '../ui/units';
   import { capital, list, n, t, told } from '../ui/words';
@@ -63,8 +64,14 @@
           {#each maintenance as name (name)}<a href="#/node/{name}">{t('Open {name}', { name })}</a>{/each}
         </p>
       {/if}
-      {#each stuck.slice(0, STUCK_SHOWN) as { id, title, remedy, vmid } (id)}
-        <p><b>{t('Maintenance is stuck.')}</b> {sentence(title)}. {told(remedy)} {#if vmid}<a href="#/guest/{vmid}">{t('Open {name}', { name: vmid })}</a>{/if}</p>
+      {#each stuck.slice(0, STUCK_SHOWN) as finding (finding.id)}
+        {@const { title, remedy, vmid } = finding}
+        {@const action = remedies(finding, guestsIn(resources.data).find(guest => String(guest.vmid) === vmid)).find(each => each.run)}
+        <p class="links">
+          <span><b>{t('Maintenance is stuck.')}</b> {sentence(title)}. {told(remedy)}</span>
+          {#if vmid}<a href="#/guest/{vmid}">{t('Open {name}', { name: vmid })}</a>{/if}
+          {#if action}<button class="link" onclick={action.run}>{action.label}</button>{/if}
+        </p>
       {/each}
       {#if stuck.length > STUCK_SHOWN}<p><a href="#/health">{t('See the health checks')}</a></p>{/if}
     </div>
@@ -76,5 +83,5 @@
   .banner > :global(.icon) { margin-block-start: 2px; }
   .is-bad { border-color: var(--bad-line); background: var(--bad-ground); }
   .links { display: flex; flex-wrap: wrap; gap: 0 var(--s-3); }
-  a { text-decoration: underline; }
+  a, .link { text-decoration: underline; }
 </style>

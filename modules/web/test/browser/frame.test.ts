@@ -100,12 +100,13 @@ story('one failed or slow answer dims only its own values, and tells their age',
 
 story('maintenance and a lost quorum are told on every page', '#/tasks', async (page, { cluster }) => {
   const banner = page.locator('.banner');
-  const stuck = { id: 'ha/maintenance-stuck:vm:104', check: 'ha', status: 'warning' as const, title: 'VM 104 cannot leave node2', remedy: 'Eject its CD.', effects: [], node: 'node2', vmid: '104' };
+  const stuck = { id: 'ha/maintenance-stuck:vm:104', check: 'ha', status: 'warning' as const, title: "vm:104 blocks the maintenance of node node2: ide2: 'local:iso/a.iso' is on local storage: eject it first", remedy: 'Remove the obstacle.', effects: [], node: 'node2', vmid: '104' };
   await page.route('**/cluster/resources', answer([...cluster.guests, ...cluster.nodes.map(row => ({ ...row, hastate: row.node === 'node2' ? 'maintenance' : 'online' }))]));
   await page.route('**/quorate/health', answer(report([stuck])));
   await refresh(page);
   await banner.getByText('node2 is in maintenance mode.').waitFor();
-  await banner.getByText(/Maintenance is stuck\. VM 104 cannot leave node2\. Eject its CD\./).waitFor();
+  await banner.getByText(/Maintenance is stuck\. .*104.* is on local storage/).waitFor();
+  await banner.getByRole('button', { name: 'Eject CD…' }).waitFor();
   await treeOf(page).getByRole('link', { name: /node2 in maintenance/ }).waitFor();
   await page.getByRole('banner').getByRole('link', { name: '1 needs attention' }).waitFor();
 
@@ -187,7 +188,7 @@ story('an expired login keeps the dialog and its text, unless another user signs
 });
 
 story('a limited user lands on the guests, and is told of a lost quorum too', '#/tasks', async (page, { cluster }) => {
-  await page.route('**/access/permissions', answer({ '/vms/100': { 'VM.Audit': 0, 'VM.Console': 0 } }));
+  await page.route('**/access/permissions', answer({ '/vms/100': { 'VM.Audit': 0, 'VM.Console': 0, 'Datastore.Audit': 0, 'Pool.Audit': 0 } }));
   await page.route('**/access/ticket', async route => answer({ ...(await (await route.fetch()).json()).data, cap: { vms: { 'VM.Audit': 1 } } })(route));
   await page.route('**/quorate/changes*', route => (route.request().url().includes('after') ? undefined : answer({ after: 1, node: 'node1', quorate: 0 })(route)));
   await page.reload();
@@ -195,7 +196,7 @@ story('a limited user lands on the guests, and is told of a lost quorum too', '#
   cluster.requests.length = 0;
   await go(page, '#/');
   await page.waitForURL(/#\/guests$/);
-  assert.deepEqual((await page.getByRole('navigation', { name: 'Pages' }).getByRole('link').allInnerTexts()).filter(tab => tab !== 'Access'), ['Guests', 'Tasks']);
+  assert.deepEqual(await page.getByRole('navigation', { name: 'Pages' }).getByRole('link').allInnerTexts(), ['Guests', 'Tasks']);
   assert.equal(await page.getByRole('button', { name: 'Create VM' }).count(), 0);
   await go(page, '#/ha');
   await page.getByText('you need the privilege Sys.Audit on /').waitFor();

@@ -28,7 +28,7 @@ story('a node that has joined asks for a password once', '#/', async page => {
   await dialog(page).getByLabel('Join information').fill(Buffer.from('{"ipAddress":"10.0.0.1","fingerprint":"AA:BB","quorateToken":"secret"}').toString('base64'));
   await page.route('**/cluster/config/join', route => route.fulfill({ json: { data: 'UPID:node1:000004D2:00000000:6B2CFFCA:clusterjoin::root@pam:' } }));
   // The cluster knows no ticket of the node's.
-  await page.route('**/tasks/*/status', route => route.fulfill({ status: 401, json: { data: null, message: 'permission denied - invalid PVE ticket' } }));
+  await page.route(/tasks\/.*\/status|access\/ticket/, route => route.fulfill({ status: 401, json: { data: null, message: 'permission denied - invalid PVE ticket' } }));
   const reloaded = page.waitForEvent('load');
   await dialog(page).getByRole('button', { name: 'Join', exact: true }).click();
   await reloaded;
