@@ -13,7 +13,8 @@ const plain = (text: string) => text.replaceAll('\u00a0', ' ');
 const told = (diff: string) => changed(diff).map(changeText).map(plain);
 
 test('the history names options by their labels, and leaves bookkeeping and snapshots out', () => {
-  assert.deepEqual(told('-lock: create\n+vmgenid: 1\n+parent: a\n-snapstate: prepare\n+digest: 1\n'), []);
+  assert.deepEqual(told('-lock: backup\n+vmgenid: 1\n+parent: a\n-snapstate: prepare\n+digest: 1\n'), []);
+  assert.deepEqual(told('-lock: clone\n+memory: 64\n'), []);
   assert.deepEqual(told(' \n [before]\n+#its description\n+memory: 1\n'), []);
   assert.deepEqual(told('-memory: 12288\n+memory: 16384\n+cores: 2\n'), ['Memory: 12 GiB → 16 GiB', 'Cores: set to 2']);
   assert.deepEqual(told('-#old\n+#new\n-#gone\n name: a\n'), ['Notes: changed']);

@@ -55,8 +55,12 @@
   const reachable = $derived(storages.filter(each => each.shared || target === node));
   const storage = $derived(reachable.some(each => each.storage === chosenStorage) ? chosenStorage : '');
 
+  /** The clone is listed as soon as its task begins. */
+  let copying = $state(false);
+  const checkId = (id: string) => (copying ? undefined : idFlaw(id, guestsIn(resources.data)));
+
   async function copy() {
-    const [badName, badId] = [nameFlaw(name), idFlaw(newid, guestsIn(resources.data))];
+    const [badName, badId] = [nameFlaw(name), checkId(newid)];
     if (badName || badId) {
       throw new ApiError(0, '', filled({ name: badName?.text ?? '', newid: badId?.text ?? '' }));
     }
@@ -69,8 +73,13 @@
       ...(linked ? {} : { full: '1', storage }),
       ...(await poolField?.parameter()),
     });
-    if (await wait(guest, await call<string>('POST', `${pathOf(guest)}/clone`, parameters))) {
-      location.hash = `#/guest/${id}`;
+    copying = true;
+    try {
+      if (await wait(guest, await call<string>('POST', `${pathOf(guest)}/clone`, parameters))) {
+        location.hash = `#/guest/${id}`;
+      }
+    } finally {
+      copying = false;
     }
   }
 </script>
@@ -85,7 +94,7 @@
     </p>
     <div class="pair">
       <Field name="name" also={['hostname']} label={isContainer ? t('Host name') : t('Name')} bind:value={name} check={nameFlaw} />
-      <Field name="newid" label={t('ID')} bind:value={newid} type="number" check={id => idFlaw(id, guestsIn(resources.data))} />
+      <Field name="newid" label={t('ID')} bind:value={newid} type="number" check={checkId} />
     </div>
     {#if linkable}
       <Field

@@ -25,13 +25,13 @@
   const failure = $derived(forecast.error ? undefined : forecast.data?.[0]);
   const restart = $derived(failure?.restarts.find(each => each.sid === sidOf(guest)));
   const obstacle = $derived(why.data?.['no-failover'] ?? failure?.stranded.find(each => each.sid === sidOf(guest))?.why);
-  const [add] = $derived(guest.hastate ? [] : highAvailability(guest));
+  const [action] = $derived(highAvailability(guest));
 
   /** The node that failed. */
   const lost = (text: string) => /^recovered from (\S+) to /.exec(text)?.[1];
 </script>
 
-{#snippet end()}{#if add}<button class="link" onclick={add.run}>{add.label}</button>{/if}{/snippet}
+{#snippet end()}{#if action}<button class="link" onclick={action.run}>{action.label}</button>{/if}{/snippet}
 
 {#snippet part(word: string, sentences: string[])}
   {#if sentences.length > 0}<div><dt>{word}</dt><dd>{#each sentences as text, index (index)}<p>{told(text)}</p>{/each}</dd></div>{/if}

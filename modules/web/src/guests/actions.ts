@@ -33,7 +33,11 @@ export function highAvailability(guest: Guest): Choice[] {
   }
   if (guest.hastate) {
     const text = t('The guest stays as it is, but no longer fails over if its node fails. It is also removed from all HA rules.');
-    return [{ label: t('Remove from HA…'), hint: t('keeps running, but no longer fails over'), run: () => confirm({ title: t('Remove {guest} from HA', name), text, action: t('Remove from HA'), run: () => removeFromHa(guest) }) }];
+    const remove = () => confirm({ title: t('Remove {guest} from HA', name), text, action: t('Remove from HA'), run: () => removeFromHa(guest) });
+    return [
+      { label: t('HA settings…'), run: () => openLazily(() => import('../ha/GuestHa.svelte'), { guest }) },
+      { label: t('Remove from HA…'), hint: t('keeps running, but no longer fails over'), run: remove },
+    ];
   }
   return isUnknown(guest) ? [] : [{ label: t('Add to HA'), hint: t('fails over if its node fails'), run: () => attempt(t('Could not add {guest} to HA', name), () => addToHa(guest)) }];
 }
@@ -41,7 +45,7 @@ export function highAvailability(guest: Guest): Choice[] {
 const convert = (guest: Guest) =>
   confirm({
     title: t('Convert {guest} to a template', { guest: label(guest) }),
-    text: t('Its disks become read-only base images. A template can be cloned, but no longer started.'),
+    text: t('Its disks become read-only base images. A template can be cloned, but no longer started. A guest with snapshots cannot be converted.'),
     action: t('Convert to template'),
     run: () => begin(guest, call('POST', `${pathOf(guest)}/template`)),
   });

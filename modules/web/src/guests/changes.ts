@@ -29,9 +29,9 @@ const INTERNAL = /^(?:lock|parent|vmgenid|smbios1|meta|digest|snapstate|snaptime
 /** What the API shows in place of a password. Sending it back restores nothing. */
 const MASK = '**********';
 
-/** The options that a change affected; none for changes of snapshots, and no bookkeeping. */
+/** The options that a change affected; none for a guest's creation or changes of snapshots, and no bookkeeping. */
 export function changed(diff: string): Changed[] {
-  if (/^[-+]\[(?!pending\]|\w+:)/im.test(diff)) {
+  if (/^[-+]\[(?!pending\]|\w+:)|^-lock: (?:create|clone)$/im.test(diff)) {
     return [];
   }
   const found = new Map<string, Changed>();
