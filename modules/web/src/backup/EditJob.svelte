@@ -5,7 +5,7 @@
   import { ApiError } from '../api/request';
   import { call } from '../api/session.svelte';
   import { guestsIn, nodesIn, type Resource } from '../guests/guests';
-  import More from '../storage/More.svelte';
+  import Folded from '../ui/Folded.svelte';
   import { placesIn } from '../storage/storages';
   import Check from '../ui/Check.svelte';
   import Dialog from '../ui/Dialog.svelte';
@@ -83,7 +83,7 @@
     <GuestChoice name="vmid" label={t('Included guests')} {guests} bind:values={selection.selected} />
   {:else}
     {#if selection.mode === 'pool'}<Field name="pool" label={t('Pool')} bind:value={selection.pool} options={offer('pool', named(pools.data?.map(each => each.poolid) ?? []), '')} warning={pools.error?.message} />{/if}
-    <More title={t('Exclusions ({n})', { n: selection.excluded.length })}><GuestChoice name="exclude" label={t('Excluded guests')} {guests} bind:values={selection.excluded} /></More>
+    <Folded title={t('Exclusions ({n})', { n: selection.excluded.length })}><GuestChoice name="exclude" label={t('Excluded guests')} {guests} bind:values={selection.excluded} /></Folded>
   {/if}
   <div class="pair even">
     <Field name="mode" label={t('Mode')} bind:value={form.mode} options={offer('mode', modes())} hint={form.mode && modeHint(form.mode)} />
@@ -91,10 +91,10 @@
   </div>
   <Field name="comment" label={t('Comment')} bind:value={form.comment} />
   <Check name="enabled" label={t('Enabled')} bind:checked={enabled} />
-  <More title={t('Backup retention: {rule}', { rule: form['prune-backups'] ? retentionText(form['prune-backups']) : t('storage default') })}>
+  <Folded title={t('Backup retention: {rule}', { rule: form['prune-backups'] ? retentionText(form['prune-backups']) : t('storage default') })}>
     <RetentionFields bind:value={form['prune-backups']} empty={t('Without a rule, the storage’s retention applies.')} />
-  </More>
-  <More title={t('Notifications')}>
+  </Folded>
+  <Folded title={t('Notifications')}>
     <Field name="notification-mode" label={t('Send the result to')} bind:value={form['notification-mode']} options={offer('notification-mode', [{ value: 'notification-system', label: t('The notification targets') }, { value: 'legacy-sendmail', label: t('Email addresses') }])} hint={t('By default the email addresses get it if there are any, and otherwise the notification targets.')} />
     {#if byMail}
       <div class="pair even">
@@ -102,13 +102,13 @@
         <Field name="mailnotification" label={t('Send email')} bind:value={form.mailnotification} options={offer('mailnotification', [{ value: 'always', label: t('Always') }, { value: 'failure', label: t('On failure only') }])} />
       </div>
     {/if}
-  </More>
-  <More title={t('Advanced')}>
+  </Folded>
+  <Folded title={t('Advanced')}>
     <Field name="notes-template" label={t('Notes template')} bind:value={form['notes-template']} placeholder={'{{guestname}}'} hint={t('Variables: {names}', { names: '{{guestname}}, {{vmid}}, {{node}}, {{cluster}}' })} />
     <div class="pair even">
       <Field name="archive-format" label={t('Archive format of VMs')} bind:value={form['archive-format']} options={offer('archive-format', formats())} />
       <Field name="bwlimit" label={t('Bandwidth limit, KiB/s')} type="number" bind:value={form.bwlimit} placeholder={t('unlimited')} />
     </div>
     <Check name="protected" label={t('Protected')} hint={t('A protected backup is never pruned, and cannot be removed.')} bind:checked={kept} />
-  </More>
+  </Folded>
 </Dialog>

@@ -36,7 +36,7 @@
   let node = $state(over?.node ?? (original && nodes.includes(original.node) ? original.node : backup.node));
   let vmid = $state(over ? String(over.vmid) : '');
   let name = $state('');
-  let unique = $state(!over && original !== undefined);
+  let unique = $state(!over);
   let unprivileged = $state(false);
   let bwlimit = $state('');
   let start = $state(false);

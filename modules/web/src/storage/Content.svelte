@@ -59,4 +59,5 @@
   .bar { display: flex; flex-wrap: wrap; gap: var(--s-2); }
   .bar:not(:has(*)) { display: none; }
   .bar .input { flex: 0 1 260px; margin-inline-start: auto; }
+  @media (max-width: 719px) { .bar .input, .bar .button { flex: 1 1 auto; } }
 </style>

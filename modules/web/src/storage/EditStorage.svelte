@@ -16,7 +16,7 @@
   import { changeStorage, disableStorage } from './actions';
   import { contentOf, optionsOf, wordsOf, type Definition } from './definitions';
   import { contentName, kindOf, kinds, type Property } from './kinds';
-  import More from './More.svelte';
+  import Folded from '../ui/Folded.svelte';
   import OptionField from './OptionField.svelte';
 
   const given: { resources: Resource[]; definition?: Definition; close: () => void } = $props();
@@ -106,10 +106,10 @@
   <Checks name="nodes" label={t('Nodes')} hint={t('If none is selected, all nodes use it, also future ones.')} options={nodesIn(resources).map(({ node }) => ({ value: node, label: node }))} bind:values={nodes} />
   <Check name="disable" label={t('Enabled')} bind:checked={enabled} />
   {#if holdsBackups}
-    <More title={t('Backup retention: {rule}', { rule: retentionText(retention || 'keep-all=1') })}><RetentionFields bind:value={retention} empty={t('Without a rule, all backups are kept.')} /></More>
+    <Folded title={t('Backup retention: {rule}', { rule: retentionText(retention || 'keep-all=1') })}><RetentionFields bind:value={retention} empty={t('Without a rule, all backups are kept.')} /></Folded>
   {/if}
-  <More title={t('Advanced')}>
+  <Folded title={t('Advanced')}>
     {@render fields(kind.properties.filter(property => property.advanced))}
     <Field name="bwlimit" label={t('Bandwidth limit, KiB/s')} type="number" placeholder={t('unlimited')} hint={t('The default for migrations, clones, disk moves and restores.')} bind:value={limit} />
-  </More>
+  </Folded>
 </Dialog>

@@ -48,8 +48,9 @@ function stateOn(definition: Definition, { node, status }: NodeRow, row?: Storag
     return { node, active: false, shape: 'stop', tone: 'off', word: t('disabled'), reason: '' };
   }
   if (status !== 'online' || !row) {
-    const reason = status === 'online' ? t('{node} has not reported it yet', { node }) : t('{node} is offline', { node });
-    return { node, active: false, shape: 'unknown', tone: 'warn', word: t('status unknown'), reason };
+    const online = status === 'online';
+    const reason = online ? t('{node} has not reported it yet', { node }) : t('{node} is offline', { node });
+    return { node, active: false, shape: 'unknown', tone: online ? 'off' : 'warn', word: t('status unknown'), reason };
   }
   return row.status === 'available'
     ? { node, row, active: true, shape: 'ok', tone: 'ok', word: t('active'), reason: '' }
@@ -79,11 +80,11 @@ export function entriesOf(definitions: Definition[], resources: Resource[]): Ent
 
 /** The state on the nodes where it is worst. */
 export function worstOf({ states }: Entry): Sign & { text: string } {
-  const worst = states.find(state => state.tone === 'bad') ?? states.find(state => !state.active) ?? states[0];
+  const worst = ['bad', 'warn', 'off', 'ok'].flatMap(tone => states.filter(state => state.tone === tone)).at(0);
   if (!worst) {
     return { shape: 'unknown', tone: 'warn', word: t('status unknown'), text: t('none of its nodes exists') };
   }
   const nodes = states.filter(state => state.tone === worst.tone).map(state => state.node).join(', ');
-  const where = worst.tone === 'bad' || worst.tone === 'warn' ? t('{state} on {nodes}', { state: worst.word, nodes }) : worst.word;
+  const where = worst.shape === 'warn' || worst.shape === 'unknown' ? t('{state} on {nodes}', { state: worst.word, nodes }) : worst.word;
   return { ...worst, text: worst.reason ? t('{what}: {why}', { what: where, why: worst.reason }) : where };
 }

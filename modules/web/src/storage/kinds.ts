@@ -42,7 +42,7 @@ const IDENTITY = { required: true, fixed: true };
 
 export function kinds(): Kind[] {
   const server: Property = { key: 'server', label: t('Server'), required: true };
-  const shared: Property = { key: 'shared', label: t('Shared'), type: 'flag', hint: t('All nodes already see the same data here. Required for failover.') };
+  const shared: Property = { key: 'shared', label: t('Shared'), type: 'flag', hint: t('All nodes already see the same data here. This option does not share anything itself.') };
   const options: Property = { key: 'options', label: t('Mount options'), advanced: true };
   const subdir: Property = { key: 'subdir', label: t('Subdirectory'), placeholder: '/', advanced: true };
   const group: Property = { key: 'vgname', label: t('Volume group'), ...IDENTITY, scan: { method: 'lvm', field: 'vg' } };

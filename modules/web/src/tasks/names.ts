@@ -31,6 +31,7 @@ const NAMES: [types: string, name: () => string][] = [
   ['pull_file', () => t('Copy a file from {whom}')],
   ['vzdump', () => t('Back up {whom}')],
   ['qmrestore vzrestore', () => t('Restore {whom}')],
+  ['verifybackup', () => t('Verify a backup of {whom}')],
   ['prunebackups', () => t('Prune the backups on {whom}')],
   ['vncproxy termproxy spiceproxy', () => t('Console of {whom}')],
   ['vncshell', () => t('Node shell')],

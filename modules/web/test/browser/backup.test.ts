@@ -1,12 +1,19 @@
 // Backups, restores and replication: what each dialog sends, and what the pages say.
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { withBackups } from '../mock/backup';
+import { mishaps, withBackups } from '../mock/backup';
+import { Cluster } from '../mock/cluster';
 import { withContainers } from '../mock/containers';
 import { scenario } from './steps';
 import { closeBrowser } from './visitor';
 
 after(closeBrowser);
+
+function afterFailures() {
+  const cluster = new Cluster();
+  mishaps(cluster).failed = true;
+  return cluster;
+}
 
 scenario('jobs show their last results, and are added, edited, run and removed', '#/backup', async ({ page, cluster, main, dialog, go, click, choose, fill, submit }) => {
   const jobs = main.getByRole('table', { name: 'Backup jobs' });
@@ -49,7 +56,7 @@ scenario('jobs show their last results, and are added, edited, run and removed',
   await page.route('**/quorate/health', route => route.fulfill({ status: 500, json: { message: 'broken' } }));
   await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
   await main.getByRole('heading', { level: 1, name: 'Backup', exact: true }).waitFor();
-});
+}, { cluster: afterFailures() });
 
 const saved = withContainers();
 const container = saved.guests.find(guest => guest.type === 'lxc')!;
@@ -120,4 +127,4 @@ scenario('replication jobs are added, edited and removed', '#/replication', asyn
   await fill({ 'Keep the replica': true });
   await submit('Remove', ['DELETE /cluster/replication/100-0', { keep: '1' }]);
   await main.getByRole('row', { name: /node2 being removed/ }).waitFor();
-});
+}, { cluster: afterFailures() });

@@ -26,19 +26,25 @@ function selects(job: Job, guest: Guest) {
   return (job.vmid ? has('vmid') : !job.pool || job.pool === guest.pool) && !has('exclude') && (job.node ?? guest.node) === guest.node;
 }
 
-/** The last run of the job `nightly`: one guest succeeded, one failed, and the third one's node missed it. */
-const lastNight = stateOf(({ guests }) => {
-  const at = now() - 15 * HOUR;
-  const upid = (index: number) => `UPID:${guests[index].node}:000004D2:000000FF:${at.toString(16).toUpperCase()}:vzdump::root@pam:`;
+/** With `failed`, a guest's backup and a replication have failed, and a node has missed its run. */
+export const mishaps = stateOf(() => ({ failed: false }));
+
+const LAST_NIGHT = now() - 15 * HOUR;
+
+/** The last run of the job `nightly`, whose three guests are on three nodes. */
+function lastNight(cluster: Cluster) {
+  const upid = (node: string) => `UPID:${node}:000004D2:000000FF:${LAST_NIGHT.toString(16).toUpperCase()}:vzdump::root@pam:`;
+  const nodes = ['node1', 'node2', 'node3'];
+  const runs = nodes.map(node => ({ node, endtime: LAST_NIGHT, guests: 1, failed: 0, upid: upid(node) }));
+  const guests = nodes.map(node => ({ success: LAST_NIGHT, upid: upid(node) }));
+  if (!mishaps(cluster).failed) {
+    return { runs, guests };
+  }
   return {
-    runs: [
-      { node: guests[0].node, endtime: at, guests: 1, failed: 0, upid: upid(0) },
-      { node: guests[1].node, endtime: at, guests: 1, failed: 1, upid: upid(1) },
-      { node: guests[2].node, due: at },
-    ],
-    guests: [{ success: at, upid: upid(0) }, { success: at - DAY, failure: at, error: 'No space left on device', upid: upid(1) }, { due: at }],
+    runs: [runs[0], { ...runs[1], failed: 1 }, { node: 'node3', due: LAST_NIGHT }],
+    guests: [guests[0], { ...guests[1], success: LAST_NIGHT - DAY, failure: LAST_NIGHT, error: 'No space left on device' }, { due: LAST_NIGHT }],
   };
-});
+}
 
 const results = (cluster: Cluster): Results => ({
   jobs: cluster.jobs.map(job => ({ id: job.id, nodes: job.id === 'nightly' ? lastNight(cluster).runs : [...new Set(cluster.guests.filter(guest => selects(job, guest)).map(guest => guest.node))].map(node => ({ node })) })),
@@ -104,10 +110,10 @@ export const backup: Answers = {
   'PUT /cluster/replication/([\\d-]+)': ({ replications }, [id], wanted) => apply(one(replications, id) as never, wanted),
   'DELETE /cluster/replication/([\\d-]+)': ({ replications }, [id], { keep, force }) =>
     void (force ? replications.splice(replications.indexOf(one(replications, id)), 1) : (one(replications, id).remove_job = keep ? 'local' : 'full')),
-  'GET /nodes/(\\w+)/replication': ({ guests, replications }, [node]) =>
-    replications
-      .filter(({ guest }) => guests.some(each => each.vmid === guest && each.node === node))
-      .map(({ id }) => ({ id, last_sync: id === '100-0' || id === '103-0' ? now() - 400 : 0, next_sync: now() + 500, duration: 3.2, fail_count: 0, ...(id === '103-0' ? { fail_count: 1, error: 'node3 has no storage "local-zfs"' } : {}) })),
+  'GET /nodes/(\\w+)/replication': (cluster, [node]) =>
+    cluster.replications
+      .filter(({ guest }) => cluster.guests.some(each => each.vmid === guest && each.node === node))
+      .map(({ id }) => ({ id, last_sync: id === '100-0' || id === '103-0' ? now() - 400 : 0, next_sync: now() + 500, duration: 3.2, fail_count: 0, ...(id === '103-0' && mishaps(cluster).failed ? { fail_count: 1, error: 'node3 has no storage "local-zfs"' } : {}) })),
   'GET /nodes/\\w+/replication/([\\d-]+)/log': (_, [id]) => [{ n: 1, t: `${id}: start replication job` }],
   'POST /nodes/\\w+/replication/[\\d-]+/schedule_now': () => null,
 };

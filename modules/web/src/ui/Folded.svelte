@@ -1,7 +1,7 @@
 <script lang="ts">
   // Fields of a dialog that are folded away. They unfold when the API refuses one of them.
   import type { Snippet } from 'svelte';
-  import { currentForm } from '../ui/form.svelte';
+  import { currentForm } from './form.svelte';
 
   const { title, children }: { title: string; children: Snippet } = $props();
 
