@@ -9,7 +9,7 @@
   import { REFRESH_SECONDS, yesNo, type User } from './access';
   import EditFactor from './EditFactor.svelte';
   import { dateText } from './expiry';
-  import { typeWord, type Factor, type UserFactors } from './factors';
+  import { descriptionOf, isEditable, typeWord, type Factor, type UserFactors } from './factors';
   import RemoveFactor from './RemoveFactor.svelte';
   import { mayEquip } from './rights';
   import SecondFactors from './SecondFactors.svelte';
@@ -27,7 +27,7 @@
   const columns: Column<Row>[] = [
     { id: 'userid', label: t('User'), text: row => row.userid },
     { id: 'type', label: t('Type'), text: row => typeWord(row.factor.type) },
-    { id: 'description', label: t('Description'), text: row => row.factor.description },
+    { id: 'description', label: t('Description'), text: row => descriptionOf(row.factor) },
     { id: 'enable', label: t('Enabled'), text: row => yesNo(row.factor.enable) },
     { id: 'created', label: t('Created'), text: ({ factor }) => (factor.created ? dateText(factor.created) : ''), order: row => row.factor.created ?? 0 },
   ];
@@ -35,7 +35,7 @@
   const actions = (row: Row) =>
     owners.includes(row.userid)
       ? [
-          { label: t('Edit…'), run: () => open(EditFactor, row) },
+          ...(isEditable(row.factor) ? [{ label: t('Edit…'), run: () => open(EditFactor, row) }] : []),
           { label: t('Remove…'), danger: true, run: () => open(RemoveFactor, row) },
         ]
       : [];

@@ -51,3 +51,11 @@
   empty={t('No roles.')}
   buttons={modifies && rows.length > 0 ? [{ label: t('Add a role'), run: () => open(EditRole, { privileges }) }] : []}
 />
+
+<style>
+  /* The long lists of privileges would leave it no room. */
+  .name {
+    display: inline-block;
+    min-inline-size: 19ch;
+  }
+</style>

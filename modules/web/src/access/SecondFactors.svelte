@@ -11,7 +11,7 @@
   import { t } from '../ui/words';
   import { named, refresh } from './access';
   import { newSecret, otpauth } from './apps';
-  import { factorLabel, factorTypes, ownPassword, typeWord, type Factor } from './factors';
+  import { descriptionOf, factorLabel, factorTypes, ownPassword, typeWord, type Factor } from './factors';
   import OwnPassword from './OwnPassword.svelte';
   import QrCode from './QrCode.svelte';
   import RemoveFactor from './RemoveFactor.svelte';
@@ -70,7 +70,7 @@
       <ul class="lines">
         {#each factors.data as factor (factor.id)}
           <li class="rule">
-            <span><b>{typeWord(factor.type)}</b> <span class="dim">{factor.description}</span> {#if !factor.enable}<span class="badge">{t('disabled')}</span>{/if}</span>
+            <span><b>{typeWord(factor.type)}</b> <span class="dim">{descriptionOf(factor)}</span> {#if !factor.enable}<span class="badge">{t('disabled')}</span>{/if}</span>
             <button type="button" class="link" aria-label="{t('Remove')}: {factorLabel(factor)}" onclick={() => open(RemoveFactor, { userid, factor })}>{t('Remove…')}</button>
           </li>
         {/each}

@@ -1,6 +1,6 @@
 // Second factors, as the API lists them.
 import type { Option } from '../ui/Field.svelte';
-import { t } from '../ui/words';
+import { t, told } from '../ui/words';
 import { isRoot } from './rights';
 
 export interface Factor {
@@ -27,7 +27,12 @@ export const factorTypes = (): Option[] => [
 
 export const typeWord = (type: string) => factorTypes().find(each => each.value === type)?.label ?? type;
 
-export const factorLabel = ({ type, description }: Factor) => (description ? `${typeWord(type)} (${description})` : typeWord(type));
+export const isEditable = ({ type }: Factor) => type === 'totp' || type === 'webauthn';
+
+/** The server describes recovery keys itself, by how many are left. */
+export const descriptionOf = ({ type, description }: Factor) => (type === 'recovery' ? told(description) : description);
+
+export const factorLabel = (factor: Factor) => (factor.description ? `${typeWord(factor.type)} (${descriptionOf(factor)})` : typeWord(factor.type));
 
 /** The API asks everyone but root@pam for their own password again. */
 export const ownPassword = (password: string): Record<string, string> => (isRoot() ? {} : { password });

@@ -86,12 +86,18 @@ scenario('secrets of tokens and recovery keys are shown once, and replaced only 
   await page.getByText('two-factor locked').waitFor({ state: 'detached' });
   sent();
   await go('#/access/two-factor');
-  await choose('Actions: ops@pve', 'Edit…');
-  await fill({ Enabled: false, 'Your current password': 'secret' });
-  await submit('Save', ['PUT /access/tfa/ops@pve/recovery', { enable: '0', password: 'secret' }]);
-  await choose('Actions: ops@pve', 'Remove…');
+  await click('Actions: ops@pve');
+  await page.getByRole('menuitem').click();
   await fill({ 'Your current password': 'secret' });
   await submit('Remove', ['DELETE /access/tfa/ops@pve/recovery', { password: 'secret' }]);
+  await click('Add a second factor');
+  await fill({ 'New second factor': 'totp', Description: 'phone', 'Verification code': '123 456', 'Your current password': 'secret' });
+  await press('Add');
+  await main.getByRole('cell', { name: 'phone' }).waitFor();
+  assert.equal(sent()[0][1].value, '123456');
+  await choose('Actions: ops@pve', 'Edit…');
+  await fill({ Enabled: false, 'Your current password': 'secret' });
+  await submit('Save', ['PUT /access/tfa/ops@pve/f0', { enable: '0', password: 'secret' }]);
 });
 
 scenario('a security key is added, and then opens the door', '#/access', async ({ page, cluster, dialog, choose, fill, press }) => {

@@ -109,7 +109,12 @@ export const access: Answers = {
     }
     return type === 'recovery' ? { id, recovery: Array.from({ length: 10 }, (_, n) => `1f0${n}-77aa-0c3e-9b21`) } : { id };
   },
-  'PUT /access/tfa/[^/]+/(\\w+)': ({ factors }, [id], wanted) => void set(one(factors, 'id', id), wanted),
+  'PUT /access/tfa/[^/]+/(\\w+)': ({ factors }, [id], wanted) => {
+    if (id === 'recovery') {
+      throw new Refusal('only TOTP and WebAuthn entries can be updated: add a new entry instead');
+    }
+    set(one(factors, 'id', id), wanted);
+  },
   'DELETE /access/tfa/[^/]+/(\\w+)': ({ factors }, [id]) => drop(factors, 'id', id),
 
   'GET /access/groups': cluster => accessOf(cluster).groups.map(group => ({ ...group, users: cluster.users.filter(user => user.groups?.split(',').includes(group.groupid)).map(user => user.userid).join(',') })),
