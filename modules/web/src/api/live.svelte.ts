@@ -12,6 +12,8 @@ const FRESH_MS = 1000;
 /** A refresh that takes longer makes its data stale: with a poll every 3 s, the data is then 10 s old. */
 export const OVERDUE_MS = 7000;
 
+const RECHECK_MS = 30;
+
 export interface Answer<T> {
   /** The latest response; undefined = none yet. */
   readonly data: T | undefined;
@@ -124,6 +126,15 @@ class Source implements Answer<unknown> {
     }
   }
 
+  /** Ends with a response to a request that began after this call. */
+  async askAnew() {
+    const asked = Date.now();
+    await this.ask();
+    while (this.shown && this.at < asked && !this.error && Date.now() - asked < OVERDUE_MS) {
+      await new Promise(done => setTimeout(done, RECHECK_MS));
+    }
+  }
+
   /** Data that is old already, from an earlier visit of its page, becomes stale sooner. */
   private patienceMs() {
     const left = this.at + Math.min(...this.intervals) + OVERDUE_MS - Date.now();
@@ -209,6 +220,9 @@ export const overdueData = (): (Answer<unknown> & { path: string })[] => overdue
 export function lookAgain(paths = /resources|tasks|why|config|snapshot/) {
   sources.forEach(each => each.shown && paths.test(each.path) && each.ask());
 }
+
+/** As {@link lookAgain}, for a dialog that must not close onto the old values. */
+export const lookAnew = (paths: RegExp) => Promise.all([...sources.values()].filter(each => each.shown && paths.test(each.path)).map(each => each.askAnew()));
 
 /** Keeps one user from seeing another user's data. */
 export function forgetAll() {

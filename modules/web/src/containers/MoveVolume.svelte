@@ -24,7 +24,7 @@
 
   async function run() {
     await ended(await call<string>('POST', `${pathOf(guest)}/move_volume`, { volume: key, storage: required(storage).storage, ...(remove ? { delete: '1' } : {}), ...digestOf(config) }));
-    refresh();
+    await refresh();
   }
 </script>
 

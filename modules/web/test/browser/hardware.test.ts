@@ -139,7 +139,7 @@ story('the life of a disk: nothing is lost without a dialog', '#/guest/111/hardw
   await row('Unused disk 0').waitFor({ state: 'detached' });
 }, { cluster: withImages() });
 
-story('every kind of device can be added', '#/guest/111/hardware', async ({ field, row, choose, submit }) => {
+story('every kind of device can be added', '#/guest/111/hardware', async ({ field, choose, submit }) => {
   const devices: [item: string, choices: Record<string, string>, sent: object][] = [
     ['CD drive…', { 'ISO image': 'local:iso/virtio-win.iso' }, { ide0: 'local:iso/virtio-win.iso,media=cdrom' }],
     ['Network device…', {}, { net1: 'virtio,bridge=vmbr0' }],
@@ -160,8 +160,12 @@ story('every kind of device can be added', '#/guest/111/hardware', async ({ fiel
       await field(label).selectOption(value);
     }
     assert.deepEqual(await submit('Add'), sent);
-    await row(item.startsWith('PCI') ? `PCI device ${Object.keys(sent)[0]}` : 'Memory').waitFor();
   }
+  await choose('Actions: TPM state', 'Detach…');
+  await submit('Detach');
+  await choose('Add: Hardware', 'TPM state…');
+  await field('Volume').selectOption({ index: 1 });
+  assert.deepEqual(await submit('Add'), { tpmstate0: 'vmstore:111/vm-111-disk-0.qcow2,version=v2.0' });
   await choose('Actions: Watchdog', 'Remove…');
   assert.deepEqual(await submit('Remove'), { delete: 'watchdog' });
 }, { user: 'root@pam' });
@@ -206,6 +210,17 @@ story('options and cloud-init', '#/guest/111/options', async ({ page, cluster, d
   await submit('Regenerate');
   assert.ok(cluster.requests.some(({ call }) => call === 'PUT /nodes/node3/qemu/111/cloudinit'));
 });
+
+const lone = new Cluster();
+lone.nodes.length = 1;
+
+story('Create VM on a single node does not promise a failover', '#/guests', async ({ page, dialog, field }) => {
+  await page.getByRole('button', { name: 'Create VM' }).first().click();
+  await dialog.getByRole('button', { name: /on vmstore/ }).waitFor();
+  assert.equal(await field('High availability').isChecked(), false);
+  await field('High availability').check();
+  await dialog.getByText('No other node is online').waitFor();
+}, { cluster: lone });
 
 story('Create VM for a tenant: in his pool, on his VLAN, without HA', '#/guests', async ({ page, dialog, field, submit, writes }) => {
   const own = { 'VM.Allocate': 1, 'VM.Audit': 1, 'VM.PowerMgmt': 1 };

@@ -1,11 +1,15 @@
 // Changes of a guest's configuration.
-import { lookAgain } from '../../api/live.svelte';
+import { lookAgain, lookAnew } from '../../api/live.svelte';
 import { call } from '../../api/session.svelte';
 import { ended } from '../operations';
 import { pathOf, type Guest } from '../guests';
 import type { Config } from '../hardware';
 
-export const refresh = () => lookAgain(/resources|config|pending|history|cloudinit/);
+/** Ends when the list of settings is current, so that the next edit has the new digest. */
+export async function refresh() {
+  lookAgain(/resources|config|history|cloudinit/);
+  await lookAnew(/pending/);
+}
 
 /** The parameter with which the API refuses to overwrite a concurrent change. */
 export const digestOf = (config: Config): Record<string, string> => (config.digest ? { digest: String(config.digest) } : {});
@@ -24,5 +28,5 @@ export async function change(guest: Guest, config: Config, wanted: Record<string
   } else {
     await call('PUT', `${pathOf(guest)}/config`, parameters);
   }
-  refresh();
+  await refresh();
 }

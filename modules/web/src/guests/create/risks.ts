@@ -61,7 +61,7 @@ export function risksOf(plan: Plan): Risk[] {
     risks.push({ text: t('The bridge {bridge} is missing on {nodes}, so the VM cannot run there. Create it there.', { bridge, nodes: list(lacking(bridge)) }), remedy: use(common, { bridge: common }) });
   }
   if (isHostCpu(cpu)) {
-    risks.push({ text: t('With the CPU type {cpu}, the VM can migrate live only between identical CPUs, and may lose CPU features in a failover. Select a generic type.', { cpu }), remedy: use(template ? '' : PORTABLE_CPU, { cpu: PORTABLE_CPU }) });
+    risks.push({ text: t('With the CPU type {cpu}, the VM can migrate live only between identical CPUs, and may lose CPU features in a failover. A generic CPU type avoids this.', { cpu }), remedy: use(template ? '' : PORTABLE_CPU, { cpu: PORTABLE_CPU }) });
   }
   return [...risks, ...devices.map(key => ({ text: t('{key} is a device of {node} alone. Replace it with a mapped device afterwards.', { key, node }) }))];
 }

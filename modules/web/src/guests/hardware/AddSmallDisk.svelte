@@ -1,10 +1,11 @@
 <script lang="ts">
   // Adds a volume of a fixed size: an EFI disk, a TPM state or a cloud-init drive.
+  import Field from '../../ui/Field.svelte';
   import { t } from '../../ui/words';
   import { storageOf } from '../hardware';
   import ConfigDialog from '../settings/ConfigDialog.svelte';
   import Input from '../settings/Input.svelte';
-  import { named, type Editor } from '../settings/kinds';
+  import { named, plain, type Editor } from '../settings/kinds';
   import { valueAt, type Typed } from '../settings/values';
   import type { Storage } from '../storages';
   import BusField from './BusField.svelte';
@@ -24,14 +25,21 @@
   let target = $state(key);
   let storage = $state.raw<Storage>();
 
+  /** A detached EFI disk or TPM state can be attached again. */
+  const unused = Object.keys(config).flatMap(each => (INITIAL[key] && each.startsWith('unused') ? [valueAt(config, `${each}.file`)] : []));
+  let existing = $state('');
+
   const decide = () => ({
-    [`${key}.file`]: `${required(storage).storage}:${INITIAL[key] ? '1' : 'cloudinit'}`,
-    [`${key}.format`]: key === 'efidisk0' && hasFormats(storage) ? 'qcow2' : '',
+    [`${key}.file`]: existing || `${required(storage).storage}:${INITIAL[key] ? '1' : 'cloudinit'}`,
+    [`${key}.format`]: !existing && key === 'efidisk0' && hasFormats(storage) ? 'qcow2' : '',
   });
 </script>
 
 <ConfigDialog {...editor} adding initial={INITIAL[key]} {target} {decide}>
-  <StorageField node={guest.node} preferred={storageOf(valueAt(config, `${disksIn(config)[0]}.file`))} bind:storage />
+  {#if unused.length}
+    <Field name="volume" label={t('Volume')} options={[{ value: '', label: t('a new volume') }, ...plain(...unused)]} warning={existing && t('Select only a volume that had this role before: the guest overwrites it.')} bind:value={existing} />
+  {/if}
+  {#if !existing}<StorageField node={guest.node} preferred={storageOf(valueAt(config, `${disksIn(config)[0]}.file`))} bind:storage />{/if}
   {#if key === 'efidisk0'}
     <Input at="efidisk0.pre-enrolled-keys" label={t('Pre-enroll keys')} absent={false} hint={t('Turns Secure Boot on, with the keys of Microsoft and of the distribution.')} />
     {#if config.bios !== 'ovmf'}<p class="dim">{t('The guest uses an EFI disk only with the BIOS OVMF (UEFI).')}</p>{/if}

@@ -48,9 +48,9 @@
     <Input at="{key}.macaddr" label={t('MAC address')} mono placeholder={t('generated')} />
   </div>
   <div class="pair even">
-    <Input at="{key}.mtu" label="MTU" type="number" placeholder={t('default')} />
+    <Input at="{key}.mtu" label="MTU" type="number" placeholder={t('default')} hint={t('VirtIO only.')} />
     <Input at="{key}.rate" label={t('Rate limit (MB/s)')} placeholder={t('unlimited')} />
-    <Input at="{key}.queues" label={t('Multiqueue')} type="number" placeholder={t('none')} />
+    <Input at="{key}.queues" label={t('Multiqueue')} type="number" placeholder={t('none')} hint={t('VirtIO only.')} />
   </div>
   <Input at="{key}.link_down" label={t('Disconnect')} absent={false} hint={t('As if the cable were unplugged.')} />
 </ConfigDialog>

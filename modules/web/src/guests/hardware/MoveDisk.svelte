@@ -28,7 +28,7 @@
   async function run() {
     const wanted = { disk: key, storage: required(storage).storage, ...(formatted ? { format } : {}), ...(remove ? { delete: '1' } : {}), ...digestOf(config) };
     await ended(await call<string>('POST', `${pathOf(guest)}/move_disk`, wanted));
-    refresh();
+    await refresh();
   }
 </script>
 

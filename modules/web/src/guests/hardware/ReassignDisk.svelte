@@ -29,7 +29,7 @@
     }
     const its = await call<Config>('GET', `${pathOf(target)}/config`);
     await ended(await call<string>('POST', `${pathOf(guest)}/move_disk`, { disk: key, 'target-vmid': vmid, 'target-disk': firmware ? key : free(its, 'unused'), ...digestOf(config) }));
-    refresh();
+    await refresh();
   }
 </script>
 

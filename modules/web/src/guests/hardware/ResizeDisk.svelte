@@ -26,7 +26,7 @@
     }
     const mib = Math.ceil(bytes / MIB);
     await ended(await call<string | null>('PUT', `${pathOf(guest)}/resize`, { disk: key, size: mib % 1024 ? `${mib}M` : `${mib / 1024}G`, ...digestOf(config) }));
-    refresh();
+    await refresh();
   }
 </script>
 

@@ -29,7 +29,7 @@ const name: Kind = {
   inputs: () => [{ at: 'name', label: t('Name'), check: nameFlaw }],
 };
 
-const boot: Kind = { keys: ['boot', 'bootdisk'], label: labelOf, text: config => bootOrder(config).join(', ') || t('none'), privileges: OPTIONS, editor: () => import('./EditBootOrder.svelte') };
+const boot: Kind = { keys: ['boot', 'bootdisk'], label: labelOf, text: config => bootOrder(config).filter(key => key in config).join(', ') || t('none'), privileges: OPTIONS, editor: () => import('./EditBootOrder.svelte') };
 
 const agent: Kind = {
   keys: ['agent'],
