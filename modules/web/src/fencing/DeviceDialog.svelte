@@ -3,7 +3,7 @@
   import { filled, flag, isOn } from '../api/edit';
   import { ApiError } from '../api/request';
   import { call } from '../api/session.svelte';
-  import { changed } from '../ha/ha';
+  import { changed, textOf } from '../ha/ha';
   import Check from '../ui/Check.svelte';
   import Checks from '../ui/Checks.svelte';
   import Dialog from '../ui/Dialog.svelte';
@@ -32,9 +32,12 @@
   ];
 
   const blank = (kind: Kind) => ({ kind, agent: Object.keys(KINDS[kind].agents)[0] ?? '', fields: { ...KINDS[kind].options } });
+  /** A BMC loses power with its node, so the PDUs are its fallback. */
+  const usualPriority = (kind: string) => (kind === 'snmp' || kind === 'pdu' ? '2' : '1');
   const initial = () => ({
     ...(device ? { kind: kindOf(device.agent), agent: device.agent, ...splitOptions(device.options, kindOf(device.agent)) } : { ...blank('ipmi'), others: '' }),
     name: '',
+    priority: device ? textOf(device.priority) : usualPriority('ipmi'),
     ip: device?.ip ?? '',
     username: device?.username ?? '',
     password: '',
@@ -56,7 +59,7 @@
   const secret = $derived(device ? t('unchanged') : '');
 
   function choose(kind: string) {
-    Object.assign(form, blank(kind as Kind));
+    Object.assign(form, blank(kind as Kind), device ? {} : { priority: usualPriority(kind) });
     form.nodes = hasOutlets ? form.nodes : [form.nodes[0] ?? nodes[0]];
   }
 
@@ -65,6 +68,7 @@
     ip: from.ip.trim(),
     username: from.username,
     password: from.password,
+    priority: from.priority.trim() || (device && device.priority === undefined ? '' : '1'),
     options: joinOptions({ ...from.fields, community: hasCommunity ? from.community : '' }, from.others),
     nodes: placesOf(from.nodes, hasOutlets ? from.outlets : {}).join(','),
   });
@@ -82,6 +86,10 @@
     const before = values(initial());
     // The method has no `delete`: an empty value removes the setting.
     const changes = Object.fromEntries(Object.entries(values(form)).filter(([name, value]) => value !== before[name]));
+    // A new outlet must have the priority of the others, or a node could count as off with one power supply on.
+    if (changes.nodes && values(form).priority) {
+      changes.priority = values(form).priority;
+    }
     if (!device) {
       await call('POST', '/cluster/ha/quorate/fence', filled({ device: form.name.trim() || suggested, ...values(form) }));
     } else if (Object.keys(changes).length) {
@@ -136,6 +144,7 @@
   {:else if form.kind === 'pdu'}
     {@render option('ssh', t('Use SSH instead of Telnet'))}
   {/if}
+  <Field name="priority" label={t('Priority')} type="number" bind:value={form.priority} placeholder={device && device.priority === undefined ? t('unchanged') : '1'} hint={t('The lowest number is tried first. All devices of a node with the same priority must report that it is off.')} />
   <Field name="options" label={t('Additional agent options')} bind:value={form.others} placeholder="login_timeout=10" mono />
   {#if !device}<Field name="device" label={t('Name')} bind:value={form.name} placeholder={suggested} />{/if}
 </Dialog>

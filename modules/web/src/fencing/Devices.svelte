@@ -27,6 +27,7 @@
     { id: 'ip', label: t('Address'), text: device => device.ip ?? '' },
     { id: 'user', label: t('User'), text: device => device.username ?? '', optional: true },
     { id: 'nodes', label: t('Nodes'), text: nodesText },
+    { id: 'priority', label: t('Priority'), text: device => String(device.priority ?? ''), right: true },
   ];
 
   const edit = (device: FenceDevice, cipher?: number) => open(DeviceDialog, { device, nodes, cipher });

@@ -4,6 +4,7 @@
   import { cluster } from '../frame/clusterState.svelte';
   import { open } from '../frame/dialogs.svelte';
   import type { NodeRow } from '../guests/guests';
+  import { mayChange } from '../ha/ha';
   import Problem from '../ha/Problem.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import type { Column } from '../ui/columns';
@@ -16,6 +17,7 @@
   import Devices from './Devices.svelte';
   import OptionsDialog from './OptionsDialog.svelte';
   import { fenceChoices, isRoot, type Connection } from './power';
+  import TestDevice from './TestDevice.svelte';
 
   const { nodes }: { nodes: NodeRow[] } = $props();
 
@@ -24,6 +26,9 @@
   /** Each node's connections; all of them have the node's settings and drill. */
   const rows = $derived([...grouped(connections.data ?? [], row => row.node).values()]);
   const common = $derived(connections.data?.[0]?.['cluster-options']);
+
+  /** The end of a warning that the button replaces. */
+  const TEST_COMMAND = /(?::|: repair it and|, then) run 'quorate fence test \S+'$/;
 
   const STATES: Record<string, string> = { verified: t('verified'), unverified: t('not verified'), lying: t('reports a wrong power state'), ineffective: t('ineffective'), disabled: t('disabled') };
 
@@ -49,7 +54,7 @@
 
 {#snippet end()}{#if isRoot() && common}<button class="link" onclick={() => open(OptionsDialog, { options: common })}>{t('Fencing options…')}</button>{/if}{/snippet}
 {#snippet node([row]: Connection[])}
-  <a class="name" href="#/node/{row.node}">{row.node}</a>
+  <a class="name nowrap" href="#/node/{row.node}">{row.node}</a>
   {#if nodes.length && !isOnline(row.node)}<span class="badge is-bad">{t('offline')}</span>{/if}
 {/snippet}
 {#snippet devices(own: Connection[])}
@@ -59,11 +64,12 @@
       {connectionText(row)}
       {#if own.length > 1 && row.priority}<span class="dim">{t('priority {priority}', { priority: row.priority })}</span>{/if}
     </p>
-    <Problem text={row.warning} />
+    <Problem text={row.warning?.replace(TEST_COMMAND, '')} />
+    {#if row.warning && mayChange() && row.state !== 'disabled'}<p><button class="link" onclick={() => open(TestDevice, { device: row.switch.split('/')[0] })}>{t('Test {device}', { device: row.switch })}</button></p>{/if}
   {/each}
   {#if !own.some(row => row.usable)}<p class="dim">{t('Failover needs storage fencing, or waits for the lease or HA lock to expire.')}</p>{/if}
 {/snippet}
-{#snippet drill(own: Connection[])}{drillText(own)}{#if own[0].drill?.passed === 0}<Problem text={own[0].drill.detail} />{/if}{/snippet}
+{#snippet drill(own: Connection[])}<span class="nowrap">{drillText(own)}</span>{#if own[0].drill?.passed === 0}<Problem text={own[0].drill.detail} />{/if}{/snippet}
 
 <Section title={t('Fencing by node')} {end}>
   <Awaited of={connections} />

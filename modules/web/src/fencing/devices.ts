@@ -10,6 +10,8 @@ export interface FenceDevice {
   options: string;
   /** "node1", or "node1/3" on outlet 3. */
   nodes: string[];
+  /** Absent if its connections have different ones. */
+  priority?: number;
   problem?: string;
   warnings?: string[];
 }

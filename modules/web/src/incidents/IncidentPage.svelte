@@ -24,7 +24,7 @@
     { id: 'guest', label: t('Guest'), text: row => `${row.name} (${row.vmid})` },
     { id: 'type', label: t('Type'), text: row => (row.type === 'lxc' ? t('Container') : t('VM')), optional: true },
     { id: 'outcome', label: t('Result'), text: guestOutcome },
-    { id: 'running', label: t('Started'), text: row => (row.running ? moment(row.running) : ''), order: row => row.running ?? Infinity, right: true },
+    { id: 'running', label: t('Started'), text: row => (row.running ? moment(row.running) : ''), order: row => row.running ?? Infinity, right: true, optional: true },
     { id: 'downtime', label: t('Downtime'), text: row => (row.downtime === undefined ? '' : span(row.downtime)), order: row => row.downtime ?? Infinity, right: true },
   ];
 
@@ -94,5 +94,5 @@
 <style>
   .major { font-weight: 600; }
   .note { padding-block-start: var(--s-2); font-size: var(--t-s); }
-  .timeline > li { grid-template-columns: 76px 16px minmax(0, 1fr); }
+  .timeline > li { grid-template-columns: 84px 16px minmax(0, 1fr); }
 </style>

@@ -74,7 +74,7 @@ export function cause({ nodes, quorum }: Incident): string {
 
 export function outcome({ counts, settled, open, 'failover-seconds': seconds }: Incident): string {
   const parts = [
-    seconds !== undefined && n(counts.recovered, 'HA restarted {n} guest within {time}.', 'HA restarted {n} guests within {time}.', { time: span(seconds) }),
+    seconds !== undefined && n(counts.recovered, 'HA restarted {n} guest within {time}.', 'HA restarted {n} guests within {time}.', { time: t('about {time}', { time: span(seconds) }) }),
     !settled && t('The failover is in progress.'),
     settled && counts.down && (open ? n(counts.down, '{n} guest is down.', '{n} guests are down.') : n(counts.down, '{n} guest was not recovered.', '{n} guests were not recovered.')),
   ].filter(Boolean);

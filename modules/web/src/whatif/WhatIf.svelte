@@ -1,6 +1,7 @@
 <script lang="ts">
   // The failover forecast for the selected nodes.
   import { live, type Answer } from '../api/live.svelte';
+  import { cluster } from '../frame/clusterState.svelte';
   import { refine } from '../frame/place.svelte';
   import { guestsIn, nodesIn, type Resource } from '../guests/guests';
   import { bySid, split, type Site } from '../ha/ha';
@@ -20,12 +21,13 @@
   const online = $derived(all.filter(row => row.status === 'online').map(row => row.node));
   const guests = $derived(bySid(guestsIn(resources.data)));
   const running = (node: string) => [...guests.values()].filter(guest => guest.node === node && guest.status === 'running').length;
+  const inquorate = $derived(cluster().quorate === false);
   const wanted = $derived(query.get('lose'));
   const lose = $derived(split(wanted ?? '').filter(node => online.includes(node)));
 
   const sites = live<Site[]>(() => '/cluster/ha/quorate/sites', 60);
   const places = $derived((sites.data ?? []).flatMap(({ site, nodes }) => (site ? [{ site, own: split(nodes).filter(node => online.includes(node)) }] : [])).filter(({ own }) => own.length));
-  const answer = live<Forecast[]>(() => (lose.length ? `/cluster/ha/quorate/forecast?lose=${lose.map(encodeURIComponent).join(',')}` : ''), 10);
+  const answer = live<Forecast[]>(() => (lose.length && !inquorate ? `/cluster/ha/quorate/forecast?lose=${lose.map(encodeURIComponent).join(',')}` : ''), 10);
   const forecast = $derived(answer.data?.[0]);
 
   const choose = (chosen: string[]) => refine('what-if', { lose: [...new Set(chosen)].sort().join(',') || NONE });
@@ -44,7 +46,7 @@
   <Ring online={all.map(({ node }) => online.includes(node) && !lose.includes(node))} label={t('{count} of {all} nodes would remain', { count: online.length - lose.length, all: all.length })} />
   <div aria-live="polite">
     <h1>{forecast && !answer.stale ? verdict(forecast) : t('What if nodes fail?')}</h1>
-    <p>{#if forecast && !answer.stale}{votes(forecast)}{:else if !lose.length}{t('Select the nodes that fail.')}{:else}&nbsp;{/if}</p>
+    <p>{#if forecast && !answer.stale}{votes(forecast)}{:else if inquorate}{t('There is no forecast without quorum: no guest can fail over now.')}{:else if !lose.length}{t('Select the nodes that fail.')}{:else}&nbsp;{/if}</p>
   </div>
   {#if forecast}<p class="age">{t('as of {time}', { time: moment(answer.at / 1000) })}</p>{/if}
 </div>
@@ -56,6 +58,6 @@
     {#each places as { site, own } (site)}<label class="pick" title={list(own)}><input type="checkbox" checked={isLost(own)} onchange={() => toggle(own)} /> {t('site {site}', { site })}</label>{/each}
     <span class="dim">{t('Selected nodes fail together.')} {t('This simulation does not affect the cluster.')}</span>
   </div>
-  {#if lose.length}<Awaited of={answer} rows={6} />{:else}<Awaited of={resources} rows={6} />{/if}
+  {#if lose.length && !inquorate}<Awaited of={answer} rows={6} />{:else}<Awaited of={resources} rows={6} />{/if}
   {#if forecast}<Consequences {forecast} {guests} />{/if}
 </div>

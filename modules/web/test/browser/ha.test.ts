@@ -85,7 +85,7 @@ story('resources are added, edited and removed, and HA is disarmed for a while',
   await sends('Arm HA', 'POST /status/arm-ha');
 });
 
-story('without a live manager or quorum, no resource is shown as started', '#/ha', async (_, { cluster, main }) => {
+story('without a live manager or quorum, no resource is shown as started', '#/ha', async (_, { cluster, main, go }) => {
   const row = main.getByRole('row', { name: /web-02/ });
   await row.getByRole('cell', { name: 'started', exact: true }).nth(1).waitFor();
   haState(cluster).manager = 'unresponsive';
@@ -96,6 +96,8 @@ story('without a live manager or quorum, no resource is shown as started', '#/ha
   await main.getByText('This node has no quorum. Nodes without').waitFor();
   await row.getByText('unknown (last known: started)').waitFor();
   assert.equal(await main.getByRole('button', { name: /^Actions|Add resources|Disarm/ }).count(), 0);
+  await go('#/what-if');
+  await main.getByText(/There is no forecast without quorum|the cluster loses quorum/).waitFor();
 }, 'reader@pve');
 
 story('rules, start order, health checks and sites', '#/ha/rules', async (_, { dialog, main, press, field, click, go, menu, sends }) => {
@@ -145,8 +147,11 @@ story('fence devices are added and tested, and power is cut only for a typed nam
   await press('Use cipher suite 17…');
   assert.equal(await field('Password').inputValue(), '');
   await sends('Save', 'PUT /quorate/fence/bmc1', { options: 'lanplus=1 cipher=17 privlvl=operator' });
+  await menu('pdu', 'Edit…');
+  await field('Outlets of node2').fill('4, 5');
+  await sends('Save', 'PUT /quorate/fence/pdu', { nodes: 'node2/4,node2/5', priority: '1' });
   await menu('pdu', 'Test');
-  await dialog.getByText('Unable to connect/login').waitFor();
+  await dialog.getByText('Unable to connect/login').first().waitFor();
   await page.keyboard.press('Escape');
 
   await click('Add a fence device');
@@ -156,7 +161,7 @@ story('fence devices are added and tested, and power is cut only for a typed nam
   await press('Add');
   await dialog.getByText('Enter the outlet number.').waitFor();
   await field('Outlets of node3').fill('3, 4');
-  await sends('Add', 'POST /quorate/fence', { device: 'pdu-10.0.0.8', agent: 'fence_apc_snmp', ip: '10.0.0.8', options: 'community=hush', nodes: 'node3/3,node3/4' });
+  await sends('Add', 'POST /quorate/fence', { device: 'pdu-10.0.0.8', agent: 'fence_apc_snmp', ip: '10.0.0.8', priority: '2', options: 'community=hush', nodes: 'node3/3,node3/4' });
   await click('Fencing options…');
   await field('Fencing delay (s)').fill('10');
   await sends('Save', 'PUT /quorate/fence-options', { delay: '10' });
@@ -185,7 +190,7 @@ story('fence devices are added and tested, and power is cut only for a typed nam
 });
 
 story("an incident is the server's record, also while requests fail", '#/incident/node1', async (page, { cluster, main, click, go }) => {
-  const heading = main.getByRole('heading', { name: /^node1 failed\. HA restarted 3 guests within 6\.9\ss\.$/ });
+  const heading = main.getByRole('heading', { name: /^node1 failed\. HA restarted 3 guests within about 6\.9\ss\.$/ });
   await heading.waitFor();
   await main.getByText(/^about 2\.5\ss$/).waitFor();
   await main.getByText('bmc1: 2 of 2; reported by node2').waitFor();

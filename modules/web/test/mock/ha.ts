@@ -23,8 +23,8 @@ export const haState = stateOf(() => ({
   probes: [{ sid: 'vm:102', check: 'tcp:10.0.0.7:5432' }] as Probe[],
   sites: [{ site: 'lyon', nodes: 'node1,node2' }, { site: 'paris', nodes: 'node3' }] as Site[],
   devices: [
-    { device: 'bmc1', agent: 'fence_ipmilan', ip: '10.0.0.101', username: 'admin', options: 'lanplus=1 privlvl=operator', nodes: ['node1'] },
-    { device: 'pdu', agent: 'fence_apc', ip: '10.0.0.9', options: '', nodes: ['node2/4'] },
+    { device: 'bmc1', agent: 'fence_ipmilan', ip: '10.0.0.101', username: 'admin', options: 'lanplus=1 privlvl=operator', nodes: ['node1'], priority: 1 },
+    { device: 'pdu', agent: 'fence_apc', ip: '10.0.0.9', options: '', nodes: ['node2/4'], priority: 1 },
   ] as FenceDevice[],
   options: { delay: 'auto', 'power-on': 0 } as FenceOptions,
   drills: new Map<string, Connection['drill']>(),

@@ -1,6 +1,7 @@
 // French for the API's messages, one file for each area. ../patterns.ts describes the patterns.
 import access from './access.json';
 import datacenter from './datacenter.json';
+import fencing from './fencing.json';
 import health from './health.json';
 import placement from './placement.json';
 import status from './status.json';
@@ -10,6 +11,7 @@ import units from './units.json';
 export default {
   ...access,
   ...datacenter,
+  ...fencing,
   ...health,
   ...placement,
   ...status,

@@ -31,6 +31,8 @@ public final class HaFenceMethods implements MethodSet {
   private static final String NODES =
       "Nodes that the device controls: node1, or node1/3 for plug 3";
 
+  private static final int PRIORITY_MAX = 9999;
+
   private final HaFenceDevices devices;
 
   public HaFenceMethods(HaResources resources, FenceControl control) {
@@ -126,6 +128,10 @@ public final class HaFenceMethods implements MethodSet {
             "password", Type.text(1, 1024), "Password; stored in a file that only root can read")
         .optional(
             "options", Type.text(4096), "Additional agent options, such as lanplus=1 power_wait=0")
+        .optional(
+            "priority",
+            Type.integer(0, PRIORITY_MAX),
+            "Priority of all its connections; the lowest number is tried first (default: 1)")
         .build();
   }
 
@@ -136,7 +142,8 @@ public final class HaFenceMethods implements MethodSet {
         given(call, "username"),
         call.optional("password").map(Secret::of).orElse(null),
         given(call, "options"),
-        call.optional("nodes").isPresent() ? call.list("nodes") : null);
+        call.optional("nodes").isPresent() ? call.list("nodes") : null,
+        call.optional("priority").map(Integer::valueOf).orElse(null));
   }
 
   private static @Nullable String given(Call call, String parameter) {

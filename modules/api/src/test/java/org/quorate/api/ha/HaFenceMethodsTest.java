@@ -17,6 +17,7 @@ import org.quorate.api.Verb;
 import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.fencing.ledger.DeviceCheck;
 import org.quorate.ha.files.FenceCheckFiles;
+import org.quorate.model.NodeName;
 
 /**
  * Tests fence devices through the API: hand-written lines are preserved, and no secret is
@@ -37,6 +38,17 @@ class HaFenceMethodsTest extends HaStory {
         connect pdu:2 node=node1 plug=4
         """);
     Files.createDirectories(directory.resolve("priv"));
+  }
+
+  @Test
+  void aPriorityAppliesToAllConnectionsOfADevice() throws IOException {
+    add();
+    call(Verb.PUT, DEVICES + "/pdu", Map.of("priority", "3", "nodes", "node1/3,node2/5"));
+    assertThat(resources.files().fence().of(new NodeName("node1")))
+        .extracting(one -> one.name() + " " + one.priority())
+        .containsExactlyInAnyOrder("bmc1 1", "pdu/3 3");
+    assertThat(String.valueOf(call(Verb.GET, DEVICES, Map.of())))
+        .contains("priority=3", "priority=1");
   }
 
   @Test
@@ -120,6 +132,8 @@ class HaFenceMethodsTest extends HaStory {
                     "ssh_options=\"-o A=b\"",
                     "nodes",
                     List.of("node1/3", "node1/4"),
+                    "priority",
+                    2,
                     "warnings",
                     List.of())));
   }

@@ -51,7 +51,21 @@ public record FenceEntry(
     }
   }
 
+  public static final int PRIORITY_DEFAULT = 1;
+
   private static final String PLUG = "plug";
+
+  /** The same device with this priority for all its connections. */
+  public FenceEntry withPriority(int rank) {
+    return new FenceEntry(
+        name,
+        OptionalInt.of(rank),
+        agent,
+        options,
+        connections.stream()
+            .map(one -> new Connection(one.node(), OptionalInt.empty(), one.options()))
+            .toList());
+  }
 
   /** Whether an option's value must never be displayed. */
   public static boolean isSecret(String option) {

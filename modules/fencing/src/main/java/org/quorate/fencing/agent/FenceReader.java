@@ -27,7 +27,6 @@ final class FenceReader {
   private static final Pattern OPTION = Pattern.compile("([A-Za-z0-9][A-Za-z0-9_.-]{0,62})=(.*)");
   private static final Pattern NODE = Pattern.compile("\\snode=\"?([A-Za-z0-9.-]+)");
   static final String OPTIONS = "options";
-  private static final int PRIORITY_DEFAULT = 1;
 
   private record Device(String agent, Map<String, String> options, OptionalInt priority) {}
 
@@ -335,7 +334,7 @@ final class FenceReader {
 
   private int priority(Connection connection) {
     return knownPriority(new Name(connection.device(), connection.priority()))
-        .orElse(PRIORITY_DEFAULT);
+        .orElse(FenceEntry.PRIORITY_DEFAULT);
   }
 
   /** Empty if the connection names neither a priority nor a device that has a line. */
@@ -343,7 +342,7 @@ final class FenceReader {
     OptionalInt ofDevice = devicePriorities.get(connection.text());
     return connection.priority().isPresent() || ofDevice == null
         ? connection.priority()
-        : OptionalInt.of(ofDevice.orElse(PRIORITY_DEFAULT));
+        : OptionalInt.of(ofDevice.orElse(FenceEntry.PRIORITY_DEFAULT));
   }
 
   private FenceSwitch join(Connection connection) {

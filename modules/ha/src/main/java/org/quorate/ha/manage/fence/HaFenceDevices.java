@@ -61,6 +61,7 @@ public final class HaFenceDevices {
    *
    * @param options in the file's format; secrets that are not listed are kept
    * @param nodes "node1", or "node1/3" on plug 3
+   * @param priority of all its connections
    */
   public record Update(
       @Nullable String agent,
@@ -68,7 +69,8 @@ public final class HaFenceDevices {
       @Nullable String username,
       @Nullable Secret password,
       @Nullable String options,
-      @Nullable List<String> nodes) {}
+      @Nullable List<String> nodes,
+      @Nullable Integer priority) {}
 
   /**
    * @param shown returns a modifiable copy of the options that the caller may see
@@ -93,6 +95,18 @@ public final class HaFenceDevices {
     }
     row.put("options", FenceEntry.words(others));
     row.put("nodes", entry.connections().stream().map(FenceEntry.Connection::place).toList());
+    List<Integer> priorities =
+        entry.connections().stream()
+            .map(
+                connection ->
+                    connection
+                        .priority()
+                        .orElse(entry.priority().orElse(FenceEntry.PRIORITY_DEFAULT)))
+            .distinct()
+            .toList();
+    if (priorities.size() == 1) {
+      row.put("priority", priorities.getFirst());
+    }
     boolean used =
         entry.connections().stream()
             .allMatch(
@@ -185,7 +199,9 @@ public final class HaFenceDevices {
             agent == null ? entry.agent() : agent,
             options,
             nodes == null ? entry.connections() : connections(entry, nodes));
-    FenceFile after = read("options", () -> file.with(wanted));
+    Integer priority = update.priority();
+    FenceFile after =
+        read("options", () -> file.with(priority == null ? wanted : wanted.withPriority(priority)));
     for (Map.Entry<SecretOption, Secret> secret : secrets.entrySet()) {
       String path = "priv/" + secretFile(entry.name(), secret.getKey());
       resources.files().tree().directories("priv/fence");
