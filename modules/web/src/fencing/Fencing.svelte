@@ -35,7 +35,7 @@
   const isOnline = (node: string) => nodes.some(row => row.node === node && row.status === 'online');
   const connectionText = (row: Connection) => (row.state === 'none' ? t('no fence device') : t('{device}: {state}', { device: row.switch, state: STATES[row.state] ?? row.state }));
   const checked = (own: Connection[]) => Math.max(...own.map(row => row.checked ?? 0));
-  const drillText = ([{ drill }]: Connection[]) => (drill ? `${drill.passed ? t('passed') : t('failed')}, ${moment(drill.time)}` : t('none recorded'));
+  const drillText = ([{ drill }]: Connection[]) => (drill ? `${drill.passed ? t('passed') : t('failed')}, ${moment(drill.time)}` : t('no drill recorded'));
 
   const columns: Column<Connection[]>[] = [
     { id: 'node', label: t('Node'), text: ([row]) => row.node },

@@ -33,7 +33,7 @@
 
   const rows = $derived(configured.data ?? []);
   const sids = $derived(new Set(rows.map(row => row.sid)));
-  const chosen = $derived([...selected].filter(sid => sids.has(sid)));
+  const chosen = $derived([...sids].filter(sid => selected.has(sid)));
   const outside = $derived([...guests.values()].filter(guest => !guest.template && !sids.has(sidOf(guest))));
   const statuses = $derived(new Map((status.data ?? []).map(row => [row.id, row])));
 

@@ -23,7 +23,7 @@ function observed(node: string, { time, kind, by, detail }: Evidence): Happening
     'power-on': t('{node} was powered on', { node }),
   };
   const failed = kind === 'fence-failed';
-  return { time, what: words[kind] ?? kind, detail: [told(detail), t('reported by {nodes}', { nodes: by })].filter(Boolean).join('; '), shape: failed ? 'warn' : 'dot', tone: failed ? 'warn' : 'off' };
+  return { time, what: words[kind] ?? kind, detail: [told(detail), t('reported by {nodes}', { nodes: by })].filter(Boolean).join(', '), shape: failed ? 'warn' : 'dot', tone: failed ? 'warn' : 'off' };
 }
 
 function ofNode({ node, lost, evidence, proof, fenced, returned }: FailedNode): Happening[] {

@@ -193,7 +193,7 @@ story("an incident is the server's record, also while requests fail", '#/inciden
   const heading = main.getByRole('heading', { name: /^node1 failed\. HA restarted 3 guests within about 6\.9\ss\.$/ });
   await heading.waitFor();
   await main.getByText(/^about 2\.5\ss$/).waitFor();
-  await main.getByText('bmc1: 2 of 2; reported by node2').waitFor();
+  await main.getByText('bmc1: 2 of 2, reported by node2').waitFor();
   await main.getByRole('row', { name: /db-primary 102.*from node1 to node3/ }).waitFor();
   const [saved] = await Promise.all([page.waitForEvent('download'), click('Save as report')]);
   assert.equal(readFileSync(await saved.path(), 'utf8'), incidentsOf(cluster)[0].text);
