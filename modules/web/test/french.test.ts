@@ -23,7 +23,7 @@ test('figures and numbers as French people write them', () => {
     assert.deepEqual([sizeOf(3.8 * 2 ** 30, 24 * 2 ** 30), t('{n}%', { n: 0.5 }), list(['a', 'b', 'c'])], ['3,8 sur 24\u00a0Gio', '0,5\u00a0%', 'a, b et c']);
     assert.deepEqual([0, 1, 2].map(count => n(count, '{n} one', '{n} many')), ['0 one', '1 one', '2 many']);
     assert.equal(n(0, 'a single one', '{n} many'), '0 many');
-    assert.equal(n(2, '{n} node selected.', '{n} nodes selected.'), '2 nœuds choisis.');
+    assert.equal(n(2, '{n} guest stays down.', '{n} guests stay down.'), '2 machines restent arrêtées.');
     assert.equal(t('Could not start {guest}', { guest: '{x} (100)' }), 'Impossible de démarrer {x} (100)');
   } finally {
     speak('en-GB', {});
