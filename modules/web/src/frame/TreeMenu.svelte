@@ -1,7 +1,8 @@
 <script lang="ts">
-  // The context menu of a guest or node. Its code is fetched when it is first opened.
+  // The context menu of a guest or node. The code of a guest's menu is fetched when it is first opened.
   import type { Answer } from '../api/live.svelte';
   import type { Resource } from '../guests/guests';
+  import { nodeActions } from '../nodes/actions';
   import type { Choice } from '../ui/choice';
   import Popup from '../ui/Popup.svelte';
   import { t } from '../ui/words';
@@ -20,7 +21,7 @@
       if (guest) {
         return (await import('../guests/actions')).every(guest);
       }
-      return node ? (await import('../nodes/actions')).nodeActions(node, resources, cluster().maintenance.includes(node.node)) : [];
+      return node ? nodeActions(node, resources, cluster().maintenance.includes(node.node)) : [];
     } catch {
       return [{ label: t('The node is not responding.'), disabled: true }];
     }
