@@ -74,6 +74,6 @@
   li { display: flex; flex-wrap: wrap; align-items: baseline; gap: 0 var(--s-3); padding-block: 6px; padding-inline-start: calc(var(--depth) * 12px); border-block-end: 1px solid var(--line); }
   li:last-child { border-block-end: 0; }
   .nested::before { content: "└" / ""; margin-inline-end: calc(-1 * var(--s-2)); color: var(--text-2); }
-  .what { flex: 1 1 8em; min-inline-size: 0; overflow-wrap: anywhere; }
+  .what { flex: 1 1 5em; min-inline-size: 0; overflow-wrap: anywhere; }
   .what a { color: inherit; }
 </style>

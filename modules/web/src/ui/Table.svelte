@@ -33,7 +33,9 @@
 
   /** Up to this many rows are all drawn, so that the browser's search finds them. */
   const WHOLE_MAX = 100;
-  const MARGIN_PX = 300;
+  const MARGIN_PX = 200;
+  /** The drawn rows change in steps, so that most frames of a scroll need no layout. */
+  const STEP_PX = 200;
 
   // svelte-ignore state_referenced_locally
   const view = preference<{ by?: string; descending?: boolean; shown?: Record<string, boolean> }>(`table-${name}`, {});
@@ -64,8 +66,8 @@
 
   function locate() {
     if (tracked) {
-      topPx = -body.getBoundingClientRect().top;
-      bottomPx = topPx + innerHeight;
+      topPx = Math.floor(-body.getBoundingClientRect().top / STEP_PX) * STEP_PX;
+      bottomPx = topPx + STEP_PX + innerHeight;
     }
   }
 
@@ -165,6 +167,7 @@
   /* The rows become a list; of the head, the first column and the menus remain. */
   @media (max-width: 719px) {
     .table thead { display: block; }
+    .selectable td:first-child { flex-basis: 68%; }
     .table thead tr { justify-content: space-between; padding-block: 0; }
     .table th:not(:first-child, :last-child) { display: none; }
   }

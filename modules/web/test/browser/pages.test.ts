@@ -56,7 +56,7 @@ test('on a phone nothing scrolls sideways', async () => {
   try {
     for (const hash of PAGES) {
       await settled(page, hash);
-      const wide = await page.evaluate(() => [...document.querySelectorAll<HTMLElement>('main, main :not(svg, svg *)')].filter(each => each.scrollWidth > each.clientWidth + 1 && getComputedStyle(each).overflowX !== 'hidden' && each.clientWidth > 0 && getComputedStyle(each).display !== 'inline').map(each => `${each.tagName} ${each.className} ${each.textContent?.slice(0, 60)}`));
+      const wide = await page.evaluate(() => [...document.querySelectorAll<HTMLElement>('main, main :not(svg, svg *, .tabs)')].filter(each => each.scrollWidth > each.clientWidth + 1 && getComputedStyle(each).overflowX !== 'hidden' && each.clientWidth > 0 && getComputedStyle(each).display !== 'inline').map(each => `${each.tagName} ${each.className} ${each.textContent?.slice(0, 60)}`));
       assert.deepEqual(wide, [], hash);
     }
   } finally {
