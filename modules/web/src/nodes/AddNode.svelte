@@ -17,9 +17,15 @@
     (error: Error) => (trouble = error.message),
   );
 
+  let area: HTMLTextAreaElement;
+
+  /** Where the browser denies the clipboard, a selection can still be copied. */
   async function copy() {
-    await navigator.clipboard.writeText(information);
-    copied = true;
+    area.select();
+    copied = await navigator.clipboard.writeText(information).then(
+      () => true,
+      () => document.execCommand('copy'),
+    );
   }
 </script>
 
@@ -28,7 +34,7 @@
     <li>{t('Install Quorate on the new host. The host must not have any guests.')}</li>
     <li>{t('Copy this join information. It allows one node to join without a password.')}
       {#if trouble}<p class="bad" role="alert">{trouble}</p>{/if}
-      <textarea class="input is-mono" rows="4" readonly aria-label={t('Join information')} value={information}></textarea>
+      <textarea class="input is-mono" rows="4" bind:this={area} readonly aria-label={t('Join information')} value={information}></textarea>
       <button class="button" type="button" disabled={!information} onclick={copy}>{copied ? t('Copied') : t('Copy')}</button>
       {#if seconds}<span class="dim">{t('valid for {time}', { time: duration(seconds) })}</span>{/if}
     </li>

@@ -59,7 +59,7 @@
   ];
 </script>
 
-{#snippet health(disk: Disk)}{#if disk.health && !/^(?:PASSED|OK|UNKNOWN)$/i.test(disk.health)}<Icon shape="warn" tone="bad" /> {/if}{smart(disk)}{/snippet}
+{#snippet health(disk: Disk)}{#if disk.health && !/^(?:PASSED|OK|UNKNOWN)$/i.test(disk.health)}<Icon shape="warn" tone="bad" />&nbsp;{/if}{smart(disk)}{/snippet}
 
 <TableSection name="disks" title={t('Disks')} of={disks} rows={disks.data} key={disk => disk.devpath} {columns} cells={{ health }} {actions} empty={t('The node reports no disks.')} />
 {#if mayOn('/', 'Sys.Audit')}<Volumes {node} disks={disks.data ?? []} />{/if}

@@ -40,7 +40,7 @@
 
 {#snippet on(each: Volume)}<span class="long">{each.on}</span>{/snippet}
 {#snippet usage(each: Volume)}{#if each.total}<Meter share={(each.used ?? 0) / each.total} text={usageText(each)} />{/if}{/snippet}
-{#snippet health(each: Volume)}{#if each.health && each.health !== 'ONLINE'}<Icon shape="warn" tone="bad" /> {/if}{each.health ?? ''}{/snippet}
+{#snippet health(each: Volume)}{#if each.health && each.health !== 'ONLINE'}<Icon shape="warn" tone="bad" />&nbsp;{/if}{each.health ?? ''}{/snippet}
 
 <TableSection name="local-storage" title={t('Directories, LVM and ZFS')} of={answers.find(answer => answer.error) ?? answers.find(answer => !answer.data) ?? pools} {rows} key={each => `${each.kind} ${each.group} ${each.name}`} {columns} cells={{ on, usage, health }} {actions} {buttons} empty={t('None on this node. Each needs an unused disk.')} />
 
