@@ -81,6 +81,7 @@ scenario('secrets of tokens and recovery keys are shown once, and replaced only 
   }
   accessOf(cluster).locked = true;
   await go('#/access/users');
+  await page.reload();
   await main.getByRole('row', { name: /ops@pve.*two-factor locked.*Recovery keys/ }).waitFor();
   await choose('Actions: ops@pve', 'Unlock two-factor');
   await page.getByText('two-factor locked').waitFor({ state: 'detached' });
