@@ -68,7 +68,7 @@
           <dt>{t('Backup jobs')}</dt>
           <dd>
             {#each own as job (job.id)}
-              <p><a href="#/backup">{nameOf(job)}</a>{#if job['next-run']}&ensp;<span class="dim">{t('next: {time}', { time: moment(job['next-run']) })}</span>{/if}</p>
+              <p><a class="job" href="#/backup">{nameOf(job)}</a>{#if job['next-run']}&ensp;<span class="dim">{t('next: {time}', { time: moment(job['next-run']) })}</span>{/if}</p>
             {:else}
               <a href="#/backup">{t('not in any backup job')}</a>
             {/each}
@@ -90,3 +90,7 @@
     <p class="empty">{storages.length ? t('No backup of this guest was found on the storages that could be read.') : t('There is no backup storage that you have permission to view.')}</p>
   {/if}
 </Section>
+
+<style>
+  .job { text-decoration: underline; }
+</style>
