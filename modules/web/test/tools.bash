@@ -11,15 +11,17 @@ fi
 
 install_browser() { command -v "${CHROMIUM:-chromium}" >/dev/null || ../../bin/install-packages browser; }
 
-run_tests() { # directory with *.test.ts
+run_tests() { # directory with *.test.ts; optionally the one file's name, without .test.ts
   local built=target/tests${1#test} reports=${QUORATE_TEST_REPORTS:-target/reports}
+  local report=$reports/TEST-console${2:+-$2}.xml files=("$1"/*.test.ts)
+  [ $# = 1 ] || files=("$1/$2.test.ts")
   mkdir -p "$reports"
   rm -f "$built"/*.test.js
-  node_modules/.bin/esbuild "$1"/*.test.ts --bundle --platform=node --format=esm --packages=external --outdir="$built" --log-level=warning &&
+  node_modules/.bin/esbuild "${files[@]}" --bundle --platform=node --format=esm --packages=external --outdir="$built" --log-level=warning &&
     node --test --test-reporter=spec --test-reporter-destination=stdout \
-      --test-reporter=junit --test-reporter-destination="$reports/TEST-console.xml" "$built"/*.test.js || return
+      --test-reporter=junit --test-reporter-destination="$report" "$built"/*.test.js || return
   # Node.js reports a file without tests as one passed test that has the file's name.
-  if grep '<testcase name="[^"]*\.test\.js"' "$reports/TEST-console.xml"; then
+  if grep '<testcase name="[^"]*\.test\.js"' "$report"; then
     echo "these files ran no test"
     return 1
   fi

@@ -5,6 +5,7 @@
   import { guestsIn, nodesIn, type Resource } from '../guests/guests';
   import Affected from '../overview/Affected.svelte';
   import { health, sentence } from '../overview/health.svelte';
+  import { named } from '../overview/report';
   import { remedies } from '../overview/remedies';
   import Icon from '../ui/Icon.svelte';
   import { moment } from '../ui/units';
@@ -68,7 +69,7 @@
         {@const { title, remedy, vmid } = finding}
         {@const action = remedies(finding, guestsIn(resources.data).find(guest => String(guest.vmid) === vmid)).find(each => each.run)}
         <p class="links">
-          <span><b>{t('Maintenance is stuck.')}</b> {sentence(title)}. {told(remedy)}</span>
+          <span><b>{t('Maintenance is stuck.')}</b> {named(sentence(title), guestsIn(resources.data))}. {told(remedy)}</span>
           {#if vmid}<a href="#/guest/{vmid}">{t('Open {name}', { name: vmid })}</a>{/if}
           {#if action}<button class="link" onclick={action.run}>{action.label}</button>{/if}
         </p>

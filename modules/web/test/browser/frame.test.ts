@@ -105,7 +105,7 @@ story('maintenance and a lost quorum are told on every page', '#/tasks', async (
   await page.route('**/quorate/health', answer(report([stuck])));
   await refresh(page);
   await banner.getByText('node2 is in maintenance mode.').waitFor();
-  await banner.getByText(/Maintenance is stuck\. .*104.* is on local storage/).waitFor();
+  await banner.getByText(/Maintenance is stuck\. \S+ \(104\) blocks .* is on local storage/).waitFor();
   await banner.getByRole('button', { name: 'Eject CD…' }).waitFor();
   await treeOf(page).getByRole('link', { name: /node2 in maintenance/ }).waitFor();
   await page.getByRole('banner').getByRole('link', { name: '1 needs attention' }).waitFor();

@@ -1,198 +1,168 @@
-// An administrator's first day, in the console of real nodes: bin/test-console brings them up.
+// An administrator's first day, in the console of real nodes. It needs three standalone nodes, and leaves a cluster without guests.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
-import type { Locator, Page } from 'playwright-core';
-import { closeBrowser, openBrowser } from '../browser/visitor';
-
-/** Under load a node takes its time to start. */
-const PATIENCE_MS = 120_000;
+import { closeBrowser } from '../browser/visitor';
+import { lab, on } from './nodes';
+import { eventually, explained, says, textOf, visit, type Visit } from './visitor';
 
 /** Between two questions to a guest. */
 const AGAIN_MS = 2000;
 
-const FIRST_PORT = 8006;
-
 /** Boots in seconds and answers on its serial port. */
 const SYSTEM = '-kernel /mnt/shared/heartbeat/vmlinuz -initrd /mnt/shared/heartbeat/initrd.gz -append "console=ttyS0 quiet panic=1 hb.name=first"';
 
-const password = readFileSync(process.env.LAB_PASSWORD ?? '../../.lab/password', 'utf8').trim();
-const lab = (...command: string[]) => execFileSync('../../lab', command, { encoding: 'utf8' });
-
 after(closeBrowser);
 
-const dialog = (page: Page) => page.getByRole('dialog');
-const go = (page: Page, hash: string) => page.evaluate(wanted => (location.hash = wanted), hash);
-const seen = (locator: Locator) => locator.first().waitFor();
-
-async function signIn(page: Page) {
-  await page.getByLabel('User', { exact: true }).fill('root');
-  await page.getByLabel('Password').fill(password);
-  await page.keyboard.press('Enter');
-  await page.locator('.shell').waitFor();
+async function fillLinks({ field }: Visit, node: number) {
+  await field('Cluster network address (link 0)').fill(`10.70.0.${node}`);
+  await field('Redundant address (link 1)').fill(`10.70.1.${node}`);
 }
 
-/** The console as node N serves it, with root signed in. */
-async function at(node: number): Promise<Page> {
-  const context = await (await openBrowser()).newContext({ ignoreHTTPSErrors: true, locale: 'en-GB', viewport: { width: 1400, height: 900 } });
-  const page = await context.newPage();
-  page.setDefaultTimeout(PATIENCE_MS);
-  await page.goto(`https://127.0.0.1:${FIRST_PORT - 1 + node}/`);
-  await signIn(page);
-  return page;
-}
+async function join(member: Visit, joiner: Visit, node: number) {
+  await member.click('Add a node');
+  const information = await eventually(async () => (await member.field('Join information').inputValue()) || assert.fail('there is no join information'));
+  await member.submit('Close');
 
-/** Runs a command in a node, and gives what it printed. */
-const on = (node: string, command: string) => lab('exec', node, '--', 'sh', '-c', command);
-
-async function join(page: Page, information: string, node: number) {
-  await page.getByRole('button', { name: 'Join a cluster' }).click();
-  await dialog(page).getByLabel('Join information').fill(information);
-  await seen(dialog(page).getByText(/Peer address:/));
-  await dialog(page).getByLabel(/Cluster network address/).fill(`10.70.0.${node}`);
-  await dialog(page).getByLabel('Redundant address (link 1)').fill(`10.70.1.${node}`);
+  await joiner.click('Join a cluster');
+  await joiner.field('Join information').fill(information);
+  await says(joiner.dialog, /Peer address:/);
+  await fillLinks(joiner, node);
   // Certificate and tickets are the cluster's from now on.
-  const reloaded = page.waitForEvent('load');
-  await dialog(page).getByRole('button', { name: 'Join' }).click();
-  await reloaded;
-  await signIn(page);
+  await Promise.all([joiner.page.waitForEvent('load'), joiner.dialog.getByRole('button', { name: 'Join', exact: true }).click()]);
+  await joiner.signIn();
 }
 
-async function joinInformation(page: Page): Promise<string> {
-  await page.getByRole('button', { name: 'Add a node' }).click();
-  const text = dialog(page).getByLabel('Join information');
-  await page.waitForFunction(() => document.querySelector<HTMLTextAreaElement>('dialog textarea')?.value);
-  const information = await text.inputValue();
-  await dialog(page).getByRole('button', { name: 'Close' }).first().click();
-  return information;
+/** The number of colours on the guest's screen. */
+function colours(canvas: HTMLCanvasElement): number {
+  const pixels = canvas.getContext('2d')?.getImageData(0, 0, canvas.width, canvas.height).data;
+  return new Set(new Uint32Array(pixels?.buffer ?? new ArrayBuffer(0))).size;
 }
 
-test('three hosts become a cluster, and a guest survives the loss of its node', async context => {
+async function askStatus({ main }: Visit) {
+  await says(main.getByRole('status'), /^connected$/);
+  const terminal = main.locator('.xterm');
+  // The guest hears nothing before it has booted.
+  await eventually(async () => {
+    await terminal.locator('textarea').pressSequentially('status\n');
+    assert.match(await textOf(terminal), /STATUS name=first/);
+  }, AGAIN_MS);
+}
+
+test('three hosts become a cluster, and run a first guest', async context => {
+  const one = await visit('node1');
+  const two = await visit('node2');
+
   // One scenario: each step needs the state that the one before left, so the first failure ends it.
   const step = async (name: string, body: () => Promise<void>) => {
     let passed = false;
     await context.test(name, async () => {
-      await body();
+      await explained([one, two], body);
       passed = true;
     });
     assert.ok(passed, `the steps after '${name}' cannot run`);
   };
 
-  const one = await at(1);
   await step('a cluster is created', async () => {
-    await seen(one.getByText('This is a standalone node.'));
-    await one.getByRole('button', { name: 'Create a cluster' }).click();
-    await dialog(one).getByLabel('Name').fill('lyon');
-    await dialog(one).getByLabel(/Cluster network address/).fill('10.70.0.1');
-    await dialog(one).getByLabel('Redundant address (link 1)').fill('10.70.1.1');
-    await dialog(one).getByRole('button', { name: 'Create' }).click();
-    await seen(one.getByText(/quorate with 1 of 1 node/));
+    await says(one.main, /This is a standalone node\./);
+    await one.click('Create a cluster');
+    await one.field('Name').fill('lyon');
+    await fillLinks(one, 1);
+    await one.submit('Create');
+    await says(one.main, /The cluster is quorate with 1 of 1 node\./);
   });
 
-  const two = await at(2);
-  await step('a second node joins, and a witness gives the third vote', async () => {
-    await join(two, await joinInformation(one), 2);
-    await seen(two.getByText(/quorate with 2 of 2 nodes/));
-    on('node3', 'corosync-qnetd-certutil -i >/dev/null; corosync-qnetd');
-    await one.getByRole('button', { name: 'Add a QDevice…' }).click();
-    await dialog(one).getByLabel(/QNetd host/).fill('10.70.3.3');
-    await dialog(one).getByRole('button', { name: 'Next' }).click();
-    for (let round = 0; round < 2; round++) {
-      const command = await dialog(one).getByLabel('Command to run').inputValue();
-      await dialog(one).getByLabel('Output').fill(on('node3', command));
-      await dialog(one).getByRole('button', { name: 'Next' }).click();
-      await one.waitForFunction(before => document.querySelector<HTMLTextAreaElement>('dialog textarea')?.value !== before, command);
-    }
-    await seen(one.getByText('the QDevice 10.70.3.3 votes'));
-    await seen(one.getByText('quorate with 2 of 2 nodes; tolerates 1 node failure'));
+  await step('a second node joins, and a QDevice gives the third vote', async () => {
+    await join(one, two, 2);
+    await says(two.main, /The cluster is quorate with 2 of 2 nodes\./);
+    await on('node3', 'corosync-qnetd-certutil -i >/dev/null', 'corosync-qnetd');
+    await says(one.notices, /The cluster loses quorum if one more node fails/);
+    await one.click('Add a QDevice…');
+    await one.field('QNetd host name or address').fill('10.70.3.3');
+    const next = one.dialog.getByRole('button', { name: 'Next' });
+    await next.click();
+    const first = await one.field('Command to run').inputValue();
+    await one.field('Output').fill(await on('node3', first));
+    await next.click();
+    await eventually(async () => assert.notEqual(await one.field('Command to run').inputValue(), first));
+    await one.field('Output').fill(await on('node3', await one.field('Command to run').inputValue()));
+    await one.submit('Next');
+    await says(one.section('Checks'), /the QDevice 10\.70\.3\.3 votes/, /quorate with 2 of 2 nodes; tolerates 1 node failure/);
   });
 
   await step('a third node joins', async () => {
-    on('node3', 'kill $(pidof corosync-qnetd)');
-    const three = await at(3);
-    await join(three, await joinInformation(one), 3);
-    await three.close();
-    await seen(one.getByText(/quorate with 3 of 3 nodes/));
+    await on('node3', 'kill $(pidof corosync-qnetd)');
+    const three = await visit('node3');
+    await explained([three], () => join(one, three, 3));
+    await three.end();
+    await says(one.main, /The cluster is quorate with 3 of 3 nodes\./);
     // The storage that all share, and the fence devices.
-    lab('up');
+    await lab('up');
   });
 
   await step('a guest made on one node is seen on the others', async () => {
-    await go(one, '#/storage');
-    await seen(one.getByRole('link', { name: 'shared' }));
-    await one.getByRole('button', { name: 'Create VM' }).click();
-    await dialog(one).getByLabel('Name').fill('first');
-    await dialog(one).getByLabel('Network boot').check();
-    await dialog(one).getByLabel('Node', { exact: true }).selectOption('node1');
-    await dialog(one).getByLabel('Memory, GiB').fill('0.125');
-    await dialog(one).getByLabel('Disk, GiB').fill('1');
-    await dialog(one).getByLabel('Start after creation').uncheck();
-    const made = two.getByRole('navigation', { name: 'Nodes and guests' }).getByRole('link', { name: /first/ });
-    await dialog(one).getByRole('button', { name: 'Create' }).click();
-    await seen(one.getByRole('heading', { name: /^first/ }));
-    const began = Date.now();
-    await made.waitFor();
-    context.diagnostic(`the other node's page showed the guest ${Date.now() - began} ms after the first one's`);
+    await says(one.row('Storages', 'shared'), /all online nodes, shared/);
+    await one.page.getByRole('button', { name: 'Create VM' }).click();
+    await one.field('Name').fill('first');
+    await one.dialog.getByLabel('Network boot').check();
+    await one.dialog.getByRole('button', { name: 'All options…' }).click();
+    await one.field('Node').selectOption('node1');
+    await one.field('Cores').fill('1');
+    await one.field('Memory').fill('128 MiB');
+    await one.field('Disk size').fill('1 GiB');
+    await one.field('Start after creation').uncheck();
+    await one.submit('Create');
+    await says(one.head, /first 100 stopped on node1/);
+    await says(two.tree, /first/);
   });
 
-  await step('it gets a system, starts, and answers in its console', async () => {
-    await one.getByRole('button', { name: 'Add: Hardware' }).click();
-    await one.getByRole('menuitem', { name: /Other option/ }).click();
-    await dialog(one).getByLabel('Option').fill('args');
-    await dialog(one).getByLabel('Value').fill(SYSTEM);
-    await dialog(one).getByRole('button', { name: 'Save' }).click();
-    await dialog(one).waitFor({ state: 'detached' });
-    await one.getByRole('button', { name: 'Start', exact: true }).click();
-    await seen(one.getByText(/^running on node1/));
-    await one.getByRole('link', { name: 'Console' }).click();
-    await one.locator('canvas').waitFor();
-    await one.getByRole('button', { name: 'Serial console' }).click();
-    await one.locator('.xterm').waitFor();
-    await one.waitForFunction(() => !document.querySelector('[role=status]')?.textContent);
-    // It hears nothing before it has started.
-    for (let asked = 0; !(await one.getByText(/STATUS/).first().isVisible()); asked++) {
-      assert.ok(asked < PATIENCE_MS / AGAIN_MS, 'the guest does not answer on its serial console');
-      await one.keyboard.type('status\n');
-      await one.waitForTimeout(AGAIN_MS);
-    }
+  await step('it starts, shows its screen, and answers on its serial console', async () => {
+    await on('node1', `qm set 100 --args '${SYSTEM}'`);
+    await one.click('Start');
+    await says(one.head, /running on node1/);
+    await one.head.getByRole('link', { name: 'Console' }).click();
+    await eventually(async () => assert.ok((await one.main.locator('canvas').evaluate(colours)) > 1, 'the screen is blank'));
+    await one.click('Serial console');
+    await askStatus(one);
   });
 
   await step('a node has a shell', async () => {
-    await go(one, '#/node/node2');
-    await one.getByRole('link', { name: 'Shell' }).click();
-    await one.locator('.xterm').waitFor();
-    await one.waitForFunction(() => !document.querySelector('[role=status]')?.textContent);
-    await one.keyboard.type('echo shell of $(hostname)\n');
-    await seen(one.getByText('shell of node2'));
+    await one.go('#/node/node2/shell');
+    await says(one.main.getByRole('status'), /^connected$/);
+    await one.main.locator('.xterm textarea').pressSequentially('echo shell of $(hostname)\n');
+    await says(one.main.locator('.xterm'), /shell of node2/);
   });
 
-  await step('a node is emptied: its guest moves while it runs, and comes back', async () => {
-    await go(one, '#/node/node1');
-    await one.getByRole('button', { name: 'Enter maintenance mode…' }).click();
-    await dialog(one).getByRole('button', { name: 'Enter maintenance mode' }).click();
-    await go(two, '#/guest/100');
-    await seen(two.getByText(/^running on node[23]/));
-    await one.getByRole('button', { name: 'Exit maintenance mode' }).click();
-    await seen(two.getByText(/^running on node1/));
+  await step('in maintenance mode its guest leaves the node, and comes back afterwards', async () => {
+    await one.go('#/node/node1');
+    await one.click('Enter maintenance mode…');
+    await says(one.dialog, /1 guest will leave: first \(100\)\./);
+    await one.submit('Enter maintenance mode');
+    await two.go('#/guest/100');
+    await says(two.head, /running on node[23]/);
+    await says(one.main, /node1 is in maintenance mode and runs no guests\./);
+    await one.click('Exit maintenance mode');
+    await says(two.head, /running on node1/);
   });
 
-  await step('a guest moves live', async () => {
-    await two.getByRole('button', { name: 'Migrate…' }).click();
-    await dialog(two).getByLabel('to node3').check();
-    await dialog(two).getByRole('button', { name: 'Migrate' }).click();
-    await seen(two.getByText(/^running on node3/));
-    await dialog(two).waitFor({ state: 'detached' });
+  await step('it migrates live, and its console is reached through another node', async () => {
+    await two.click('Migrate');
+    await two.dialog.getByLabel('to node3').check();
+    await two.submit('Migrate');
+    await says(two.head, /running on node3/);
+    await two.go('#/guest/100/console?serial=1');
+    await askStatus(two);
   });
 
-  await step('the power of its node fails, and it runs again elsewhere', async () => {
-    lab('power', 'node3', 'off');
-    await seen(two.getByText(/^running on node[12]/));
-    await go(two, '#/incidents');
-    // It was lost for a moment too when it joined.
-    await two.getByRole('row').filter({ hasText: 'currently offline' }).getByRole('link', { name: 'node3', exact: true }).click();
-    await seen(two.getByRole('heading', { name: /Its guest failed over/ }));
-    await seen(two.getByText('to fence'));
+  await step('it is stopped and removed, and nothing of this day was an incident', async () => {
+    await two.go('#/guest/100');
+    await two.choose('Power actions', /^Stop/);
+    await two.submit('Stop');
+    await says(two.head, /stopped on node3/);
+    await two.choose('More: first', /^Remove…/);
+    await two.field('To confirm, type 100').fill('100');
+    await two.submit('Remove');
+    await eventually(async () => assert.doesNotMatch(await textOf(one.tree), /first/));
+    await one.go('#/incidents');
+    await says(one.main, /No incidents are recorded\./);
   });
-  assert.match(on('node1', 'ha-manager status'), /vm:100/);
 });
