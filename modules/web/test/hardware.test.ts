@@ -6,6 +6,7 @@ import { bytesOf, free, hasCloudInit } from '../src/guests/hardware';
 import { bootOrder } from '../src/guests/hardware/boot';
 import { usbOptions } from '../src/guests/hardware/hostDevices';
 import * as summary from '../src/guests/hardware/summaries';
+import { withoutCds } from '../src/guests/property';
 import { otherKind } from '../src/guests/settings/common';
 import { configsIn, rowsOf } from '../src/guests/settings/kinds';
 import { composed, fieldOf, valueAt } from '../src/guests/settings/values';
@@ -71,4 +72,9 @@ test('a new VM can take snapshots and boots what was chosen', () => {
   assert.deepEqual([offline.net0, offline.boot, offline.scsi0], [undefined, 'order=scsi0', 'z:8,discard=on']);
   const windows = creation({ ...wish, ostype: 'win11', iso: 's:iso/w.iso' });
   assert.deepEqual([windows.scsi0, windows.net0, windows.boot], [undefined, 'e1000e,bridge=vmbr0', 'order=sata0;ide2'], 'the installer has no VirtIO drivers');
+});
+
+test('ejecting keeps the options of a drive, and never detaches a disk', () => {
+  const config = { ide2: 'local:iso/a.iso,media=cdrom,serial=7,size=1G', ide3: 'nas:vm-100-disk-1,size=8G' };
+  assert.deepEqual(withoutCds(config, ['ide1', 'ide2', 'ide3']), { ide2: 'none,media=cdrom,serial=7' });
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Guest, StorageRow } from '../src/guests/guests';
-import { headline, membership } from '../src/overview/headline';
+import { certainFailures, headline, membership } from '../src/overview/headline';
 import { linksOf } from '../src/overview/links';
 import { named, select, signOf, type Finding, type Report } from '../src/overview/report';
 import { storageUse } from '../src/overview/usage';
@@ -50,4 +50,8 @@ test('a local storage is shown by its fullest node, and a disabled one is not in
   const row = (node: string, more: object) => ({ storage: 'local', node, status: 'available', shared: 0, ...more }) as StorageRow;
   const [use] = storageUse([row('a', { disk: 50, maxdisk: 100 }), row('b', { disk: 9, maxdisk: 10 }), row('c', { status: 'unknown', absent: 0 }), row('d', { status: 'unknown' })]);
   assert.deepEqual([use.fullest?.node, use.inactive], ['b', ['c']]);
+});
+
+test('an estimated failover capacity is not promised', () => {
+  assert.deepEqual([undefined, { absorbs: 2, exact: 0, text: '' }, { absorbs: 2, exact: 1, text: '' }].map(certainFailures), [0, 0, 2]);
 });

@@ -62,15 +62,18 @@ export const request = async <T>(verb: Verb, path: string, parameters: Record<st
 
 /** The same, with the extra fields that some methods return beside `data`. */
 export async function requestWhole<T>(verb: Verb, path: string, parameters: Record<string, string>, csrf: string): Promise<T | null> {
-  const form = new URLSearchParams(parameters);
   const hasBody = verb === 'POST' || verb === 'PUT';
+  // Proxies log URLs, so a password that has no body to go into is sent as a header.
+  const { password, ...others } = parameters;
+  const secret = !hasBody && password !== undefined;
+  const form = new URLSearchParams(secret ? others : parameters);
   const query = !hasBody && form.size ? `?${form}` : '';
   let response: Response;
   let body: (Refusal & T) | null;
   try {
     response = await fetch(`/api2/json${path}${query}`, {
       method: verb,
-      headers: verb === 'GET' ? {} : { CSRFPreventionToken: csrf },
+      headers: { ...(verb !== 'GET' && { CSRFPreventionToken: csrf }), ...(secret && { 'Quorate-Parameters': `${new URLSearchParams({ password })}` }) },
       body: hasBody ? form : undefined,
       signal: AbortSignal.timeout(verb === 'POST' && path.startsWith('/cluster/ha/quorate/fenc') ? FENCING_PATIENCE_MS : PATIENCE_MS),
     });

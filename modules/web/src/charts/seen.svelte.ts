@@ -1,7 +1,7 @@
 import { nodesTime } from '../api/request';
 import { Samples, type Measured, type Sample } from './samples';
 
-const samples = new Samples();
+let samples = new Samples();
 let looks = 0;
 
 /** Counts the samples, so that charts are redrawn. */
@@ -15,4 +15,9 @@ export function see(rows: Measured[], atMs: number) {
 
 export function seen(id: string): Sample[] {
   return version >= 0 ? samples.of(id) : [];
+}
+
+/** Keeps one user from seeing another user's measurements. */
+export function forgetSamples() {
+  samples = new Samples();
 }

@@ -2,6 +2,7 @@
   // The console after login, else the login form.
   import { forgetAll } from '../api/live.svelte';
   import { current, expired } from '../api/session.svelte';
+  import { forgetSamples } from '../charts/seen.svelte';
   import { t } from '../ui/words';
   import { close } from './dialogs.svelte';
   import Expired from './Expired.svelte';
@@ -12,6 +13,7 @@
   $effect(() => {
     if (!session) {
       forgetAll();
+      forgetSamples();
       close();
       document.title = `${t('Sign in')} - Quorate`;
     }

@@ -4,6 +4,7 @@ import { lookAgain } from '../api/live.svelte';
 import { call } from '../api/session.svelte';
 import { pathOf, type Guest } from './guests';
 import type { Config } from './hardware';
+import { withoutCds } from './property';
 
 /** @param wanted the new values, from the present configuration; an empty one deletes its option */
 export async function configure(guest: Guest, wanted: (config: Config) => Values) {
@@ -14,6 +15,8 @@ export async function configure(guest: Guest, wanted: (config: Config) => Values
     lookAgain(/resources|config|pending|history/);
   }
 }
+
+export const ejectCds = (guest: Guest, drives: string[]) => configure(guest, config => withoutCds(config, drives));
 
 export const splitTags = (text: string) => [...new Set(text.split(/[\s,;]+/).filter(Boolean))];
 

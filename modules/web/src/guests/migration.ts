@@ -3,6 +3,7 @@ import { hold } from '../api/live.svelte';
 import { call } from '../api/session.svelte';
 import { parse, pathOf, type Task } from '../tasks/tasks';
 import { t } from '../ui/words';
+import { ejectCds } from './configure';
 import { pathOf as guestPath, type Guest } from './guests';
 import { ended } from './operations';
 import type { Way } from './ways';
@@ -61,7 +62,7 @@ async function throughHa(order: string, target: string, follow: (upid: string) =
 export async function move(guest: Guest, target: string, { eject, copy }: Way, follow: (upid: string) => void) {
   const path = guestPath(guest);
   if (eject.length) {
-    await call('PUT', `${path}/config`, Object.fromEntries(eject.map(drive => [drive, 'none,media=cdrom'])));
+    await ejectCds(guest, eject);
   }
   const running: Record<string, string> = guest.type === 'lxc' ? { restart: '1' } : { online: '1' };
   const release = holdWhileLeaving(path);

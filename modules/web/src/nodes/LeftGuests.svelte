@@ -1,10 +1,10 @@
 <script lang="ts">
   // Guests that do not leave a node by themselves, each with the server's reason and its remedy.
   import { lookAgain, type Answer } from '../api/live.svelte';
-  import { call, mayOn } from '../api/session.svelte';
+  import { mayOn } from '../api/session.svelte';
   import { close, openLazily } from '../frame/dialogs.svelte';
-  import { guestsIn, pathOf, type Guest, type Resource } from '../guests/guests';
-  import { partsOf, written } from '../guests/property';
+  import { ejectCds } from '../guests/configure';
+  import { guestsIn, type Guest, type Resource } from '../guests/guests';
   import { t, told } from '../ui/words';
   import { localCds, vmidOf, type LeftGuest } from './maintenance';
 
@@ -16,9 +16,7 @@
   async function eject(guest: Guest, each: LeftGuest) {
     failures[each.sid] = '';
     try {
-      const config = await call<Record<string, string>>('GET', `${pathOf(guest)}/config`);
-      const emptied = (drive: string) => written(partsOf(config[drive] ?? '', 'file').set('file', 'none').set('media', 'cdrom').set('size', ''), 'file');
-      await call('PUT', `${pathOf(guest)}/config`, Object.fromEntries(localCds(each).map(drive => [drive, emptied(drive)])));
+      await ejectCds(guest, localCds(each));
       lookAgain(/ha|health|config/);
     } catch (error) {
       failures[each.sid] = (error as Error).message;

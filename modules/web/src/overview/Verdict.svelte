@@ -5,7 +5,7 @@
   import Icon from '../ui/Icon.svelte';
   import { duration, moment } from '../ui/units';
   import { t } from '../ui/words';
-  import { headline, membership } from './headline';
+  import { certainFailures, headline, membership } from './headline';
   import { health, membershipChanged } from './health.svelte';
   import Ring from './Ring.svelte';
   import type { Capacity, StatusRow } from './rows';
@@ -19,7 +19,7 @@
 
   const protects = $derived(checked.report?.status === 'ok' && !!checked.check('failover') && !checked.check('failover')?.unused);
   const capacity = live<Capacity>(() => (protects ? '/cluster/ha/quorate/capacity' : ''), 30);
-  const tolerated = $derived(capacity.error || capacity.at < membershipChanged() ? 0 : capacity.data?.absorbs);
+  const tolerated = $derived(capacity.error || capacity.at < membershipChanged() ? 0 : certainFailures(capacity.data));
 
   const witness = $derived(checked.check('qdevice'));
   const votes = $derived([...(rows ?? []).filter(row => row.type === 'node').map(row => row.online === 1), ...(witness?.status === 'ok' && !witness.unused ? [true] : [])]);

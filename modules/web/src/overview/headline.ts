@@ -1,7 +1,10 @@
 // The report in one sentence. Only the server's status `ok` is presented as healthy.
 import { list, n, t } from '../ui/words';
 import { sign, type Report } from './report';
-import type { StatusRow } from './rows';
+import type { Capacity, StatusRow } from './rows';
+
+/** The node failures that are known to be tolerated; the server's estimate for a large cluster is no promise. */
+export const certainFailures = (capacity?: Capacity) => (capacity && capacity.exact !== 0 ? capacity.absorbs : 0);
 
 /** @param tolerated node failures, by the server's failover capacity */
 export function headline(report: Report | undefined, tolerated = 0): string {

@@ -3,7 +3,8 @@ import { lookAgain } from '../api/live.svelte';
 import { call, current, mayOn } from '../api/session.svelte';
 import { confirm, openLazily } from '../frame/dialogs.svelte';
 import { attempt } from '../frame/messages.svelte';
-import { label, pathOf, type Guest } from '../guests/guests';
+import { ejectCds } from '../guests/configure';
+import { label, type Guest } from '../guests/guests';
 import { exitMaintenance } from '../nodes/actions';
 import { t } from '../ui/words';
 import { linksOf, type Link } from './links';
@@ -28,7 +29,7 @@ const eject = (guest: Guest, drive: string) =>
     text: t('The guest loses access to the image in {drive}, and can then migrate.', { drive }),
     action: t('Eject'),
     run: async () => {
-      await call('PUT', `${pathOf(guest)}/config`, { [drive]: 'none,media=cdrom' });
+      await ejectCds(guest, [drive]);
       lookAgain(/config|ha|health/);
     },
   });
@@ -36,7 +37,7 @@ const eject = (guest: Guest, drive: string) =>
 function action({ id, title, node }: Finding, guest: Guest | undefined): Remedy | undefined {
   const managesHa = mayOn('/', 'Sys.Console');
   const drive = /: ((?:ide|sata|scsi)\d+): '[^']+' is on local storage: eject it first/.exec(title)?.[1];
-  if (id === 'quorum/margin' && current()?.user === 'root@pam') {
+  if (['quorum/margin', 'quorum/two-node'].includes(id) && current()?.user === 'root@pam') {
     return { label: t('Add a QDevice…'), run: () => openLazily(() => import('../nodes/Witness.svelte'), {}), hint: t('Add a third vote: another node, or a QDevice.') };
   }
   if (id === 'ha/disarmed' && managesHa) {

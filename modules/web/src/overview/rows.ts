@@ -29,6 +29,8 @@ export interface HaRow {
 export interface Capacity {
   /** The number of node failures that the cluster tolerates. */
   absorbs: number;
+  /** 0 = only some of the failures were simulated. */
+  exact?: number;
   kept?: number;
   text: string;
 }

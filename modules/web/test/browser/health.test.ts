@@ -57,6 +57,7 @@ story('a storage fills, a backup fails, and maintenance sticks', 'all well', asy
   await notices(page).getByRole('link', { name: 'gitlab (110)' }).waitFor();
   await section(page, 'Nodes').getByRole('row', { name: /node2 maintenance/ }).waitFor();
   const writes = () => cluster.requests.filter(({ call }) => /^(PUT|POST) \/(nodes|cluster)/.test(call));
+  cluster.config('101').ide2 = 'local:iso/virtio-win.iso,media=cdrom';
   await notices(page).getByRole('button', { name: 'Eject CD…' }).click();
   const dialog = page.getByRole('dialog', { name: 'Eject the CD of web-02 (101)' });
   await dialog.waitFor();
@@ -65,7 +66,7 @@ story('a storage fills, a backup fails, and maintenance sticks', 'all well', asy
   await dialog.waitFor({ state: 'detached' });
   await Promise.all([page.waitForResponse(/node-maintenance/), notices(page).getByRole('button', { name: 'Exit maintenance mode' }).click()]);
   assert.deepEqual(writes(), [
-    { call: 'PUT /nodes/node2/qemu/101/config', parameters: { ide2: 'none,media=cdrom' } },
+    { call: 'PUT /nodes/node2/qemu/101/config', parameters: { ide2: 'none,media=cdrom', digest: 'x' } },
     { call: 'POST /cluster/ha/quorate/node-maintenance/node2', parameters: { action: 'disable' } },
   ]);
 });

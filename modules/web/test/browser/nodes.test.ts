@@ -26,7 +26,7 @@ scenario('maintenance names the guests that will not leave, before and while it 
   await press('Cancel');
   await click('Eject the CD');
   await main.getByRole('heading', { name: '1 guest does not leave node2 by itself' }).waitFor();
-  assert.deepEqual(sent(), [['PUT /nodes/node2/qemu/104/config', { ide2: 'none,media=cdrom' }]]);
+  assert.deepEqual(sent(), [['PUT /nodes/node2/qemu/104/config', { ide2: 'none,media=cdrom', digest: 'x' }]]);
 
   await page.route('**/node-maintenance/node2', route => route.fulfill({ status: 500, json: { data: null, message: 'there is no quorum' } }));
   await click('Exit maintenance mode');

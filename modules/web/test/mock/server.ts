@@ -39,11 +39,15 @@ export function serve(cluster: Cluster, port: number): Promise<Server> {
     for await (const part of request) {
       body += part;
     }
-    const parameters = Object.fromEntries([...url.searchParams, ...new URLSearchParams(body)]);
+    const parameters = Object.fromEntries([...url.searchParams, ...new URLSearchParams(String(request.headers['quorate-parameters'] ?? '')), ...new URLSearchParams(body)]);
     const wanted = `${request.method} ${url.pathname.slice('/api2/json'.length)}`;
     cluster.requests.push({ call: wanted, parameters });
     cluster.user = wanted === 'POST /access/ticket' ? parameters.username : cluster.user;
     const reply = (status: number, content: unknown) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(content));
+    if (url.searchParams.has('password')) {
+      reply(400, { data: null, message: 'a password does not belong in a URL' });
+      return;
+    }
     for (const [pattern, answer] of answers) {
       const match = pattern.exec(wanted);
       if (match) {

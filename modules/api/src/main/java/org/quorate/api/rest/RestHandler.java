@@ -39,6 +39,9 @@ final class RestHandler implements Handler {
   /** The user on whose behalf another node calls; ignored without that node's certificate. */
   static final HeaderName USER = HeaderNames.create("Quorate-User");
 
+  /** Continues the query, for the secrets of a GET or DELETE: proxies log URLs. */
+  private static final HeaderName PARAMETERS = HeaderNames.create("Quorate-Parameters");
+
   private static final Logger LOG = LoggerFactory.getLogger(RestHandler.class);
 
   private final Dispatcher dispatcher;
@@ -132,10 +135,10 @@ final class RestHandler implements Handler {
   }
 
   private @Nullable Object call(ServerRequest request, Verb verb, String path, Caller caller) {
-
+    String unlogged = request.headers().first(PARAMETERS).orElse("");
     Map<String, String> parameters =
         RequestParameters.merge(
-            request.prologue().query().rawValue(),
+            request.prologue().query().rawValue() + "&" + unlogged,
             request.headers().first(HeaderNames.CONTENT_TYPE).orElse(null),
             body(request, verb));
     return dispatcher.answer(new Request(verb, path, parameters, caller));

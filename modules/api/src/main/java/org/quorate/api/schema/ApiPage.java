@@ -32,6 +32,7 @@ public final class ApiPage {
       ## Calls
 
       * Send parameters as a form, as JSON or in the query string. Booleans are `1` and `0`; `true`, `yes` and `on` are also accepted.
+      * To keep a password of a GET or DELETE out of the URL, send that part of the query in the header `Quorate-Parameters`.
       * An empty value clears a field, and counts as omitted in a creation. [Reading back and clearing](written-values.md) has the rules.
       * A response has the form `{"data": …}`. An error response has `message` and, for status 400, `errors` with a reason for each parameter. The HTTP status line also contains the message.
       * Programs use an [API token](../guide/access.md#api-tokens). Users log in with `POST /access/ticket` and send the ticket in the cookie `PVEAuthCookie`; every request other than GET also needs the header `CSRFPreventionToken`.

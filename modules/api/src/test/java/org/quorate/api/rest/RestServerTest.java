@@ -284,6 +284,19 @@ class RestServerTest {
   }
 
   @Test
+  void aSecretNeedNotBeInTheUrl() {
+    RawHttps discreet = client.with("Quorate-Parameters", "flag=0");
+    assertThat(discreet.send("DELETE", "/api2/json/echo", "").data())
+        .isEqualTo(Map.of("flag", "0"));
+    assertThat(
+            client
+                .with("Quorate-Parameters", "a=x%26y")
+                .send("PUT", "/api2/json/echo?flag=1", "")
+                .data())
+        .isEqualTo(Map.of("a", "x&y", "flag", "1"));
+  }
+
+  @Test
   void deleteTakesParametersFromTheQueryWithAnEmptyBody() {
     assertThat(client.send("DELETE", "/api2/json/echo?flag=0", "").data())
         .isEqualTo(Map.of("flag", "0"));

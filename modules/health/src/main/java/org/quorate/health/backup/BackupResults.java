@@ -60,13 +60,14 @@ public record BackupResults(
       byNode.forEach((node, own) -> parts.put(node, own.getOrDefault(job.id(), JobRecord.NONE)));
       jobRows.add(Map.of("id", job.id(), "nodes", nodeRows(job, parts, concerned)));
     }
+    DueBackups runs = new DueBackups(records, jobs, nodes, now);
     List<Map<String, Object>> guestRows = new ArrayList<>();
     new TreeMap<>(guests)
         .forEach(
             (vmid, node) -> {
               if (visible.test(vmid)) {
                 Map<String, Object> row =
-                    guestRow(vmid, node, results.getOrDefault(vmid, BackupRecord.NONE));
+                    guestRow(vmid, node, results.getOrDefault(vmid, BackupRecord.NONE), runs);
                 row.put("jobs", selectedBy.getOrDefault(vmid, List.of()));
                 guestRows.add(row);
               }
@@ -107,7 +108,8 @@ public record BackupResults(
     return rows;
   }
 
-  private Map<String, Object> guestRow(VmId vmid, NodeName node, BackupRecord record) {
+  private Map<String, Object> guestRow(
+      VmId vmid, NodeName node, BackupRecord record, DueBackups runs) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("vmid", vmid.value());
     if (record.success() != 0) {
@@ -120,7 +122,8 @@ public record BackupResults(
     putText(row, "upid", record.task());
     if (record.coveredSince() != 0) {
       long from = Math.max(Math.max(record.success(), record.failure()), record.coveredSince());
-      next(from, after -> jobs.nextRun(vmid, node, after))
+      runs.next(vmid, node, from)
+          .map(Instant::getEpochSecond)
           .filter(this::hasPassed)
           .ifPresent(time -> row.put("due", time));
     }

@@ -2,7 +2,6 @@ package org.quorate.health.checks;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +20,7 @@ import org.quorate.health.Finding;
 import org.quorate.health.Words;
 import org.quorate.health.backup.BackupRecord;
 import org.quorate.health.backup.BackupRecords;
+import org.quorate.health.backup.DueBackups;
 import org.quorate.health.node.NodeReport;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
@@ -42,10 +42,9 @@ public record DataProtectionChecks(
   private static final Duration REPLICATION_GRACE = Duration.ofHours(1);
 
   public CheckOutcome backups() throws Exception {
-    BackupCoverage jobs = coverage.call();
     Map<VmId, BackupRecord> results = records.all(cluster.nodes());
     Instant now = cluster.clock().instant();
-    ZoneId zone = ZoneId.systemDefault();
+    DueBackups runs = new DueBackups(records, coverage.call(), cluster.nodes(), now);
     List<Finding> findings = new ArrayList<>();
     Set<NodeName> idle = withoutRecentBackupTask(now);
     int current = 0;
@@ -61,12 +60,7 @@ public record DataProtectionChecks(
       // A job that has only just selected the guest has missed no run.
       long from =
           record.coveredSince() == 0 ? 0 : Math.max(record.success(), record.coveredSince());
-      Optional<Instant> due =
-          jobs.nextRun(
-                  vmid,
-                  node,
-                  LocalDateTime.ofInstant(from == 0 ? now : Instant.ofEpochSecond(from), zone))
-              .map(time -> time.atZone(zone).toInstant());
+      Optional<Instant> due = runs.next(vmid, node, from == 0 ? now.getEpochSecond() : from);
       if (record.failed()
           && (due.isPresent()
               || now.getEpochSecond() - record.failure() < MANUAL_FAILURE_SHOWN.toSeconds())) {

@@ -50,6 +50,16 @@ public record QuorumChecks(ClusterFacts cluster) {
     if (witness().isPresent() && withoutWitness().isEmpty() && !witnessVotes()) {
       return CheckOutcome.unknown("quorate, but not every node has reported the QDevice's vote");
     }
+    if (splitsIntoTwoQuorums(members)) {
+      return CheckOutcome.of(
+          "",
+          List.of(
+              Finding.warning(
+                      "quorum/two-node",
+                      "both nodes keep quorum if their link fails, so a guest may run on both",
+                      "Add a third vote: another node, or a QDevice with 'pvecm qdevice setup ADDRESS'.")
+                  .notifiedAfter(PLANNED_ABSENCE)));
+    }
     int margin = margin();
     String summary =
         "quorate with %d of %s; tolerates %s"
@@ -69,6 +79,13 @@ public record QuorumChecks(ClusterFacts cluster) {
                     "Add a third vote: another node, or a QDevice with 'pvecm qdevice setup ADDRESS'.")
                 .causedBy(offline("*"), "qdevice/*")
                 .notifiedAfter(PLANNED_ABSENCE))); // a cluster grows node by node
+  }
+
+  /** With {@code two_node}, a node cannot tell a failed link from the failure of the other node. */
+  private boolean splitsIntoTwoQuorums(SortedSet<NodeName> members) throws IOException {
+    Votes votes = votes();
+    return members.size() == 2
+        && members.stream().allMatch(node -> votes.count(members, Set.of(node), false).isQuorate());
   }
 
   private Finding lost(NodeName node, SortedSet<NodeName> missing) {

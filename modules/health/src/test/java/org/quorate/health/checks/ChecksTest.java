@@ -229,6 +229,26 @@ class ChecksTest {
   }
 
   @Test
+  void aNewScheduleOrASecondJobHasMissedNoRun() throws Exception {
+    String yearly = DAILY.replace("02:00", "yearly") + "\texclude 100\n";
+    String hourly = yearly.replace("yearly", "hourly");
+    cluster.write("nodes/node1/qemu-server/200.conf", "name: db\n");
+    cluster.publish(1, PublishedStatus.TASKS, "[]");
+    for (String jobs : List.of(hourly, yearly + "\n" + hourly.replace("daily", "second"))) {
+      cluster.write("jobs.cfg", yearly);
+      backup("");
+      cluster.pass(Duration.ofHours(3));
+      cluster.write("jobs.cfg", jobs);
+      is("backups", OK);
+      cluster.module.saveBackups();
+      is("backups", OK);
+      assertThat(cluster.module.backupResults().data(_ -> true).toString()).doesNotContain("due=");
+      cluster.pass(Duration.ofMinutes(80));
+      is("backups", WARNING);
+    }
+  }
+
+  @Test
   void aReplicationCannotRunWhileItsTargetIsOffline() throws Exception {
     replication(0, 0, "");
     cluster.host(3).member = false;
@@ -257,6 +277,14 @@ class ChecksTest {
         "witness does not vote for node2",
         () -> cluster.publish(2, Votes.WITNESS_KEY, "0"),
         () -> cluster.publish(2, Votes.WITNESS_KEY, "1"));
+  }
+
+  @Test
+  void twoNodesThatEachKeepQuorumAloneAreNotHealthy() throws Exception {
+    twoNodes();
+    cluster.corosync("two_node: 1\n");
+    assertThat(causes()).containsExactly("quorum/two-node");
+    assertThat(outcome("quorum").text()).doesNotContain("tolerates");
   }
 
   @Test

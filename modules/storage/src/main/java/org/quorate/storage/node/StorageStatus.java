@@ -3,6 +3,7 @@ package org.quorate.storage.node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,8 +21,10 @@ public final class StorageStatus {
   private final NodeName node;
   private final StorageCapacities spaces;
 
-  /** The local directories that have been set up or found; added by the query threads. */
-  private final Set<Path> activated = ConcurrentHashMap.newKeySet();
+  private final Instant started = Instant.now();
+
+  /** The local directories that are not to be created any more; added by any thread. */
+  private final Set<Path> known = ConcurrentHashMap.newKeySet();
 
   public StorageStatus(Storages storages, NodeName node) {
     this.storages = storages;
@@ -30,18 +33,24 @@ public final class StorageStatus {
   }
 
   /**
-   * Only the node that adds a local directory storage creates its directory then; the others do at
-   * their first query. One that disappears later is not created again, but reported.
+   * Creates the directory of a local storage that another node has just added. Any other missing
+   * directory is reported: after a boot, it may be on a disk that is not mounted.
    */
+  private void createIfNew(StorageDefinition storage) throws IOException {
+    if (storage.isDirectory()
+        && !storage.shared()
+        && known.add(storage.directory())
+        && storages.changedSince(started)) {
+      storages.createBasePath(storage);
+    }
+  }
+
   private Storage.Space query(StorageDefinition storage) throws IOException {
     Optional<String> refusal = storage.refusal(node);
     if (refusal.isPresent()) {
       throw new IOException(refusal.get());
     }
-    if (storage.isDirectory() && !storage.shared() && !activated.contains(storage.directory())) {
-      storages.createBasePath(storage);
-      activated.add(storage.directory());
-    }
+    createIfNew(storage);
     Storage.Space space = storages.space(storage);
     if (space.total() == 0 && storage.isDirectory() && Files.notExists(storage.directory())) {
       throw new IOException("directory '" + storage.directory() + "' does not exist");
@@ -124,6 +133,12 @@ public final class StorageStatus {
   }
 
   private Storage.Space space(StorageDefinition storage) {
-    return storage.disabled() ? Storage.Space.NONE : spaces.of(storage);
+    if (!storage.disabled()) {
+      return spaces.of(storage);
+    }
+    if (storage.isDirectory()) {
+      known.add(storage.directory()); // enabling it does not make it new
+    }
+    return Storage.Space.NONE;
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -592,6 +593,12 @@ public final class Storages {
       throw new IOException(
           "storage '" + definition.id() + "' is not online on node '" + node + "'");
     }
+  }
+
+  /** Whether {@code storage.cfg} was written after that time. */
+  boolean changedSince(Instant time) throws IOException {
+    return Files.exists(storageCfg)
+        && Files.getLastModifiedTime(storageCfg).toInstant().isAfter(time);
   }
 
   /** Creates the directory of a file-based storage, unless its definition forbids that. */

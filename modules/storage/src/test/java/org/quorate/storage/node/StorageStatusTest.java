@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,15 +17,33 @@ import org.quorate.model.StorageId;
 class StorageStatusTest {
   @TempDir Path directory;
 
-  /** The row of a directory storage that another node has added. */
-  private Map<String, Object> row(String options) throws IOException, InterruptedException {
+  private static final NodeName NODE = new NodeName("node2");
+
+  private Storages storages;
+  private StorageStatus status;
+
+  private void start() {
+    storages = new Storages(directory.resolve("storage.cfg"), NODE);
+    status = new StorageStatus(storages, NODE);
+  }
+
+  private void define(String options, Duration fromNow) throws IOException {
     Path file = directory.resolve("storage.cfg");
     Files.writeString(file, "dir: fresh\n\tpath " + directory.resolve("fresh") + "\n" + options);
-    NodeName node = new NodeName("node2");
-    Storages storages = new Storages(file, node);
-    StorageStatus status = new StorageStatus(storages, node);
+    Files.setLastModifiedTime(file, FileTime.from(Instant.now().plus(fromNow)));
+  }
+
+  /** The row of a directory storage that another node has added. */
+  private Map<String, Object> row(String options) throws IOException, InterruptedException {
+    start();
+    define(options, Duration.ofSeconds(5));
+    return row();
+  }
+
+  private Map<String, Object> row() throws IOException, InterruptedException {
     while (true) {
-      Map<String, Object> row = status.row(storages.definition(new StorageId("fresh")));
+      Map<String, Object> row =
+          status.row(storages.config().storage(new StorageId("fresh")).orElseThrow());
       if (!"it is not responding".equals(row.get("reason"))) {
         return row;
       }
@@ -33,6 +54,24 @@ class StorageStatusTest {
   @Test
   void aNewLocalDirectoryIsCreatedOnEveryNode() throws Exception {
     assertThat(row("")).containsEntry("active", 1).doesNotContainKeys("absent", "reason");
+  }
+
+  @Test
+  void aDirectoryThatIsMissingAfterABootMayBeOnAnUnmountedDisk() throws Exception {
+    define("", Duration.ofDays(-1));
+    start();
+    assertThat(row()).containsEntry("active", 0).containsKey("absent");
+    assertThat(directory.resolve("fresh")).doesNotExist();
+  }
+
+  @Test
+  void enablingAStorageCreatesNoDirectory() throws Exception {
+    define("\tdisable 1\n", Duration.ofDays(-1));
+    start();
+    assertThat(row()).containsEntry("enabled", 0);
+    define("", Duration.ofSeconds(5));
+    assertThat(row()).containsEntry("active", 0);
+    assertThat(directory.resolve("fresh")).doesNotExist();
   }
 
   @Test
