@@ -35,6 +35,7 @@ test('guests are found by all words, wherever they stand', () => {
   assert.deepEqual(find(guests, ' ').length, 2);
   assert.equal(sign(guests[1]).word, 'running');
   assert.deepEqual(haWord(guests[0]), { text: 'HA: needs intervention', tone: 'is-bad' });
+  assert.deepEqual(haWord({ ...guests[0], hastate: 'request_stop' }), { text: 'HA: stopping', tone: '' });
   assert.equal(haWord(guests[1]), null);
 });
 

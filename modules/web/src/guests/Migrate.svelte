@@ -33,6 +33,8 @@
   let predictions = $state.raw(new Map<string, Prediction>());
   let stages = $state.raw(new Map<string, Stage>());
   let wish = $state('');
+  /** The button was pressed before a target could be shown. */
+  let early = $state(false);
   let left = false;
   onDestroy(() => (left = true));
 
@@ -83,6 +85,10 @@
   }
 
   async function run() {
+    if (!asked) {
+      early = true;
+      return false;
+    }
     if (!place) {
       throw new Error(nodes.length > 1 ? t('Select a node.') : t('There is no other node to migrate to'));
     }
@@ -123,6 +129,8 @@
         <p class="empty">{t('There is no other node to migrate to')}</p>
       {/each}
     </fieldset>
+    {#if !asked}<p class="dim" role="status"><Icon shape="busy" tone="busy" /> {t('Checking the target nodes…')}</p>{/if}
+    {#if early}<p role="status">{t('Nothing was migrated yet. Press Migrate again once a target is selected.')}</p>{/if}
   {/if}
   <ul class="lines moves" aria-label={t('Guests')}>
     {#each moving as guest (guest.id)}

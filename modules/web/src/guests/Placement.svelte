@@ -27,6 +27,9 @@
   const obstacle = $derived(why.data?.['no-failover'] ?? failure?.stranded.find(each => each.sid === sidOf(guest))?.why);
   const [action] = $derived(highAvailability(guest));
 
+  /** The page has a button for the command that starts the guest. */
+  const withoutCommand = (text: string) => text.replace(/until (?:you run )?'ha-manager set \S+ --state started'$/, 'until you start the guest');
+
   /** The node that failed. */
   const lost = (text: string) => /^recovered from (\S+) to /.exec(text)?.[1];
 </script>
@@ -58,7 +61,7 @@
       {/if}
       {@render part(t('Health'), why.data.probe)}
       {@render part(t('Waiting for'), why.data['waits-for'])}
-      {@render part(t('Next action'), why.data.next)}
+      {@render part(t('Next action'), why.data.next.map(withoutCommand))}
       {#if why.data.past.length > 0}
         <div>
           <dt>{t('History')}</dt>

@@ -15,7 +15,7 @@ export const columnsOf = (details: Details, used: { containers: boolean; pools: 
   { id: 'name', label: t('Name'), text: guest => guest.name },
   { id: 'id', label: t('ID'), text: guest => String(guest.vmid) },
   { id: 'type', label: t('Type'), text: guest => (guest.type === 'lxc' ? t('Container') : t('VM')), optional: !used.containers },
-  { id: 'status', label: t('Status'), text: guest => sign(guest).word, optional: true },
+  { id: 'status', label: t('Status'), text: guest => sign(guest).word, optional: true, exported: true },
   { id: 'node', label: t('Node'), text: guest => guest.node },
   { id: 'ha', label: t('HA'), text: haState },
   { id: 'pool', label: t('Pool'), text: guest => guest.pool ?? '', optional: !used.pools },

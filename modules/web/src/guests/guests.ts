@@ -135,12 +135,15 @@ const HA_WORDS: Record<string, () => string> = {
   request_start: () => t('starting'),
 };
 
+/** The states of an ordinary start, stop or migration, which are no cause for a warning. */
+const ROUTINE = ['migrate', 'relocate', 'request_stop', 'request_start'];
+
 export function haWord(guest: Guest): { text: string; tone: string } | null {
   if (!guest.hastate) {
     return null;
   }
   const word = HA_WORDS[guest.hastate]?.();
-  const tone = guest.hastate === 'error' ? 'is-bad' : word ? 'is-warn' : '';
+  const tone = guest.hastate === 'error' ? 'is-bad' : word && !ROUTINE.includes(guest.hastate) ? 'is-warn' : '';
   return { text: word ? `HA: ${word}` : 'HA', tone };
 }
 

@@ -27,7 +27,7 @@
     { id: 'content', label: t('Content'), text: entry => contentOf(entry.definition).map(contentName).join(', ') },
     { id: 'location', label: t('Path or target'), text: entry => location(entry.definition), optional: true },
     { id: 'shared', label: t('Shared'), text: entry => (isOn(entry.definition.shared) ? t('yes') : t('no')) },
-    { id: 'nodes', label: t('Nodes'), text: entry => wordsOf(entry.definition.nodes).join(', ') || t('all') },
+    { id: 'nodes', label: t('Nodes'), text: entry => wordsOf(entry.definition.nodes).join(', ') || t('all nodes') },
     { id: 'usage', label: t('Usage'), text: usage, order: ({ place }) => (place ? share(place.fullest) : 0) },
   ];
 </script>

@@ -34,7 +34,7 @@
       [t('Path or target'), location(definition)],
       [t('Content'), contentOf(definition).map(contentName).join(', ')],
       [t('Shared'), isOn(definition.shared) ? t('yes') : t('no')],
-      [t('Nodes'), wordsOf(definition.nodes).join(', ') || t('all')],
+      [t('Nodes'), wordsOf(definition.nodes).join(', ') || t('all nodes')],
       [t('Retention'), contentOf(definition).includes('backup') ? retentionText(String(definition['prune-backups'] ?? 'keep-all=1')) : ''],
     ].filter(([, value]) => value),
   );

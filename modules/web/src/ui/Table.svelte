@@ -118,7 +118,7 @@
 
   const choices = $derived<Choice[]>([
     ...columns.slice(1).map(column => ({ label: column.label, checked: isShown(column), run: () => toggle(column) })),
-    { label: t('Export as CSV'), run: () => download(`${name}.csv`, 'text/csv', csv(ordered, complete)) },
+    { label: t('Export as CSV'), run: () => download(`${name}.csv`, 'text/csv', csv(ordered, columns.filter(column => column.exported || complete.includes(column)))) },
   ]);
   const orders = $derived<Choice[]>(complete.map(column => ({ label: column.label, checked: view.value.by === column.id, run: () => sortBy(column.id) })));
 </script>

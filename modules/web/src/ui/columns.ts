@@ -11,6 +11,8 @@ export interface Column<Row> {
   right?: boolean;
   /** Shown only if the user chooses it. */
   optional?: boolean;
+  /** Exported even while hidden, because the list shows it in another way. */
+  exported?: boolean;
   /** Its text is not known for all rows, so it is neither sorted by nor exported. */
   partial?: boolean;
 }

@@ -135,7 +135,14 @@ scenario('a VM migrates live and a container by a restart, and the old node is l
 
   await go('#/guest/150');
   await main.getByText('10.0.0.150').waitFor();
+  let answer = () => {};
+  const held = new Promise<void>(resolve => (answer = resolve));
+  await page.route('**/lxc/150/migrate', route => held.then(() => route.fallback()));
   await click('Migrate');
+  await dialog.getByText('Checking the target nodes…').waitFor();
+  await dialog.getByRole('button', { name: 'Migrate' }).click();
+  await dialog.getByText('Nothing was migrated yet.').waitFor();
+  answer();
   await dialog.getByText("the bridge 'vmbr1' is not on node2").waitFor();
   await dialog.getByText(/shut down, and started again on the target node/).waitFor();
   await submit('Migrate', ['POST /nodes/node1/lxc/150/migrate', { target: 'node3', restart: '1' }]);
@@ -184,6 +191,13 @@ scenario('a guest on an offline node says so on every tab, and that node is aske
   await go('#/console/108');
   await main.locator('.console').getByText('node3 is offline').waitFor();
   assert.deepEqual(cluster.requests.slice(before).filter(({ call }) => call.includes('/nodes/node3/')), []);
+});
+
+scenario('the placement of a stopped HA guest names no command for what a button does', '#/guests', async ({ page, main, go }) => {
+  const next = ["HA takes no action until you run 'ha-manager set vm:105 --state started'"];
+  await page.route('**/ha/quorate/why/*', route => route.fulfill({ json: { data: { because: [], rules: [], nodes: [], probe: [], 'waits-for': [], next, past: [] } } }));
+  await go('#/guest/105');
+  await main.getByText('HA takes no action until you start the guest').waitFor();
 });
 
 scenario('who may only look is offered nothing else', '#/guest/102', async ({ main }) => {
@@ -248,7 +262,7 @@ scenario('of a thousand guests, only the rows in view are drawn and asked for; t
   await click('Columns: Guests');
   await page.getByRole('menuitem', { name: 'Export as CSV' }).click();
   const lines = readFileSync(await (await saved).path(), 'utf8').trim().split('\r\n');
-  assert.deepEqual([lines.length, lines[0]], [1001, '"Name","ID","Node","HA","Tags","CPU","Memory","Uptime"']);
+  assert.deepEqual([lines.length, lines[0]], [1001, '"Name","ID","Status","Node","HA","Tags","CPU","Memory","Uptime"']);
 }, { cluster: new Cluster(1000) });
 
 scenario('notes show task lists, and HTML as it was written', '#/guests', async ({ main, go, cluster }) => {

@@ -259,7 +259,7 @@ story('Create VM: Windows 11 from a local ISO, with what would defeat HA', '#/ta
   await page.getByRole('button', { name: 'Create VM' }).click();
   await field('Name').fill('desk');
   await field('ISO image').selectOption('node2/local:iso/Win11_24H2.iso');
-  await dialog.getByText('local:iso/Win11_24H2.iso is on local storage').waitFor();
+  await dialog.getByText(/Win11_24H2.iso is on local storage, so HA cannot migrate .* a failover ejects it/).waitFor();
   await press('All options…');
   assert.deepEqual([await field('Node').inputValue(), await field('OS type').inputValue()], ['node2', 'win11']);
   await field('TPM 2.0').uncheck();

@@ -1,4 +1,4 @@
-// What would keep a new VM from failing over, each with its remedy.
+// What would keep a new VM from failing over or migrating, each with its remedy.
 import { list, t } from '../../ui/words';
 import { DRIVE, isCd, isCloudInitDrive, storageOf } from '../hardware';
 import { isHostCpu, PORTABLE_CPU } from '../hardware/cpuTypes.svelte';
@@ -45,7 +45,7 @@ export function risksOf(plan: Plan): Risk[] {
   for (const volume of isos.filter(iso => plan.offer?.storages.some(each => each.storage === storageOf(iso) && !each.shared))) {
     const copy = inventory.images.find(image => !template && !image.node && image.content === 'iso' && image.volid.split('/').at(-1) === volume.split('/').at(-1));
     risks.push({
-      text: t('{volume} is on local storage, so the VM cannot fail over while it is inserted. Eject it after the installation, or upload it to shared storage.', { volume }),
+      text: t('{volume} is on local storage, so HA cannot migrate the VM while it is inserted, and a failover ejects it. Eject it after the installation, or upload it to shared storage.', { volume }),
       remedy: use(copy?.volid, volume === plan.drivers?.volid ? { drivers: copy?.id } : { image: copy?.id }),
     });
   }

@@ -122,4 +122,20 @@ public interface GuestDriver {
   void migrateOffline(
       VmId vmid, NodeName target, MigrationOptions options, boolean ignoreLock, Progress progress)
       throws IOException, InterruptedException;
+
+  /**
+   * The second half of a reboot. The HA manager may have found the guest stopped and started it
+   * first, which completes the reboot too.
+   */
+  default void startAfterShutdown(VmId vmid, Progress progress)
+      throws IOException, InterruptedException {
+    try {
+      start(vmid, StartOptions.DEFAULT.waitingForQuorum(), progress);
+    } catch (Refused refused) {
+      if (!running(vmid)) {
+        throw refused;
+      }
+      progress.line(type().label(vmid) + " was already started again by another task");
+    }
+  }
 }

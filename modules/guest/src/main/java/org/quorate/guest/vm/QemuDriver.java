@@ -165,7 +165,7 @@ public final class QemuDriver implements GuestDriver {
               + String.join("; ", obstacles));
     }
     wiring.lifecycle.guestStop.shutdown(vmid, limit, false, false, progress);
-    start(vmid, StartOptions.DEFAULT.waitingForQuorum(), progress);
+    startAfterShutdown(vmid, progress);
   }
 
   @Override

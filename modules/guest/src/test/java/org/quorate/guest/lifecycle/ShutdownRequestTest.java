@@ -83,6 +83,14 @@ class ShutdownRequestTest {
   }
 
   @Test
+  void aRebootSucceedsIfAnotherTaskStartsTheGuestFirst() throws Exception {
+    start("ebfe", "0");
+    long pid = qemu().pid();
+    node.guests.driver().startAfterShutdown(VM, Progress.SILENT);
+    assertThat(qemu().pid()).isEqualTo(pid);
+  }
+
+  @Test
   void anAgentThatRefusesIsFollowedByTheButton() throws Exception {
     start(OBEYS_BUTTON, "1");
     try (ScriptedAgent agent = agent()) {

@@ -141,7 +141,7 @@ public final class LxcDriver implements GuestDriver {
           undone + ", because it would fail to start again: " + String.join("; ", obstacles));
     }
     shutdown(vmid, limit, false, false, progress);
-    start(vmid, StartOptions.DEFAULT.waitingForQuorum(), progress);
+    startAfterShutdown(vmid, progress);
   }
 
   /** Freezes the container's processes. */
