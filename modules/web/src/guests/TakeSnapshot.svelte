@@ -51,7 +51,7 @@
     {#if unsupported}
       <p>
         <Icon shape="warn" tone="warn" />
-        {guest.type === 'lxc' ? t('Snapshots need all volumes on thin LVM, ZFS, btrfs or Ceph RBD. Move the container’s volumes there first.') : t('Snapshots need all disks in the format qcow2, or on thin LVM, ZFS, btrfs or Ceph RBD. Move the other disks first.')}
+        {guest.type === 'lxc' ? t('Snapshots need all volumes on thin LVM, ZFS, btrfs or Ceph RBD. Move the container’s volumes there first.') : t('Snapshots need all disks in the format qcow2, or on thin LVM, ZFS, btrfs or Ceph RBD. Move the other disks first. A TPM state counts as a disk, and is created in the format raw.')}
       </p>
     {:else}
       <Field name="snapname" label={t('Name')} bind:value={snapname} {check} />

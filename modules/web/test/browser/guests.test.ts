@@ -200,6 +200,12 @@ scenario('the placement of a stopped HA guest names no command for what a button
   await main.getByText('HA takes no action until you start the guest').waitFor();
 });
 
+scenario('a VM that cannot have snapshots is told why', '#/guest/102/snapshots', async ({ page, dialog, click }) => {
+  await page.route('**/feature?feature=snapshot', route => route.fulfill({ json: { data: { hasFeature: 0 } } }));
+  await click('Take snapshot');
+  await dialog.getByText('A TPM state counts as a disk').waitFor();
+});
+
 scenario('who may only look is offered nothing else', '#/guest/102', async ({ main }) => {
   await main.getByText(/^32\sGiB on vmstore$/).waitFor();
   assert.equal(await main.getByRole('button', { name: /Shut down|Migrate|Add|Take snapshot|Edit|Undo|More/ }).count(), 0);
