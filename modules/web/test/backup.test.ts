@@ -27,6 +27,7 @@ test('only a recorded success without a later due run is green', () => {
   const run = { node: 'a', endtime: 1, guests: 2, failed: 0 };
   assert.deepEqual([run, { node: 'a' }, { ...run, due: 2 }, { ...run, failed: 1 }, { ...run, error: 'no storage' }].map(each => runOutcome(each).tone), ['ok', 'off', 'warn', 'bad', 'bad']);
   assert.deepEqual([{ success: 1 }, {}, { success: 1, due: 2 }, { success: 1, failure: 2 }].map(each => guestOutcome({ vmid: 100, jobs: [], ...each }).tone), ['ok', 'off', 'warn', 'bad']);
+  assert.deepEqual([{ removed: 2 }, { success: 1, removed: 2 }].map(each => guestOutcome({ vmid: 100, jobs: [], ...each }).tone), ['warn', 'off']);
   assert.equal(runOutcome({ ...run, due: 2 }, 'UPID:a').word, 'in progress');
 });
 

@@ -19,7 +19,10 @@ export interface GuestResult {
   vmid: number;
   /** The jobs that select it, also disabled ones. */
   jobs: string[];
+  /** The newest backup that still exists. */
   success?: number;
+  /** A later backup, whose archive is gone. */
+  removed?: number;
   /** Only if the last attempt failed. */
   failure?: number;
   error?: string;
@@ -52,12 +55,16 @@ export function runOutcome({ endtime, guests = 0, failed, error, upid, due }: Ru
   return endtime ? { shape: 'ok', tone: 'ok', word: n(guests, '{n} guest backed up', '{n} guests backed up'), upid } : never(t('no run recorded'));
 }
 
-export function guestOutcome({ success, failure, error = '', upid, due }: GuestResult, running?: string): Outcome {
+export function guestOutcome({ success, removed, failure, error = '', upid, due }: GuestResult, running?: string): Outcome {
   if (failure && !(due && running)) {
     return { shape: 'warn', tone: 'bad', word: t('failed at {time}: {why}', { time: moment(failure), why: told(error) }), upid };
   }
   if (due) {
     return pending(due, running);
+  }
+  if (removed) {
+    const word = t('the backup of {time} no longer exists', { time: moment(removed) });
+    return success ? { ...never(word), upid } : { shape: 'warn', tone: 'warn', word, upid };
   }
   return success ? { shape: 'ok', tone: 'ok', word: t('OK'), upid } : never(t('no backup recorded'));
 }

@@ -41,6 +41,7 @@ import org.quorate.health.service.HealthModule;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.service.ServiceManager;
+import org.quorate.storage.node.BackupInventory;
 import org.quorate.update.leader.UpdateContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,6 +99,7 @@ public final class ApiDaemon implements AutoCloseable {
                 cluster.clocks()::offsets,
                 CephCheck.of(storage.ceph()),
                 () -> BackupWiring.coverage(node, access.users()),
+                new BackupInventory(storage.storages(), node.name())::list,
                 replication::rows,
                 new NoticeMethods(ha.files())::all,
                 () -> HealthWiring.ownFileNotices(node, storage.storages()),

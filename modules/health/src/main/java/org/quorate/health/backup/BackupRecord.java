@@ -8,17 +8,28 @@ import java.util.Objects;
  * @param coveredSince when a backup job was first seen to select the guest
  * @param error the reason of the last failure
  * @param task the UPID of the last attempt; empty text if it is unknown
+ * @param kept what is left of the successful backups
  */
 public record BackupRecord(
-    long coveredSince, long success, long failure, String error, String task) {
+    long coveredSince, long success, long failure, String error, String task, KeptArchive kept) {
   public static final BackupRecord NONE = new BackupRecord(0, 0, 0, "");
 
   public BackupRecord {
     task = Objects.requireNonNullElse(task, ""); // older files have none
+    kept = Objects.requireNonNullElse(kept, new KeptArchive("", "", success));
   }
 
   public BackupRecord(long coveredSince, long success, long failure, String error) {
-    this(coveredSince, success, failure, error, "");
+    this(coveredSince, success, failure, error, "", new KeptArchive("", "", success));
+  }
+
+  BackupRecord with(KeptArchive archive) {
+    return new BackupRecord(coveredSince, success, failure, error, task, archive);
+  }
+
+  /** Whether the archive of the last successful backup is gone. */
+  public boolean removed() {
+    return kept.time() < success;
   }
 
   private long lastAttempt() {
@@ -41,6 +52,10 @@ public record BackupRecord(
         Math.max(success, other.success),
         Math.max(failure, other.failure),
         other.failure > failure ? other.error : error,
-        other.lastAttempt() > lastAttempt() ? other.task : task);
+        other.lastAttempt() > lastAttempt() ? other.task : task,
+        other.kept.time() > kept.time()
+                || (other.kept.time() == kept.time() && other.success >= success)
+            ? other.kept
+            : kept);
   }
 }

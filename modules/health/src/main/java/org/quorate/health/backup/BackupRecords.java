@@ -1,6 +1,7 @@
 package org.quorate.health.backup;
 
 import java.io.IOException;
+import java.time.DateTimeException;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -25,9 +26,14 @@ import org.quorate.operations.tasks.CurrentTask;
 public final class BackupRecords {
   private static final int ERROR_MAX = 200;
 
-  /** The file's content, by VMID and by job ID. */
-  record Content(Map<Integer, BackupRecord> guests, Map<String, JobRecord> jobs) {
+  /**
+   * The file's content, by VMID and by job ID.
+   *
+   * @param zone the time zone in which the node runs its jobs; empty text if it is unknown
+   */
+  record Content(Map<Integer, BackupRecord> guests, Map<String, JobRecord> jobs, String zone) {
     Content {
+      zone = Objects.requireNonNullElse(zone, "");
       guests = Collections.unmodifiableMap(new TreeMap<>(guests));
       // Older files have no jobs.
       jobs = Collections.unmodifiableMap(new TreeMap<>(Objects.requireNonNullElse(jobs, Map.of())));
@@ -37,6 +43,8 @@ public final class BackupRecords {
   private final Tree tree;
   private final NodeName node;
   private final InstantSource clock;
+  private final ZoneId zone;
+  private final Archives.Source archives;
 
   /** Results that are not in the file yet; emptied by {@link #save}. */
   private final Map<VmId, BackupRecord> unsaved = new ConcurrentHashMap<>();
@@ -44,7 +52,10 @@ public final class BackupRecords {
   /** The same for the runs of jobs, by job ID. */
   private final Map<String, JobRecord.Run> unsavedRuns = new ConcurrentHashMap<>();
 
-  public BackupRecords(Tree tree, NodeName node, InstantSource clock) {
+  public BackupRecords(
+      Tree tree, NodeName node, InstantSource clock, ZoneId zone, Archives.Source archives) {
+    this.zone = zone;
+    this.archives = archives;
     this.tree = tree;
     this.node = node;
     this.clock = clock;
@@ -55,7 +66,7 @@ public final class BackupRecords {
         tree,
         "priv/health/backups-" + of + ".json",
         Content.class,
-        new Content(Map.of(), Map.of()));
+        new Content(Map.of(), Map.of(), ""));
   }
 
   public Map<VmId, BackupRecord> all(Collection<NodeName> nodes) throws IOException {
@@ -67,6 +78,20 @@ public final class BackupRecords {
           .forEach((vmid, record) -> all.merge(new VmId(vmid), record, BackupRecord::merged));
     }
     return all;
+  }
+
+  /** The results of one node's backups, by VMID. */
+  Map<Integer, BackupRecord> guests(NodeName of) throws IOException {
+    return file(of).read().guests();
+  }
+
+  /** The time zone in which a node runs its jobs; this node's own if that is unknown. */
+  ZoneId zone(NodeName of) throws IOException {
+    try {
+      return of.equals(node) ? zone : ZoneId.of(file(of).read().zone());
+    } catch (DateTimeException unknown) {
+      return zone;
+    }
   }
 
   /** A node's part in each job, by job ID. */
@@ -99,21 +124,29 @@ public final class BackupRecords {
               .getOrDefault(guest.vmid(), BackupRecord.NONE)
               .merged(
                   guest.failed()
-                      ? new BackupRecord(0, 0, now, error, task)
-                      : new BackupRecord(0, now, 0, "", task)));
+                      ? new BackupRecord(0, 0, now, error, task, BackupRecord.NONE.kept())
+                      : new BackupRecord(
+                          0,
+                          now,
+                          0,
+                          "",
+                          task,
+                          new KeptArchive(guest.archive(), guest.archive(), now))));
     }
   }
 
   /**
-   * Writes this node's file, without the guests and jobs that no longer exist.
+   * Writes this node's file, without the guests and jobs that no longer exist, and with the
+   * archives that do.
    *
    * @param guests all guests of the cluster, with their nodes
    */
-  public void save(Map<VmId, NodeName> guests, BackupCoverage jobs) throws IOException {
+  public void save(Map<VmId, NodeName> guests, BackupCoverage jobs)
+      throws IOException, InterruptedException {
     Map<VmId, BackupRecord> added = Map.copyOf(unsaved);
     Map<String, JobRecord.Run> addedRuns = Map.copyOf(unsavedRuns);
     Content before = file(node).read();
-    LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());
+    LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), zone);
     Map<Integer, BackupRecord> records = new TreeMap<>();
     guests.forEach(
         (vmid, home) -> {
@@ -133,13 +166,18 @@ public final class BackupRecords {
                     record.success(),
                     record.failure(),
                     record.error(),
-                    record.task());
+                    record.task(),
+                    record.kept());
           }
           if (!record.equals(BackupRecord.NONE)) {
             records.put(vmid.value(), record);
           }
         });
-    Content after = new Content(records, currentJobs(guests, jobs, now));
+    Archives present = new Archives(archives, records.values(), zone);
+    records.replaceAll((vmid, record) -> present.verified(new VmId(vmid), record));
+    Map<String, JobRecord> parts = currentJobs(guests, jobs, now);
+    Content after =
+        new Content(records, parts, records.isEmpty() && parts.isEmpty() ? "" : zone.getId());
     if (!after.equals(before)) {
       file(node).write(after);
     }

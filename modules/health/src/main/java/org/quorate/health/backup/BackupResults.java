@@ -3,7 +3,6 @@ package org.quorate.health.backup;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.model.NodeName;
@@ -25,7 +23,8 @@ import org.quorate.operations.schedule.JobSchedule;
 
 /**
  * The last result of each backup job and of each guest. Times are seconds since 1970; {@code due}
- * is the time of a scheduled run that has no result, because it was missed or has not ended.
+ * is the time of a scheduled run that has no result, because it was missed or has not ended. A
+ * guest's {@code success} is its newest backup that still exists.
  *
  * @param guests all guests of the cluster, with their nodes
  */
@@ -41,7 +40,9 @@ public record BackupResults(
   /** The answer of the API. */
   public Map<String, Object> data(Predicate<VmId> visible) throws IOException {
     Map<NodeName, Map<String, JobRecord>> byNode = new HashMap<>();
+    Map<NodeName, ZoneId> zones = new HashMap<>();
     for (NodeName node : nodes) {
+      zones.put(node, records.zone(node));
       byNode.put(node, records.jobs(node));
     }
     Map<VmId, BackupRecord> results = records.all(nodes);
@@ -58,7 +59,7 @@ public record BackupResults(
           });
       Map<NodeName, JobRecord> parts = new TreeMap<>();
       byNode.forEach((node, own) -> parts.put(node, own.getOrDefault(job.id(), JobRecord.NONE)));
-      jobRows.add(Map.of("id", job.id(), "nodes", nodeRows(job, parts, concerned)));
+      jobRows.add(Map.of("id", job.id(), "nodes", nodeRows(job, parts, concerned, zones)));
     }
     DueBackups runs = new DueBackups(records, jobs, nodes, now);
     List<Map<String, Object>> guestRows = new ArrayList<>();
@@ -76,14 +77,22 @@ public record BackupResults(
   }
 
   private List<Map<String, Object>> nodeRows(
-      Section job, Map<NodeName, JobRecord> parts, Set<NodeName> concerned) {
+      Section job,
+      Map<NodeName, JobRecord> parts,
+      Set<NodeName> concerned,
+      Map<NodeName, ZoneId> zones) {
     long latest = parts.values().stream().mapToLong(part -> part.last().end()).max().orElse(0);
     List<Map<String, Object>> rows = new ArrayList<>();
     parts.forEach(
         (node, part) -> {
           JobRecord.Run run = part.last();
           long from = Math.max(run.end(), part.expectedSince());
-          Optional<Long> next = next(from, after -> JobSchedule.next(job, after));
+          Optional<Long> next =
+              JobSchedule.next(
+                      job,
+                      Instant.ofEpochSecond(from),
+                      zones.getOrDefault(node, ZoneId.systemDefault()))
+                  .map(Instant::getEpochSecond);
           // The result of a node that its guests have left counts until the job's next run.
           boolean outdated = run.end() == 0 || next.filter(time -> time <= latest).isPresent();
           if (outdated && !concerned.contains(node)) {
@@ -112,8 +121,11 @@ public record BackupResults(
       VmId vmid, NodeName node, BackupRecord record, DueBackups runs) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("vmid", vmid.value());
-    if (record.success() != 0) {
-      row.put("success", record.success());
+    if (record.kept().time() != 0) {
+      row.put("success", record.kept().time());
+    }
+    if (record.removed()) {
+      row.put("removed", record.success());
     }
     if (record.failed()) {
       row.put("failure", record.failure());
@@ -128,14 +140,6 @@ public record BackupResults(
           .ifPresent(time -> row.put("due", time));
     }
     return row;
-  }
-
-  private static Optional<Long> next(
-      long after, Function<LocalDateTime, Optional<LocalDateTime>> schedule) {
-    ZoneId zone = ZoneId.systemDefault();
-    return schedule
-        .apply(LocalDateTime.ofInstant(Instant.ofEpochSecond(after), zone))
-        .map(time -> time.atZone(zone).toEpochSecond());
   }
 
   private boolean hasPassed(long time) {

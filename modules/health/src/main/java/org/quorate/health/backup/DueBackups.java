@@ -2,8 +2,8 @@ package org.quorate.health.backup;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,12 +23,30 @@ public final class DueBackups {
   /** By job ID, in seconds since 1970; absent until a node has recorded the present schedule. */
   private final Map<String, Long> scheduledSince = new HashMap<>();
 
+  private final Map<NodeName, ZoneId> zones = new HashMap<>();
+
+  /** Each guest's last success, in the time zone of the node that made it. */
+  private final Map<Integer, ZonedDateTime> successes = new HashMap<>();
+
   public DueBackups(
       BackupRecords records, BackupCoverage jobs, Collection<NodeName> nodes, Instant now)
       throws IOException {
     this.jobs = jobs;
     this.now = now;
     for (NodeName node : nodes) {
+      ZoneId zone = records.zone(node);
+      zones.put(node, zone);
+      records
+          .guests(node)
+          .forEach(
+              (vmid, record) -> {
+                if (record.success() != 0) {
+                  successes.merge(
+                      vmid,
+                      Instant.ofEpochSecond(record.success()).atZone(zone),
+                      (one, other) -> one.isAfter(other) ? one : other);
+                }
+              });
       Map<String, JobRecord> parts = records.jobs(node);
       for (Section job : jobs.all()) {
         JobRecord part = parts.getOrDefault(job.id(), JobRecord.NONE);
@@ -45,16 +63,20 @@ public final class DueBackups {
    * @param after in seconds since 1970
    */
   public Optional<Instant> next(VmId vmid, NodeName node, long after) {
-    ZoneId zone = ZoneId.systemDefault();
+    ZoneId zone = zones.getOrDefault(node, ZoneId.systemDefault());
+    ZoneId before =
+        Optional.ofNullable(successes.get(vmid.value())).map(ZonedDateTime::getZone).orElse(zone);
     return jobs.all().stream()
         .filter(job -> jobs.selects(job, vmid, node))
         .flatMap(
             job -> {
               long since = scheduledSince.getOrDefault(job.id(), now.getEpochSecond());
               Instant from = Instant.ofEpochSecond(Math.max(after, since));
-              return JobSchedule.next(job, LocalDateTime.ofInstant(from, zone)).stream();
+              // A guest that has come from another zone may have arrived after that day's run.
+              return JobSchedule.next(job, from, before)
+                  .flatMap(there -> JobSchedule.next(job, there.minusSeconds(1), zone))
+                  .stream();
             })
-        .map(time -> time.atZone(zone).toInstant())
         .min(Comparator.naturalOrder());
   }
 }

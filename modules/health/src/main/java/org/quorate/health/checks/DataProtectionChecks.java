@@ -50,6 +50,7 @@ public record DataProtectionChecks(
     int current = 0;
     int failed = 0;
     int overdue = 0;
+    int removed = 0;
     int first = 0;
     int uncovered = 0;
     for (Map<String, Object> row : cluster.resources().guestRows()) {
@@ -71,13 +72,16 @@ public record DataProtectionChecks(
       } else if (now.isAfter(due.get().plus(idle.contains(node) ? START_GRACE : BACKUP_GRACE))) {
         overdue++;
         findings.add(overdue(type, vmid, node, record, due.get(), now));
+      } else if (lacksLastRun(record, runs.next(vmid, node, record.kept().time()))) {
+        removed++;
+        findings.add(removed(type, vmid, record, now));
       } else if (record.success() == 0) {
         first++;
       } else {
         current++;
       }
     }
-    int all = current + failed + overdue + first + uncovered;
+    int all = current + failed + overdue + removed + first + uncovered;
     if (all == uncovered) {
       return CheckOutcome.unused("no guest is in a backup job");
     }
@@ -85,10 +89,34 @@ public record DataProtectionChecks(
         "%d of %s with a current backup".formatted(current, Words.count(all, "guest"))
             + part(failed, "failed")
             + part(overdue, "overdue")
+            + part(removed, "whose last backup was removed")
             + part(first, "without a recorded backup yet")
             + part(uncovered, "in no backup job");
     return CheckOutcome.of(summary, findings)
         .with(current == all ? Coverage.COUNTED : Coverage.PARTIAL);
+  }
+
+  /** The removal of an extra backup leaves the one of the last scheduled run. */
+  private static boolean lacksLastRun(BackupRecord record, Optional<Instant> runAfterKept) {
+    return record.removed()
+        && (record.kept().time() == 0
+            || runAfterKept.filter(run -> run.getEpochSecond() <= record.success()).isPresent());
+  }
+
+  private static Finding removed(GuestType type, VmId vmid, BackupRecord record, Instant now) {
+    String left =
+        record.kept().time() == 0
+            ? "no other is left"
+            : "the newest that is left is " + age(record, now) + " old";
+    return Finding.warning(
+            "backups/" + vmid,
+            "the last backup of %s no longer exists; %s".formatted(type.label(vmid), left),
+            "Back up the guest again.")
+        .about(Finding.VMID, vmid);
+  }
+
+  private static String age(BackupRecord record, Instant now) {
+    return Words.duration(Duration.between(Instant.ofEpochSecond(record.kept().time()), now));
   }
 
   private static String part(int count, String state) {
@@ -121,11 +149,9 @@ public record DataProtectionChecks(
   private static Finding overdue(
       GuestType type, VmId vmid, NodeName node, BackupRecord record, Instant due, Instant now) {
     String last =
-        record.success() == 0
+        record.kept().time() == 0
             ? "none is recorded"
-            : "the last one is "
-                + Words.duration(Duration.between(Instant.ofEpochSecond(record.success()), now))
-                + " old";
+            : "the last one is " + age(record, now) + " old";
     return Finding.warning(
             "backups/" + vmid,
             "the backup of %s that was due at %s did not finish; %s"

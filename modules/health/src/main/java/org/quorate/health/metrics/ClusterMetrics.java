@@ -262,11 +262,11 @@ public record ClusterMetrics(
             "pve_not_backed_up_info", "A guest that no enabled backup job selects.", 1, "id", id);
       }
       BackupRecord record = records.getOrDefault(vmid, BackupRecord.NONE);
-      if (record.success() != 0) {
+      if (record.kept().time() != 0) {
         out.gauge(
             "quorate_backup_age_seconds",
             "The time since the guest's last successful backup.",
-            cluster.clock().instant().getEpochSecond() - record.success(),
+            cluster.clock().instant().getEpochSecond() - record.kept().time(),
             "id",
             id);
       }

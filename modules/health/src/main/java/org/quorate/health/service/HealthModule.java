@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.guest.backup.job.BackupReport;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.health.backup.Archives;
 import org.quorate.health.backup.BackupNotifications;
 import org.quorate.health.backup.BackupRecords;
 import org.quorate.health.backup.BackupResults;
@@ -93,6 +95,7 @@ public final class HealthModule {
       Supplier<SortedMap<NodeName, ClockOffset>> clocks,
       CephCheck ceph,
       Callable<BackupCoverage> backupJobs,
+      Archives.Source archives,
       Callable<List<Map<String, Object>>> replication,
       Callable<List<FileNotice>> notices,
       Callable<List<FileNotice>> ownFileNotices,
@@ -134,7 +137,9 @@ public final class HealthModule {
             membership(cluster, node),
             sender,
             node.clock());
-    backups = new BackupRecords(tree, node.name(), node.clock());
+    backups =
+        new BackupRecords(
+            tree, node.name(), node.clock(), ZoneId.systemDefault(), sources.archives());
     monitor = new HealthMonitor(checks(), node.view(), node.nanos());
     incidents = new IncidentLoop(node.name(), cluster, queue, node.log());
     alerts = new AlertLoop(node.name(), cluster, monitor, queue);
@@ -217,7 +222,7 @@ public final class HealthModule {
     queue.schedule(scheduler);
     incidents.schedule(scheduler);
     alerts.schedule(scheduler);
-    saveBackups = scheduler.after("backup-results", REGULARLY, RARELY, this::saveBackups)::wake;
+    saveBackups = scheduler.after("backup-results", REGULARLY, REGULARLY, this::saveBackups)::wake;
   }
 
   /** Records this node's backup results in {@code /etc/pve}. */

@@ -7,9 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.backup.job.BackupCoverage;
@@ -23,19 +25,40 @@ import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.notifications.Notification;
 import org.quorate.notifications.Severity;
+import org.quorate.storage.node.BackupInventory;
+import org.quorate.storage.node.Storages;
 
 class BackupResultsTest {
   private static final NodeName NODE1 = new NodeName("node1");
   private static final NodeName NODE2 = new NodeName("node2");
   private static final VmId VM = new VmId(100);
+  private static final String FILE = "vzdump-qemu-100-1970_01_01-00_15_00.vma";
+  private static final String ARCHIVE = "nas:backup/" + FILE;
 
   @TempDir Path directory;
   private Instant now = Instant.ofEpochSecond(1000);
+  private Archives.Source archives = _ -> Map.of("nas", Optional.empty());
+
+  private BackupRecords records(Tree tree, NodeName node, String zone) {
+    return new BackupRecords(tree, node, () -> now, ZoneId.of(zone), archives);
+  }
+
+  private static BackupCoverage jobs(Tree tree) throws IOException {
+    return new BackupCoverage(
+        BackupJobList.read(new SectionFile(tree, (_, edit) -> edit.call(), "jobs.cfg")),
+        _ -> List.of());
+  }
+
+  private String shown(BackupRecords records, Tree tree, NodeName home) throws IOException {
+    return new BackupResults(records, jobs(tree), List.of(NODE1, NODE2), Map.of(VM, home), now)
+        .data(_ -> true)
+        .toString();
+  }
 
   private static BackupReport report(String error, Map<String, String> options) {
     return new BackupReport(
         BackupRecipients.of(options),
-        List.of(new BackupReport.GuestResult(VM, "web", error, 3, "a.vma", 1024)),
+        List.of(new BackupReport.GuestResult(VM, "web", error, 3, ARCHIVE, 1024)),
         "",
         List.of("INFO: done"));
   }
@@ -49,21 +72,25 @@ class BackupResultsTest {
   }
 
   @Test
-  void aResultFollowsItsGuestToAnotherNodeAndEndsWithIt() throws IOException {
+  void aResultFollowsItsGuestToAnotherNodeAndEndsWithIt() throws Exception {
     try (Tree tree = new Tree(directory, Duration.ofMinutes(1))) {
       BackupCoverage jobs =
           new BackupCoverage(
               BackupJobList.read(new SectionFile(tree, (_, edit) -> edit.call(), "jobs.cfg")),
               _ -> List.of());
-      BackupRecords first = new BackupRecords(tree, NODE1, () -> now);
-      BackupRecords second = new BackupRecords(tree, NODE2, () -> now);
+      BackupRecords first = records(tree, NODE1, "UTC");
+      BackupRecords second = records(tree, NODE2, "UTC");
       first.add(report("no space", Map.of()));
       first.save(Map.of(VM, NODE1), jobs);
       now = now.plusSeconds(60);
       second.add(report("", Map.of()));
       second.save(Map.of(VM, NODE2), jobs);
       assertThat(first.all(List.of(NODE1, NODE2)))
-          .isEqualTo(Map.of(VM, new BackupRecord(0, 1060, 1000, "no space")));
+          .isEqualTo(
+              Map.of(
+                  VM,
+                  new BackupRecord(0, 1060, 1000, "no space")
+                      .with(new KeptArchive(ARCHIVE, ARCHIVE, 1060))));
       first.save(Map.of(), jobs);
       second.save(Map.of(), jobs);
       assertThat(first.all(List.of(NODE1, NODE2))).isEmpty();
@@ -71,7 +98,7 @@ class BackupResultsTest {
   }
 
   @Test
-  void aJobHasAResultForEachNodeAndAMissedRunIsDue() throws IOException {
+  void aJobHasAResultForEachNodeAndAMissedRunIsDue() throws Exception {
     try (Tree tree = new Tree(directory, Duration.ofMinutes(1))) {
       tree.write("jobs.cfg", "vzdump: often\n\tschedule *:*\n\tall 1\n");
       tree.directories("priv/health");
@@ -83,8 +110,8 @@ class BackupResultsTest {
               BackupJobList.read(new SectionFile(tree, (_, edit) -> edit.call(), "jobs.cfg")),
               _ -> List.of());
       Map<VmId, NodeName> guests = Map.of(VM, NODE1, new VmId(101), NODE2);
-      BackupRecords first = new BackupRecords(tree, NODE1, () -> now);
-      BackupRecords second = new BackupRecords(tree, NODE2, () -> now);
+      BackupRecords first = records(tree, NODE1, "UTC");
+      BackupRecords second = records(tree, NODE2, "UTC");
       second.save(guests, jobs);
       now = Instant.ofEpochSecond(1060);
       first.add(report("no space", Map.of("job-id", "often")));
@@ -117,6 +144,49 @@ class BackupResultsTest {
           .isEqualTo(
               List.of(
                   Map.of("vmid", 101, "success", 900L, "due", 1020L, "jobs", List.of("often"))));
+    }
+  }
+
+  @Test
+  void anArchiveThatIsRemovedByHandIsNoBackup() throws Exception {
+    Path nas = directory.resolve("nas");
+    Path file = Files.createFile(Files.createDirectories(nas.resolve("dump")).resolve(FILE));
+    Files.createFile(file.resolveSibling(FILE + ".notes"));
+    archives =
+        new BackupInventory(new Storages(directory.resolve("storage.cfg"), NODE1), NODE1)::list;
+    try (Tree tree = new Tree(directory, Duration.ofMinutes(1))) {
+      tree.write("storage.cfg", "dir: nas\n\tpath " + nas + "\n\tcontent backup\n");
+      BackupRecords records = records(tree, NODE1, "UTC");
+      records.add(report("", Map.of()));
+      records.save(Map.of(VM, NODE1), jobs(tree));
+      assertThat(shown(records, tree, NODE1)).contains("success=1000").doesNotContain("removed");
+      Files.move(nas, directory.resolve("unmounted"));
+      records.save(Map.of(VM, NODE1), jobs(tree));
+      assertThat(shown(records, tree, NODE1)).contains("success=1000");
+      Files.move(directory.resolve("unmounted"), nas);
+      Files.delete(file);
+      records.save(Map.of(VM, NODE1), jobs(tree));
+      assertThat(shown(records, tree, NODE1)).contains("removed=1000").doesNotContain("success");
+    }
+  }
+
+  @Test
+  void aRunIsDueInTheTimeZoneOfItsNode() throws Exception {
+    try (Tree tree = new Tree(directory, Duration.ofMinutes(1))) {
+      tree.write("jobs.cfg", "vzdump: daily\n\tschedule 02:00\n\tall 1\n");
+      BackupRecords first = records(tree, NODE1, "UTC");
+      BackupRecords second = records(tree, NODE2, "America/New_York");
+      now = Instant.parse("2026-01-10T00:00:00Z");
+      second.save(Map.of(VM, NODE2), jobs(tree));
+      now = Instant.parse("2026-01-10T06:00:00Z");
+      assertThat(shown(first, tree, NODE2)).doesNotContain("due");
+      now = Instant.parse("2026-01-10T07:05:00Z");
+      assertThat(shown(first, tree, NODE2)).contains("due=" + (now.getEpochSecond() - 300));
+      second.add(report("", Map.of("job-id", "daily")));
+      second.save(Map.of(VM, NODE2), jobs(tree));
+      now = Instant.parse("2026-01-11T03:00:00Z");
+      first.save(Map.of(VM, NODE1), jobs(tree));
+      assertThat(shown(first, tree, NODE1)).as("it arrived after the run").doesNotContain("due");
     }
   }
 

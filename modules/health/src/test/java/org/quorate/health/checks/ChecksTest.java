@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -55,6 +57,7 @@ import org.quorate.notifications.EventType;
 import org.quorate.notifications.Notification;
 import org.quorate.notifications.Severity;
 import org.quorate.notifications.queue.Delivery;
+import org.quorate.storage.BackupName;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Each check reports what is broken, once, and only for as long as it is broken. */
@@ -750,11 +753,15 @@ class ChecksTest {
   }
 
   private void backup(String error) throws Exception {
+    backup(error, "");
+  }
+
+  private void backup(String error, String archive) throws Exception {
     cluster.pass(Duration.ofSeconds(1));
     cluster.module.backupFinished(
         new BackupReport(
             BackupRecipients.of(Map.of()),
-            List.of(new BackupReport.GuestResult(new VmId(200), "db", error, 1, "", 1)),
+            List.of(new BackupReport.GuestResult(new VmId(200), "db", error, 1, archive, 1)),
             "",
             List.of()),
         Progress.SILENT);
@@ -782,6 +789,47 @@ class ChecksTest {
         "the last one is 3 days old",
         () -> cluster.pass(Duration.ofDays(3)),
         () -> backup(""));
+  }
+
+  private String archiveName() {
+    return new BackupName(
+            "qemu", new VmId(200), LocalDateTime.ofInstant(cluster.now, ZoneId.systemDefault()))
+        + ".vma.zst";
+  }
+
+  private void stored(String... files) throws Exception {
+    cluster.archives = Map.of("nas", Optional.of(List.of(files)));
+    cluster.module.saveBackups();
+  }
+
+  @Test
+  void aBackupCountsOnlyWhileItsArchiveExists() throws Throwable {
+    cluster.write("nodes/node1/qemu-server/200.conf", "name: db\n");
+    cluster.write("jobs.cfg", DAILY + "\texclude 100\n");
+    String older = archiveName();
+    backup("", "nas:backup/" + older);
+    cluster.pass(Duration.ofDays(3));
+    String last = archiveName();
+    backup("", "nas:backup/" + last);
+    comesAndGoes(
+        "backups/200",
+        WARNING,
+        "no longer exists; no other is left",
+        () -> stored(),
+        () -> stored(last));
+    comesAndGoes(
+        "backups/200",
+        WARNING,
+        "the newest that is left is 3 days old",
+        () -> stored(older),
+        () -> stored(older, last));
+    cluster.archives = Map.of("nas", Optional.empty());
+    cluster.module.saveBackups();
+    is("backups", OK); // a storage that hangs has lost nothing
+    cluster.pass(Duration.ofSeconds(1));
+    backup("", "nas:backup/" + archiveName());
+    stored(last);
+    is("backups", OK); // only an extra backup was removed
   }
 
   @Test

@@ -80,6 +80,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
   final List<Host> hosts = new ArrayList<>();
   final List<FileNotice> notices = new ArrayList<>();
   Instant now = Instant.now();
+  Map<String, Optional<List<String>>> archives = Map.of("nas", Optional.empty());
   boolean quorate = true;
   Callable<Optional<List<Health>>> ceph = Optional::empty;
   private final Map<String, byte[]> values = new HashMap<>();
@@ -133,6 +134,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
                     new BackupCoverage(
                         BackupJobList.read(new SectionFile(tree, lock, "jobs.cfg")),
                         _ -> List.of()),
+                _ -> archives,
                 List::of,
                 () -> notices,
                 List::of,

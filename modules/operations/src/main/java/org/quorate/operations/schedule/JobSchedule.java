@@ -1,7 +1,9 @@
 package org.quorate.operations.schedule;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +68,17 @@ public final class JobSchedule {
     }
     try {
       return CalendarEvent.parse(schedule(job)).after(after);
+    } catch (InvalidInput wrong) {
+      return Optional.empty();
+    }
+  }
+
+  /** As {@link #next(Section, LocalDateTime)}, on a node in that time zone. */
+  public static Optional<Instant> next(Section job, Instant after, ZoneId zone) {
+    try {
+      return isEnabled(job)
+          ? CalendarEvent.parse(schedule(job)).after(after, zone)
+          : Optional.empty();
     } catch (InvalidInput wrong) {
       return Optional.empty();
     }
