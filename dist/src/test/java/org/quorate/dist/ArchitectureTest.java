@@ -59,6 +59,7 @@ class ArchitectureTest {
                   "clusterfs",
                   "ha",
                   "ceph",
+                  "storage",
                   "guest",
                   "cluster",
                   "metrics",
